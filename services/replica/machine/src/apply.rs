@@ -12,22 +12,23 @@ use proto::v1::apply_identity::Occasion;
 use proto::v1::{Batch, Command, Outcome, TeamChanges, command, outcome};
 use rusqlite::Connection;
 
-use crate::applied::AppliedEntry;
-use crate::commands::accounts::revocation;
-use crate::commands::producers::SequencePosition;
-use crate::commands::{jobs, nodes, sign_in, team_changes};
-use crate::context::{Answer, Context, command_outcome};
-use crate::error::{CommandError, StorageError};
-use crate::failure::{self, Part, Steps};
-use crate::ids::{EventId, UserId};
+use crate::features::cluster::nodes;
+use crate::features::producers::SequencePosition;
+use crate::features::sessions::revocation;
+use crate::features::{jobs, sign_in};
+use crate::model::applied::AppliedEntry;
+use crate::model::error::{CommandError, Error, StorageError};
+use crate::model::failure::{Part, Steps};
+use crate::model::ids::{EventId, UserId};
+use crate::model::refusal::CommandRefusal;
+use crate::model::rules::{Rule, Rules};
+use crate::model::{failure, rules};
 use crate::permissions::Permission;
-use crate::refusal::CommandRefusal;
-use crate::rules::{Rule, Rules};
+use crate::shared::context::{Answer, Context, command_outcome};
 use crate::storage::cache::Cache;
-use crate::storage::dedupe;
-use crate::storage::dedupe::Retention;
+use crate::storage::dedupe::{self, Retention};
 use crate::storage::statements::HotStatements;
-use crate::{Error, limits, names, permissions, rules};
+use crate::{limits, names, permissions, team_changes};
 
 /// Whether this program knows the command. A leader checks this before it proposes: an unknown
 /// command would stop every replica that applies it.
@@ -276,7 +277,7 @@ impl Context<'_> {
     ) -> Result<outcome::Result, StorageError> {
         let slot = self.slot;
         let effects_before = self.effects.len();
-        let concerns_jobs = body.as_ref().is_some_and(jobs::concerns_jobs);
+        let concerns_jobs = body.as_ref().is_some_and(jobs::commands::concerns_jobs);
         let team_changes = body
             .as_ref()
             .and_then(|body| team_changes::of(author, body));

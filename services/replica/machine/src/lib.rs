@@ -21,59 +21,53 @@
 //! Any number of [`Reader`]s read while the machine writes. Each sees the result of whole `apply`
 //! calls only.
 //!
-//! To learn the crate, read [`Machine`], then `apply.rs`, `commands/` and `storage/schema.sql`.
+//! To learn the crate, read [`Machine`], then `apply.rs`, `features.rs` and `storage/schema.sql`.
 
 pub mod limits;
-
-mod error;
-mod failure;
-mod ids;
-mod refusal;
-
-mod fold;
-mod names;
-mod permissions;
-mod roles;
-mod room_kind;
-mod rules;
-
-mod applied;
-mod apply;
-mod context;
-mod machine;
-mod suspect;
-
-mod commands;
-mod queries;
+mod model;
 mod storage;
 
+mod names;
+mod permissions;
 pub mod search;
+mod shared;
+
+mod features;
+
+mod apply;
+mod machine;
+mod query;
 pub mod snapshot;
+mod suspect;
+mod team_changes;
+
+#[cfg(test)]
+mod query_plans;
 
 use sqlite as _;
 
-pub use applied::{Applied, AppliedEntry, ChunkHash, FileChange};
 pub use apply::{encode_batch, encode_batch_for, understands};
-pub use commands::cluster_events::command as cluster_event_command;
-pub use commands::nodes::{Node, Registered, Registration, encode_register_node};
-pub use error::Error;
-pub use failure::{Failure, Part, Step, note_panic};
-pub use ids::{FileId, ProducerSessionId, RoomId, Seq, UserId};
+pub use features::accounts::queries::{AccountKey, Credentials};
+pub use features::cluster::events::command as cluster_event_command;
+pub use features::cluster::nodes::{Node, Registered, Registration, encode_register_node};
+pub use features::files::queries::{Chunk, FinalContent};
+pub use features::integrity::pinned_state::PinnedState;
+pub use features::messages::deletions::Deletions;
+pub use features::messages::history::{History, HistoryRange};
+pub use features::messages::message_states::Related;
+pub use features::sync::replay::EffectsPage;
 pub use machine::Machine;
+pub use model::applied::{Applied, AppliedEntry, ChunkHash, FileChange};
+pub use model::error::Error;
+pub use model::failure::{Failure, Part, Step, note_panic};
+pub use model::ids::{FileId, ProducerSessionId, RoomId, Seq, UserId};
+pub use model::refusal::{ReadRefusal, RegistrationRefusal};
+pub use model::roles::Role;
 pub use proto::versions::batch_version_needed;
-pub use queries::answer::QueryError;
-pub use queries::deletions::Deletions;
-pub use queries::directory::{AccountKey, Credentials};
-pub use queries::files::{Chunk, FinalContent};
-pub use queries::hash::StateHash;
-pub use queries::history::{History, HistoryRange};
-pub use queries::interrupt::Interrupter;
-pub use queries::message_states::Related;
-pub use queries::pinned_state::PinnedState;
-pub use queries::reader::{Caller, Reader, View};
-pub use queries::replay::EffectsPage;
-pub use refusal::{ReadRefusal, RegistrationRefusal};
-pub use roles::Role;
+pub use query::QueryError;
+pub use shared::reader::{Caller, Reader, View};
 pub use storage::damage::{CheckCursor, FailingEvents};
 pub use storage::flusher::Flusher;
+pub use storage::hash::StateHash;
+pub use storage::interrupt::Interrupter;
 pub use suspect::Suspect;

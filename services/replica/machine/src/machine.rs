@@ -14,19 +14,17 @@ use paxos::entry::{Chain, Entry};
 use paxos::ids::{NodeId, Slot};
 use rusqlite::Connection;
 
-use crate::Error;
-use crate::applied::{Applied, AppliedEntry};
 use crate::apply::apply_entry;
-use crate::commands::{cluster_events, epochs};
-use crate::error::StorageError;
-use crate::failure::{self, Step, Steps};
-use crate::ids::EventId;
-use crate::queries::hash;
-use crate::queries::hash::StateHash;
-use crate::queries::reader::Reader;
+use crate::features::cluster::{self, epochs};
+use crate::model::applied::{Applied, AppliedEntry};
+use crate::model::error::{Error, StorageError};
+use crate::model::failure::{self, Step, Steps};
+use crate::model::ids::EventId;
+use crate::shared::reader::Reader;
 use crate::storage::cache::Cache;
 use crate::storage::flusher::Flusher;
-use crate::storage::{checkpoint, condemned, open, schema};
+use crate::storage::hash::StateHash;
+use crate::storage::{checkpoint, condemned, hash, open, schema};
 
 /// The state machine of one replica.
 #[derive(Debug)]
@@ -213,7 +211,7 @@ impl Machine {
     /// The voters that cluster events report on, by id. An unreachable voter has the slot that
     /// reported it. Empty before the first cluster event.
     pub fn watched(&self) -> Result<Vec<(NodeId, Option<Slot>)>, Error> {
-        let watched = cluster_events::watched(&self.connection);
+        let watched = cluster::events::watched(&self.connection);
         watched.map_err(|source| Error::sqlite("read", &self.path, source))
     }
 

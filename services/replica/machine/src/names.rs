@@ -9,12 +9,13 @@ pub(crate) mod free;
 
 use rusqlite::{Connection, params};
 
-use crate::fold::{composed, fold_for_search, fold_name, is_letter, is_mark};
-use crate::ids::{UserId, to_sql};
-use crate::refusal::CommandRefusal;
-use crate::rules::{Rule, Rules};
+use crate::limits;
+use crate::model::fold::{composed, fold_for_search, fold_name, is_letter, is_mark};
+use crate::model::ids::{UserId, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::room_kind;
+use crate::model::rules::{Rule, Rules};
 use crate::storage::sql::Sql as _;
-use crate::{limits, room_kind};
 
 /// `@room` mentions all members, so no account may have this name.
 pub(crate) const ROOM_KEYWORD: &str = "room";

@@ -23,12 +23,12 @@ use proto::v1::command::Body;
 use proto::v1::record_transfer::Kind as TransferKind;
 use rusqlite::{Connection, params};
 
-use crate::error::StorageError;
-use crate::ids::UserId;
-use crate::refusal::ReadRefusal;
-use crate::roles::Role;
-use crate::room_kind;
-use crate::rules::{Rule, Rules};
+use crate::model::error::StorageError;
+use crate::model::ids::UserId;
+use crate::model::refusal::ReadRefusal;
+use crate::model::roles::Role;
+use crate::model::room_kind;
+use crate::model::rules::{Rule, Rules};
 use crate::storage::sql::Sql as _;
 
 /// Which accounts have a permission. Except for [`Self::Anonymous`], they must be active.

@@ -25,7 +25,7 @@ mod install;
 mod new_cluster;
 mod reinstate;
 
-pub use crate::queries::files::chunks_of_copy;
+pub use crate::features::files::queries::chunks_of_copy;
 pub use crate::storage::condemned::{condemn, is_condemned, set_aside};
 pub use install::install;
 pub use make::{Chunk, Snapshot, discard, make, make_despite};

@@ -25,3 +25,7 @@ pub(crate) mod statements;
 pub(crate) mod checkpoint;
 pub(crate) mod durable;
 pub(crate) mod flusher;
+
+pub(crate) mod hash;
+pub(crate) mod import_runs;
+pub(crate) mod interrupt;

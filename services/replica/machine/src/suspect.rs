@@ -10,8 +10,8 @@ use paxos::entry::Entry;
 use prost::Message as _;
 use proto::v1::{Batch, Command, command};
 
-use crate::failure::{Failure, Part};
-use crate::rules::Rules;
+use crate::model::failure::{Failure, Part};
+use crate::model::rules::Rules;
 use crate::storage::dedupe::Retention;
 
 /// The author and the kind of a command that has caused a panic.

@@ -1,5 +1,5 @@
 // Whether a message notifies the user while the page is open. The state machine has the same rules for a
-// closed page (queries/notifications.rs). Tests: test/features/notifications/reason.test.ts
+// closed page (features/notifications/queries.rs). Tests: test/features/notifications/reason.test.ts
 
 import type { NotificationPreferences } from "../../generated/api.ts";
 import type { MessageEvent, RoomEvent } from "../../core/protocol/event.ts";

@@ -12,7 +12,7 @@ const source = (path: string) =>
 const problemIn = (message = "") => problemOf(new RequestFailed("bad_request", message, false));
 
 test("recognises the refusals as the state machine words them", () => {
-  const refusals = source("replica/machine/src/refusal.rs");
+  const refusals = source("replica/machine/src/model/refusal.rs");
   const expected = {
     TooManyScheduled: "limit",
     TimeTooFar: "tooFar",

@@ -2,15 +2,15 @@
 
 use rusqlite::Connection;
 
-use super::{Name, is_formatting, is_taken};
-use crate::commands::cluster_events;
-use crate::error::CommandError;
-use crate::fold::{composed, is_letter, is_mark};
-use crate::ids::from_sql;
-use crate::limits;
-use crate::refusal::CommandRefusal;
-use crate::rules::Rules;
+use crate::features::cluster;
+use crate::model::error::CommandError;
+use crate::model::fold::{composed, is_letter, is_mark};
+use crate::model::ids::from_sql;
+use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rules;
+use crate::names::{Name, is_formatting, is_taken};
 use crate::storage::sql::Sql as _;
+use crate::{limits, names};
 
 /// The wanted name without what a name cannot have, and with a number if it is taken. `is_planned`: further
 /// keys that count as taken.
@@ -25,7 +25,7 @@ pub(crate) fn person(
     let highest: Option<i64> = connection.value("SELECT max(id) FROM accounts", [])?;
     for base in [wanted.trim(), "User"] {
         for text in numbered(base, ' ', limits::PERSON_NAME_CHARS_MAX, highest) {
-            if let Ok(name) = super::person(&text, rules)
+            if let Ok(name) = names::person(&text, rules)
                 && !is_planned(&name.folded)
                 && !is_taken(connection, &name, rules)?
             {
@@ -38,7 +38,7 @@ pub(crate) fn person(
 
 /// The wanted name with `-` for what the name of a room cannot have.
 pub(crate) fn valid_room(wanted: &str, rules: Rules) -> Result<Name, CommandRefusal> {
-    super::room(wanted, rules).or_else(|_| {
+    names::room(wanted, rules).or_else(|_| {
         let wanted = composed(wanted);
         let is_kept = |c: char| (is_letter(c) || is_mark(c) || c == '_') && !is_formatting(c);
         let words: Vec<&str> = wanted
@@ -50,7 +50,7 @@ pub(crate) fn valid_room(wanted: &str, rules: Rules) -> Result<Name, CommandRefu
             .chars()
             .take(limits::ROOM_NAME_CHARS_MAX)
             .collect();
-        super::room(&text, rules).or_else(|_| super::room("room", rules))
+        names::room(&text, rules).or_else(|_| names::room("room", rules))
     })
 }
 
@@ -65,8 +65,8 @@ pub(crate) fn room(
     let highest: Option<i64> =
         connection.value("SELECT max(id) FROM rooms WHERE id < 4294967295", [])?;
     for text in numbered(&base, '-', limits::ROOM_NAME_CHARS_MAX, highest) {
-        if let Ok(name) = super::room(&text, rules)
-            && name.folded != cluster_events::ROOM_NAME
+        if let Ok(name) = names::room(&text, rules)
+            && name.folded != cluster::events::ROOM_NAME
             && !is_planned(&name.folded)
             && !connection.exists("SELECT 1 FROM rooms WHERE name_folded = ?1", [&name.folded])?
         {

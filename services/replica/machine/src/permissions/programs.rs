@@ -2,11 +2,11 @@
 //!
 //! Both follow from the present state whenever they are needed, so they also hold for passwords,
 //! sessions and webhooks that were stored under older rules. Tests:
-//! tests/suite/commands/integrations.
+//! tests/suite/features/webhooks/rights.rs.
 
 use rusqlite::Connection;
 
-use crate::ids::{UserId, from_sql};
+use crate::model::ids::{UserId, from_sql};
 use crate::storage::sql::Sql as _;
 
 /// Whether the account was made for a program: a bot with a token, the bot of a webhook or of a

@@ -8,15 +8,14 @@ use proto::v1::room_event;
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, params};
 
-use crate::error::StorageError;
-use crate::ids::{EventId, RoomId, Seq, from_sql, to_sql};
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{EventId, RoomId, Seq, from_sql, to_sql};
 use crate::search::words::indexed;
-use crate::storage::durable::{self, with_suffix};
+use crate::storage::durable::with_suffix;
 use crate::storage::event_kind::room_event_kind;
-use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
-use crate::storage::{checkpoint, lookup, schema};
-use crate::{Error, limits};
+use crate::storage::{checkpoint, durable, event_rows, lookup, schema};
 
 /// `PRAGMA user_version` of `search.db`. An index with another version is rebuilt.
 const FORMAT: i32 = 5;

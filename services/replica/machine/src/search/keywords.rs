@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::fold::{fold_for_search, is_letter};
+use crate::model::fold::{fold_for_search, is_letter};
 use crate::search::words::words;
 
 /// The words and emoji of a text, folded and in order.

@@ -8,17 +8,18 @@ use proto::v1::SearchHit;
 use rusqlite::types::Value;
 use rusqlite::{Connection, OpenFlags, Row, params_from_iter};
 
-use crate::error::StorageError;
-use crate::fold::fold_for_search;
-use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
-use crate::queries::interrupt::Interrupter;
-use crate::queries::thread_states::ThreadId;
+use crate::features::threads::thread_states::ThreadId;
+use crate::model::error::{Error, StorageError};
+use crate::model::fold::fold_for_search;
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::model::room_kind;
 use crate::search::index::{FILE_MARK, attach, failed, file_names, path_of, room_mark};
 use crate::search::snippet::{Phrase, snippet};
 use crate::search::words::words;
+use crate::storage::interrupt::Interrupter;
 use crate::storage::sql::Sql as _;
 use crate::storage::{lookup, schema};
-use crate::{Error, limits, names, room_kind};
+use crate::{limits, names};
 
 /// All conditions must hold.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use crate::fold::{fold_for_search, is_invisible, is_letter, is_mark, is_unspaced};
+use crate::model::fold::{fold_for_search, is_invisible, is_letter, is_mark, is_unspaced};
 
 /// Signs that belong to names such as `c++` and `f#`.
 pub(super) const SIGNS: [char; 2] = ['+', '#'];

@@ -11,7 +11,7 @@ use std::path::Path;
 
 use rusqlite::{Connection, OpenFlags};
 
-use crate::Error;
+use crate::model::error::Error;
 use crate::snapshot::verify::Verified;
 use crate::storage::condemned::{SIDE_FILES, remove_orphans, require_not_condemned};
 use crate::storage::durable::with_suffix;

@@ -16,11 +16,13 @@ use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 
+use crate::limits;
+use crate::model::error::Error;
 use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::verify;
+use crate::storage::damage::FailingEvents;
 use crate::storage::durable::with_suffix;
 use crate::storage::{damage, durable, open, schema};
-use crate::{Error, FailingEvents, limits};
 
 const NAME: &str = "snapshot.db";
 

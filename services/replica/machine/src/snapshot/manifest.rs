@@ -6,8 +6,9 @@ use paxos::ids::{Slot, Timestamp};
 use prost::Message as _;
 use proto::v1::SnapshotManifest;
 
-use crate::applied::Applied;
-use crate::{Error, limits};
+use crate::limits;
+use crate::model::applied::Applied;
+use crate::model::error::Error;
 
 /// Identifies a snapshot, and lets a receiver verify it.
 #[derive(Clone, PartialEq, Eq, Debug)]

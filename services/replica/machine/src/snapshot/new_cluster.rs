@@ -15,17 +15,17 @@ use std::path::Path;
 
 use rusqlite::{Connection, OpenFlags};
 
-use crate::applied::Applied;
-use crate::commands::jobs;
-use crate::commands::sign_in::{self, factors, providers};
-use crate::error::StorageError;
-use crate::ids::{UserId, from_sql};
+use crate::features::sign_in::{factors, providers};
+use crate::features::{jobs, sign_in};
+use crate::limits;
+use crate::model::applied::Applied;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{UserId, from_sql};
 use crate::snapshot::make::describe;
 use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::{Verified, verify};
 use crate::storage::sql::Sql as _;
 use crate::storage::{damage, durable, migrate, open, schema};
-use crate::{Error, limits};
 
 /// The sessions that are tokens of bots (role 6).
 const BOT_TOKENS: &str = "SELECT s.token_hash FROM sessions s
@@ -169,7 +169,7 @@ fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(),
     };
     schema::write_applied(&transaction, &applied)?;
     transaction.execute("DELETE FROM nodes", [])?;
-    jobs::free_lease(&transaction)?;
+    jobs::commands::free_lease(&transaction)?;
     if end_sessions {
         transaction.execute_batch(&format!(
             "DELETE FROM sessions WHERE token_hash NOT IN ({BOT_TOKENS} AND {HAS_NO_PARENT});

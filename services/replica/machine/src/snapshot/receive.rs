@@ -11,12 +11,12 @@ use std::path::{Path, PathBuf};
 use prost::Message as _;
 use proto::v1::PartialSnapshot;
 
+use crate::limits;
+use crate::model::error::Error;
 use crate::snapshot::make::Chunk;
 use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::{Verified, verify};
-use crate::storage::durable;
-use crate::storage::durable::with_suffix;
-use crate::{Error, limits};
+use crate::storage::durable::{self, with_suffix};
 
 const NAME: &str = "state.db.part";
 

@@ -11,7 +11,7 @@ use std::path::Path;
 
 use paxos::ids::Slot;
 
-use crate::Error;
+use crate::model::error::Error;
 use crate::snapshot::install;
 use crate::storage::{condemned, damage, durable, open, schema};
 

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::Error;
+use crate::model::error::Error;
 use crate::snapshot::manifest::Manifest;
 use crate::storage::{durable, open, schema};
 

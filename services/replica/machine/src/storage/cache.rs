@@ -9,12 +9,12 @@ use std::collections::btree_map::{BTreeMap, Entry};
 use paxos::ids::Slot;
 use rusqlite::{Connection, params};
 
-use crate::error::StorageError;
-use crate::ids::{ProducerSessionId, RoomId, UserId, from_sql, next, to_sql};
-use crate::roles::Role;
-use crate::rules::Rules;
+use crate::limits;
+use crate::model::error::StorageError;
+use crate::model::ids::{ProducerSessionId, RoomId, UserId, from_sql, next, to_sql};
+use crate::model::roles::Role;
+use crate::model::rules::{self, Rules};
 use crate::storage::sql::Sql as _;
-use crate::{limits, rules};
 
 #[derive(Debug)]
 pub(crate) struct Account {

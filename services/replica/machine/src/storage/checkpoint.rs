@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use rusqlite::Connection;
 
+use crate::limits;
+use crate::model::error::Error;
 use crate::storage::durable::{sync_file, with_suffix};
-use crate::{Error, limits};
 
 /// Copies as much as possible without waiting for other connections.
 const PASSIVE: &str = "PRAGMA wal_checkpoint(PASSIVE)";

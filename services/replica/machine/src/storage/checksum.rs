@@ -7,7 +7,8 @@
 use rusqlite::Row;
 use rusqlite::types::{ToSqlOutput, ValueRef};
 
-use crate::error::StorageError;
+use crate::model::error::StorageError;
+use crate::model::ids;
 
 /// Encodes a value such that different sequences of values never have the same bytes.
 pub(crate) fn feed(value: ValueRef<'_>, mut sink: impl FnMut(&[u8])) -> Result<(), StorageError> {
@@ -77,7 +78,7 @@ fn as_column(hasher: crc32fast::Hasher) -> i64 {
 }
 
 pub(crate) const fn number(number: u64) -> ValueRef<'static> {
-    ValueRef::Integer(crate::ids::to_sql(number))
+    ValueRef::Integer(ids::to_sql(number))
 }
 
 /// A number, or NULL.

@@ -7,9 +7,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::storage::durable;
-use crate::storage::durable::with_suffix;
-use crate::{Error, failure};
+use crate::model::error::Error;
+use crate::model::failure;
+use crate::storage::durable::{self, with_suffix};
 
 /// The files that SQLite keeps next to a database.
 pub(crate) const SIDE_FILES: [&str; 3] = ["-wal", "-shm", "-journal"];

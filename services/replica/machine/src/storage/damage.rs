@@ -39,13 +39,12 @@ use proto::v1::room_event;
 use rusqlite::{Connection, OpenFlags, OptionalExtension as _, Row, params};
 use sha2::{Digest as _, Sha256};
 
-use crate::Error;
-use crate::error::StorageError;
-use crate::ids::EventId;
+use crate::features::threads;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::EventId;
 use crate::storage::durable::with_suffix;
-use crate::storage::event_rows;
 use crate::storage::tables::TABLES;
-use crate::storage::{checksum, schema};
+use crate::storage::{checksum, event_rows, schema};
 
 /// Tables whose size does not depend on the number of messages.
 const SMALL_TABLES: [&str; 6] = ["applied", "nodes", "rooms", "watched", "settings", "jobs"];
@@ -220,7 +219,7 @@ pub(crate) fn check_as_at_start(connection: &Connection, path: &Path) -> Result<
     // The file without its WAL can be read only before any connection is open.
     check_at_open(connection, path, None)?;
     check_all(connection, path)?;
-    crate::commands::threads::require_true_news(connection).map_err(|error| error.at("check", path))
+    threads::commands::require_true_news(connection).map_err(|error| error.at("check", path))
 }
 
 /// Every check: [`check_as_at_start`], and a whole pass of the background check.

@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 
 use sha2::{Digest as _, Sha256};
 
-use crate::{Error, limits};
+use crate::limits;
+use crate::model::error::Error;
 
 /// Appends to the file's name: `state.db` and `-wal` give `state.db-wal`.
 pub(crate) fn with_suffix(path: &Path, suffix: &str) -> PathBuf {

@@ -5,7 +5,7 @@ use prost::Message;
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, Params};
 
-use crate::error::StorageError;
+use crate::model::error::StorageError;
 
 /// The message in the first column of a query; `None` if the query finds no row.
 pub(crate) fn read<M: Message + Default>(

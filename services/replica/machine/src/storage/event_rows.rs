@@ -13,8 +13,8 @@ use proto::v1::{RoomEvent, UserEvent, room_event};
 use rusqlite::types::ValueRef;
 use rusqlite::{Row, Statement, params_from_iter};
 
-use crate::error::StorageError;
-use crate::ids::{EventId, from_sql};
+use crate::model::error::StorageError;
+use crate::model::ids::{EventId, from_sql};
 use crate::storage::{checksum, event_kind};
 
 /// The columns that [`room_event()`] reads. A LEFT JOIN, so that SQLite starts with the events and

@@ -14,9 +14,10 @@ use std::path::{Path, PathBuf};
 
 use rusqlite::Connection;
 
+use crate::limits;
+use crate::model::error::Error;
 use crate::storage::checkpoint::{checkpoint, count_frames, sync};
 use crate::storage::open;
-use crate::{Error, limits};
 
 /// A connection that syncs and checkpoints, and writes no rows.
 #[derive(Debug)]

@@ -3,8 +3,8 @@
 use proto::v1::{RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
-use crate::error::StorageError;
-use crate::ids::{RoomId, Seq, from_sql};
+use crate::model::error::StorageError;
+use crate::model::ids::{RoomId, Seq, from_sql};
 use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
 

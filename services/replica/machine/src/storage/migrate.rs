@@ -16,11 +16,11 @@ use prost::Message as _;
 use proto::v1::{ProfileDetails, Status, TeamSettings};
 use rusqlite::{Connection, TransactionBehavior, params};
 
-use crate::error::StorageError;
-use crate::ids::from_sql;
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::from_sql;
 use crate::storage::schema;
 use crate::storage::sql::Sql as _;
-use crate::{Error, limits};
 
 /// Removes the indexes of the event tables of format 7.
 const DROP_EVENT_INDEXES_7: &str = "

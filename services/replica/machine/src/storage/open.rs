@@ -8,8 +8,9 @@ use std::time::Duration;
 use rusqlite::hooks::Wal;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 
+use crate::limits;
+use crate::model::error::Error;
 use crate::storage::{condemned, damage, migrate, schema, wal_rewrite};
-use crate::{Error, limits};
 
 /// Opens the file for its only writer. Creates it if it is missing or empty, and migrates an older
 /// format.

@@ -9,11 +9,11 @@ use paxos::ids::{Slot, Timestamp};
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, params_from_iter};
 
-use crate::applied::Applied;
-use crate::error::StorageError;
-use crate::ids::from_sql;
+use crate::limits;
+use crate::model::applied::Applied;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::from_sql;
 use crate::storage::checksum;
-use crate::{Error, limits};
 
 /// Also documents every table and column.
 pub(crate) const SCHEMA: &str = include_str!("schema.sql");

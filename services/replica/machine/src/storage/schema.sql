@@ -43,7 +43,7 @@ CREATE TABLE nodes (
 ) STRICT;
 
 -- The voters as the cluster room last reported them, so that it reports each change once
--- (cluster_events.rs). Empty until its first event.
+-- (cluster/events.rs). Empty until its first event.
 CREATE TABLE watched (
     node        INTEGER PRIMARY KEY,
     silent_slot INTEGER NOT NULL -- of the event that reported it as unreachable; 0 if it is reachable
@@ -118,7 +118,7 @@ CREATE TABLE token_parents (
 
 CREATE INDEX tokens_by_parent ON token_parents (parent);
 
--- Sessions of devices (sign_in/terms.rs). Times are milliseconds since 1970. Filled from batch version
+-- Sessions of devices (sessions/terms.rs). Times are milliseconds since 1970. Filled from batch version
 -- 12 on, as are the next six tables.
 CREATE TABLE session_terms (
     token_hash   BLOB    PRIMARY KEY CHECK (length(token_hash) = 32), -- as in `sessions`
@@ -263,7 +263,7 @@ CREATE TABLE group_members (
     PRIMARY KEY (user_group, user)
 ) STRICT, WITHOUT ROWID;
 
--- Messages that have called several members by `@here` or a group (calls.rs).
+-- Messages that have called several members by `@here` or a group (mentions/audience.rs).
 CREATE TABLE message_calls (
     room  INTEGER NOT NULL,
     seq   INTEGER NOT NULL,
@@ -284,7 +284,7 @@ CREATE TABLE producer_sessions (
 CREATE INDEX producer_sessions_by_author ON producer_sessions (author, id);
 
 -- Rooms. Never deleted, for the same reasons as accounts, but archived. The cluster room has the id
--- 2^32 - 1, and every account is in it without a row in `members` (cluster_events.rs). `head`,
+-- 2^32 - 1, and every account is in it without a row in `members` (cluster/events.rs). `head`,
 -- `messages` and `members` are stored because most reads need them. They are written once per
 -- transaction, not once per message.
 CREATE TABLE rooms (
@@ -322,7 +322,7 @@ CREATE TABLE read_markers (
     PRIMARY KEY (user, room)
 ) STRICT, WITHOUT ROWID;
 
--- Which members follow a thread, and how far they have read it (commands/threads.rs). Filled from
+-- Which members follow a thread, and how far they have read it (features/threads/commands.rs). Filled from
 -- batch version 12 on.
 CREATE TABLE thread_markers (
     user      INTEGER NOT NULL,
@@ -590,7 +590,7 @@ CREATE TABLE texts_to_forget (
 ) STRICT, WITHOUT ROWID;
 
 -- Recent slots that deleted a text without an event, such as a scheduled message. Replicas wipe their
--- logs up to these slots (queries/deletions.rs).
+-- logs up to these slots (features/messages/deletions.rs).
 CREATE TABLE discarded_texts (
     slot  INTEGER PRIMARY KEY,
     at_ms INTEGER NOT NULL
@@ -675,7 +675,7 @@ CREATE TABLE file_chunks (
     PRIMARY KEY (file, start)
 ) STRICT, WITHOUT ROWID;
 
--- Custom emoji (pictures.rs).
+-- Custom emoji (emoji.rs).
 CREATE TABLE emoji (
     name       TEXT    PRIMARY KEY, -- without colons
     file       INTEGER NOT NULL,
@@ -707,7 +707,7 @@ CREATE TABLE file_usage (
     bytes INTEGER NOT NULL
 ) STRICT;
 
--- The people, rooms and pictures that imports have brought (commands/import.rs).
+-- The people, rooms and pictures that imports have brought (features/transfer/commands.rs).
 CREATE TABLE imported_names (
     source_key TEXT    PRIMARY KEY,
     kind       INTEGER NOT NULL, -- 1 a new account, 2 one that existed, 3 a room, 4 a picture,
@@ -727,7 +727,7 @@ CREATE TABLE imported_entries (
     PRIMARY KEY (room, source_key)
 ) STRICT, WITHOUT ROWID;
 
--- Consecutive imported events whose messages are in the order of their times (import/runs.rs).
+-- Consecutive imported events whose messages are in the order of their times (import_runs.rs).
 CREATE TABLE imported_runs (
     room      INTEGER NOT NULL,
     first_seq INTEGER NOT NULL,

@@ -22,7 +22,7 @@ use std::time::Duration;
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 
-use crate::Error;
+use crate::model::error::Error;
 use crate::storage::checkpoint;
 use crate::storage::durable::{replace, with_suffix};
 

@@ -1,6 +1,7 @@
 //! Tests of the state machine through its public interface, on real files.
 //!
-//! The folders follow those of `src`. `support` builds logs and commands.
+//! The folders follow those of `src`. `commands` tests what applies to the commands of all features,
+//! and `support` builds logs and commands.
 
 #![allow(
     clippy::unwrap_used,
@@ -19,38 +20,47 @@ mod apply {
 }
 
 mod commands {
+    mod limits;
+    mod names;
+    mod permissions;
+    mod refusals;
+    mod rules;
+}
+
+mod features {
     mod accounts;
+    mod activity;
     mod audit;
-    mod blocks;
-    mod calls;
-    mod cluster_events;
-    mod epochs;
-    mod erased_accounts;
+    mod bots;
+    mod emoji_and_photos;
     mod files;
     mod groups;
-    mod import;
-    mod invitation_terms;
     mod invitations;
     mod jobs;
     mod later;
-    mod limits;
     mod link_previews;
+    mod mentions;
     mod messages;
-    mod names;
-    mod nodes;
     mod notifications;
-    mod permissions;
-    mod pictures;
     mod producers;
     mod read_markers;
-    mod refusals;
     mod retention;
     mod rooms;
-    mod rules;
     mod settings;
-    mod streams;
-    mod team;
     mod threads;
+    mod transfer;
+
+    mod cluster {
+        mod epochs;
+        mod events;
+        mod nodes;
+    }
+
+    mod sessions {
+        pub(crate) mod revocation;
+        pub(crate) mod terms;
+        mod token_parents;
+    }
 
     mod sign_in {
         mod factors;
@@ -60,28 +70,16 @@ mod commands {
         mod proofs;
         mod providers;
         mod recovery;
-        mod revocation;
-        mod terms;
     }
 
-    mod integrations {
-        mod bots;
-        mod hooks;
-        mod outgoing_hooks;
+    mod webhooks {
+        mod incoming;
+        mod outgoing;
         mod rights;
-        mod token_parents;
-        mod tokens;
     }
 }
 
-mod queries {
-    mod activity;
-    mod messages;
-    mod news;
-    mod reader;
-    mod storage;
-}
-
+mod reader;
 mod search;
 
 mod snapshot {

@@ -9,13 +9,12 @@ use proto::v1::{
 };
 use rusqlite::{Connection, Row};
 
-use crate::commands::notifications::room_settings;
-use crate::error::StorageError;
-use crate::ids::{EventId, from_sql};
-use crate::room_kind;
-use crate::storage::checksum;
+use crate::features::rooms::room_settings;
+use crate::model::error::StorageError;
+use crate::model::ids::{EventId, from_sql};
+use crate::model::room_kind;
 use crate::storage::event_kind::{room_event_kind, user_event_kind};
-use crate::storage::event_rows;
+use crate::storage::{checksum, event_rows};
 
 /// Moves the first events of rooms, at most `limit`, and returns their number.
 pub(super) fn move_room_events(connection: &Connection, limit: i64) -> Result<usize, StorageError> {

@@ -59,7 +59,7 @@ fn commands(log: &Log) -> Vec<Vec<Command>> {
 }
 
 /// A message of history with its first text, and other events without mentions. The later changes
-/// are compared in tests/suite/commands/messages.rs.
+/// are compared in tests/suite/features/messages.rs.
 fn as_written(event: &RoomEvent, emitted: &[RoomEvent]) -> RoomEvent {
     let mut event = event.clone();
     let first = emitted[event.seq as usize - 1].kind.clone();

@@ -347,9 +347,9 @@ fn enforces_permissions_in_the_workspace() {
     let named: BTreeSet<_> = tables.filter_map(|row| row.split(':').next()).collect();
     let mut missing = all_commands();
     missing.retain(|command| !named.contains(command));
-    // Needs a file of the account: tests/suite/commands/files.rs.
+    // Needs a file of the account: tests/suite/features/files.rs.
     assert!(missing.remove("append_file"));
-    // These need a reminder or a scheduled message of the account: tests/suite/commands/later.rs.
+    // These need a reminder or a scheduled message of the account: tests/suite/features/later.rs.
     for command in [
         "move_reminder",
         "change_scheduled",
@@ -358,7 +358,7 @@ fn enforces_permissions_in_the_workspace() {
     ] {
         assert!(missing.remove(command));
     }
-    // The same: tests/suite/commands/pictures.rs.
+    // The same: tests/suite/features/emoji_and_photos.rs.
     assert!(missing.remove("add_emoji"));
     // It cannot be undone, so the next test has new accounts for each cell.
     assert!(missing.remove("erase_account"));

@@ -1,0 +1,52 @@
+//! Answers the queries that span all rooms of a user: search, mentions and threads.
+
+use proto::v1 as pb;
+
+use crate::limits::SEARCH_HITS_MAX;
+use crate::model::ids::UserId;
+use crate::query::{QueryError, optional, page_limit};
+use crate::search::Search;
+use crate::shared::reader::Reader;
+
+pub(crate) fn search(
+    reader: &mut Reader,
+    request: pb::SearchRequest,
+) -> Result<pb::SearchResponse, QueryError> {
+    let limit = page_limit(request.limit, SEARCH_HITS_MAX)?;
+    let given = |name: String| (!name.is_empty()).then_some(name);
+    let search = Search {
+        words: request.words,
+        has_file: request.has_file,
+        without: request.without,
+        from: given(request.from),
+        in_room: given(request.in_room),
+        before_ms: optional(request.before_ms),
+        after_ms: optional(request.after_ms),
+        cursor: optional(request.cursor),
+    };
+    let page = reader.search(UserId(request.user), &search, limit)?;
+    Ok(pb::SearchResponse {
+        hits: page.hits,
+        next: page.next.unwrap_or(0),
+        indexed: page.indexed.0,
+        applied: page.applied.0,
+    })
+}
+
+pub(crate) fn mentions(
+    reader: &mut Reader,
+    request: &pb::ListMentionsRequest,
+) -> Result<pb::ListMentionsResponse, QueryError> {
+    let limit = page_limit(request.limit, SEARCH_HITS_MAX)?;
+    let (user, cursor) = (UserId(request.user), optional(request.cursor));
+    Ok(reader.mentions(user, cursor, limit)?.value)
+}
+
+pub(crate) fn threads(
+    reader: &mut Reader,
+    request: &pb::ListThreadsRequest,
+) -> Result<pb::ListThreadsResponse, QueryError> {
+    let limit = page_limit(request.limit, SEARCH_HITS_MAX)?;
+    let (user, cursor) = (UserId(request.user), optional(request.cursor));
+    Ok(reader.threads(user, cursor, limit)?.value)
+}

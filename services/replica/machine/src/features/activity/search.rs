@@ -1,0 +1,45 @@
+//! Search on behalf of a user. The index is in search/.
+
+use paxos::ids::Slot;
+
+use crate::model::error::Error;
+use crate::model::ids::UserId;
+use crate::permissions::{Read, reader_role};
+use crate::search::{Hits, Search, Searcher};
+use crate::shared::reader::Reader;
+
+impl Reader {
+    /// The matching messages in the user's rooms, the newest first; at most `limit` and
+    /// [`crate::limits::SEARCH_HITS_MAX`].
+    pub fn search(&mut self, user: UserId, request: &Search, limit: usize) -> Result<Hits, Error> {
+        let role = self.read(|connection| reader_role(connection, user, Read::Search))?;
+        if role.value.is_none() {
+            return Ok(Hits {
+                hits: Vec::new(),
+                next: None,
+                indexed: role.applied,
+                applied: role.applied,
+            });
+        }
+        if self.searcher.is_none() {
+            self.searcher = Searcher::open(&self.path, &self.interrupter)?;
+        }
+        let Some(mut searcher) = self.searcher.take() else {
+            // There is no index yet.
+            let applied = self.applied()?;
+            return Ok(Hits {
+                hits: Vec::new(),
+                next: None,
+                indexed: Slot::GENESIS,
+                applied,
+            });
+        };
+        let hits = searcher.search(user, request, limit)?;
+        // An index that is behind may have been replaced by a new file. The next search opens it
+        // again.
+        if hits.indexed >= hits.applied {
+            self.searcher = Some(searcher);
+        }
+        Ok(hits)
+    }
+}

@@ -1,0 +1,6 @@
+//! The audit log.
+
+mod log;
+mod queries;
+
+pub(crate) use log::{about, in_room};

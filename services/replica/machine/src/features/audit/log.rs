@@ -1,0 +1,79 @@
+//! The audit log: who changed accounts, rights and integrations, and from where.
+//!
+//! Must hold: an entry is written with its change. Entries are deleted after a year. Tests:
+//! tests/suite/features/audit.rs.
+
+use prost::Message as _;
+use proto::v1::{AuditAction, AuditRecord};
+use rusqlite::params;
+
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{EventId, RoomId, UserId, to_sql};
+use crate::model::rules::Rule;
+use crate::shared::context::Context;
+use crate::storage::sql::Sql as _;
+
+impl Context<'_> {
+    /// Adds the entry about the current command. It replaces that of an inner command.
+    pub(crate) fn record(
+        &self,
+        author: UserId,
+        action: AuditAction,
+        about: AuditRecord,
+    ) -> Result<(), StorageError> {
+        self.record_numbered(0, author, action, about)
+    }
+
+    /// Adds one of several entries of the current command. `number` is below
+    /// [`limits::COMMAND_EFFECTS_MAX`], so the id fits into the slot like that of an event.
+    pub(crate) fn record_numbered(
+        &self,
+        number: usize,
+        author: UserId,
+        action: AuditAction,
+        about: AuditRecord,
+    ) -> Result<(), StorageError> {
+        if !self.rules.has(Rule::AUDIT_LOG) {
+            return Ok(());
+        }
+        let record = AuditRecord {
+            action: action.into(),
+            address: self.address.clone(),
+            ..about
+        };
+        let ordinal = number * paxos::limits::BATCH_COMMANDS_MAX + self.index;
+        let id = EventId::new(self.slot, ordinal as u64);
+        let id = id.ok_or(Error::Unnumberable { slot: self.slot })?;
+        self.connection.run(
+            "INSERT OR REPLACE INTO audit (id, at_ms, author, record) VALUES (?1, ?2, ?3, ?4)",
+            params![
+                id.to_sql(),
+                to_sql(self.timestamp.0),
+                author,
+                record.encode_to_vec()
+            ],
+        )?;
+        let kept_from = self.timestamp.0.saturating_sub(limits::AUDIT_KEPT_MS);
+        self.connection.run(
+            "DELETE FROM audit WHERE at_ms < ?1
+             AND id IN (SELECT id FROM audit ORDER BY id LIMIT ?2)",
+            [to_sql(kept_from), limits::AUDIT_DELETED_PER_ENTRY],
+        )?;
+        Ok(())
+    }
+}
+
+pub(crate) fn about(user: UserId) -> AuditRecord {
+    AuditRecord {
+        user: user.0,
+        ..AuditRecord::default()
+    }
+}
+
+pub(crate) fn in_room(room: RoomId) -> AuditRecord {
+    AuditRecord {
+        room: room.0,
+        ..AuditRecord::default()
+    }
+}

@@ -1,0 +1,73 @@
+//! The audit log, as admins read it.
+
+use proto::v1::{AuditEntry, AuditRecord};
+use rusqlite::{Connection, params};
+
+use crate::limits;
+use crate::model::error::Error;
+use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
+use crate::permissions::{Read, reader_role};
+use crate::shared::reader::{Reader, View};
+use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
+
+impl Reader {
+    /// Entries below the id `before`, the newest first; 0 for all. `None` if `caller` has no permission to see
+    /// them.
+    pub fn audit(
+        &mut self,
+        caller: UserId,
+        before: u64,
+        limit: usize,
+    ) -> Result<View<Option<Vec<AuditEntry>>>, Error> {
+        self.read(|connection| {
+            if reader_role(connection, caller, Read::Audit)?.is_none() {
+                return Ok(None);
+            }
+            let before = if before == 0 {
+                i64::MAX
+            } else {
+                to_sql_saturating(before)
+            };
+            let limit = limit.min(limits::AUDIT_LISTED_MAX) as i64;
+            let mut statement = connection.prepare_cached(
+                "SELECT e.id, e.at_ms, e.author, ifnull(a.name, ''), e.record
+                 FROM audit e LEFT JOIN accounts a ON a.id = e.author
+                 WHERE e.id < ?1 ORDER BY e.id DESC LIMIT ?2",
+            )?;
+            let mut rows = statement.query([before, limit])?;
+            let mut entries = Vec::new();
+            while let Some(row) = rows.next()? {
+                let record: AuditRecord = encoded::decode(row.get_ref(4)?)?;
+                let mut entry = AuditEntry {
+                    id: from_sql(row.get(0)?),
+                    timestamp_ms: from_sql(row.get(1)?),
+                    author: from_sql(row.get(2)?),
+                    author_name: row.get(3)?,
+                    ..AuditEntry::default()
+                };
+                name_subjects(connection, caller, &mut entry, &record)?;
+                entry.record = Some(record);
+                entries.push(entry);
+            }
+            Ok(Some(entries))
+        })
+    }
+}
+
+/// Admins do not learn the names of private rooms that they are not in.
+fn name_subjects(
+    connection: &Connection,
+    caller: UserId,
+    entry: &mut AuditEntry,
+    record: &AuditRecord,
+) -> rusqlite::Result<()> {
+    (entry.user_name, entry.room_name) = connection.row(
+        "SELECT ifnull((SELECT name FROM accounts WHERE id = ?1), ''),
+                ifnull((SELECT name FROM rooms r WHERE r.id = ?2 AND (r.kind = 1 OR EXISTS
+                          (SELECT 1 FROM members WHERE room = ?2 AND user = ?3))), '')",
+        params![to_sql(record.user), to_sql(record.room), caller],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
+    Ok(())
+}

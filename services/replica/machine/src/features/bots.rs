@@ -1,0 +1,8 @@
+//! Bots that use Slack's API: their settings, slash commands and the events that they receive.
+
+mod commands;
+mod linked;
+mod messages;
+mod news;
+mod queries;
+mod times;

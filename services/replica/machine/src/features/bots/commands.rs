@@ -1,0 +1,228 @@
+//! Bots that connect with a socket: their settings, and what gateways record for them.
+//!
+//! Must hold: a bot's position never moves back, and never passes an event that does not exist yet. No
+//! two usable slash commands have the same name. Tests: tests/suite/features/bots.rs.
+
+use prost::Message as _;
+use proto::v1::record_bot::Step;
+use proto::v1::{
+    AuditAction, BotCommand, BotEventKind, BotProgress, BotState, BotTicket, BotTrouble,
+    ConfigureBot, OpenBotSocket, RecordBot, bot_trouble,
+};
+use rusqlite::{Connection, params};
+
+use crate::features::audit;
+use crate::features::webhooks::outgoing::require_slash_command;
+use crate::limits;
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{UserId, from_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::rules::{Rule, Rules};
+use crate::permissions::programs::is_bot_with_token;
+use crate::shared::context::{Answer, Context};
+use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
+
+/// The defaults for an account without a row.
+pub(crate) fn state(connection: &Connection, bot: UserId) -> Result<BotState, StorageError> {
+    let query = "SELECT state FROM bots WHERE user = ?1";
+    Ok(encoded::read(connection, query, [bot])?.unwrap_or_default())
+}
+
+/// All rows by id, also those of bots that cannot connect any more.
+pub(crate) fn all(connection: &Connection) -> Result<Vec<(UserId, BotState)>, StorageError> {
+    let mut statement = connection.prepare_cached("SELECT user, state FROM bots ORDER BY user")?;
+    let (mut found, mut bots) = (statement.query([])?, Vec::new());
+    while let Some(row) = found.next()? {
+        let bot = UserId(from_sql(row.get(0)?));
+        bots.push((bot, encoded::decode(row.get_ref(1)?)?));
+    }
+    Ok(bots)
+}
+
+/// The `eid` of the newest event of all rooms, but never 0, which stands for no position. It is not the
+/// end of the newest slot, or each record of a position would make a new one.
+pub(crate) fn newest_position(connection: &Connection) -> rusqlite::Result<u64> {
+    let newest = connection.value("SELECT ifnull(max(eid), 1) FROM events", [])?;
+    Ok(from_sql(newest))
+}
+
+impl Context<'_> {
+    pub(crate) fn configure_bot(
+        &mut self,
+        author: UserId,
+        command: ConfigureBot,
+    ) -> Result<Answer, CommandError> {
+        let commands = sorted_commands(command.commands)?;
+        let without_events = sorted_kinds(command.without_events)?;
+        self.require_role(author, None)?;
+        let bot = UserId(command.bot);
+        if !is_bot_with_token(self.connection, bot, self.timestamp.0)? {
+            return Err(CommandRefusal::NoSuchBot.into());
+        }
+        let names: Vec<&str> = commands.iter().map(|one| one.name.as_str()).collect();
+        self.claim_command_names(&names, Some(bot))?;
+        let mut state = BotState {
+            commands,
+            without_events,
+            ..state(self.connection, bot)?
+        };
+        if command.clear_reports {
+            state.unknown_methods.clear();
+            state.troubles.clear();
+        }
+        self.store_bot(bot, &state)?;
+        self.record(author, AuditAction::BotConfigured, audit::about(bot))?;
+        Ok(Answer::done())
+    }
+
+    /// Refuses names that a slash command or a bot other than `owner` uses. Those who cannot use them any
+    /// more lose them, because they could return. So this is the last check of a command.
+    pub(crate) fn claim_command_names(
+        &self,
+        names: &[&str],
+        owner: Option<UserId>,
+    ) -> Result<(), CommandError> {
+        let is_claimed = |command: &BotCommand| names.contains(&command.name.as_str());
+        let mut holders = all(self.connection)?;
+        holders.retain(|(bot, state)| Some(*bot) != owner && state.commands.iter().any(is_claimed));
+        for (bot, _) in &holders {
+            if is_bot_with_token(self.connection, *bot, self.timestamp.0)? {
+                return Err(CommandRefusal::SlashCommandTaken.into());
+            }
+        }
+        for name in names {
+            if self.hook_holds_command(name)? {
+                return Err(CommandRefusal::SlashCommandTaken.into());
+            }
+        }
+        for (bot, mut state) in holders {
+            state.commands.retain(|command| !is_claimed(command));
+            self.store_bot(bot, &state)?;
+        }
+        for name in names {
+            self.connection
+                .run("DELETE FROM outgoing_hooks WHERE command = ?1", [name])?;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn record_bot(
+        &mut self,
+        author: UserId,
+        command: RecordBot,
+    ) -> Result<Answer, CommandError> {
+        let step = command.step.filter(|step| is_valid_step(step, self.rules));
+        let step = step.ok_or(CommandRefusal::BotStepInvalid)?;
+        self.require_role(author, None)?;
+        let before = state(self.connection, author)?;
+        let (mut state, now_ms) = (before.clone(), self.timestamp.0);
+        state.tickets.retain(|ticket| ticket.until_ms > now_ms);
+        match step {
+            Step::Ticket(hash) => {
+                state.tickets.retain(|ticket| ticket.hash != hash);
+                let until_ms = now_ms.saturating_add(limits::BOT_TICKET_MS);
+                state.tickets.push(BotTicket { hash, until_ms });
+                keep_newest(&mut state.tickets, limits::BOT_TICKETS_MAX);
+            }
+            Step::Open(open) => self.open_socket(&mut state, &open)?,
+            Step::TakeOver(socket) => state.holder = socket,
+            Step::Progress(progress) => self.advance_bot(&mut state, progress)?,
+            Step::UnknownMethod(name) => {
+                state.unknown_methods.retain(|known| *known != name);
+                state.unknown_methods.push(name);
+                keep_newest(&mut state.unknown_methods, limits::BOT_UNKNOWN_METHODS_MAX);
+            }
+            Step::Trouble(BotTrouble { kind, .. }) => {
+                state.troubles.retain(|known| known.kind != kind);
+                let at_ms = now_ms;
+                state.troubles.push(BotTrouble { kind, at_ms });
+                state.troubles.sort_by_key(|trouble| trouble.kind);
+            }
+        }
+        // The sockets that stand by, and the one that is replaced, learn it in this way.
+        self.jobs_changed |= state.holder != before.holder;
+        if state != before {
+            self.store_bot(author, &state)?;
+        }
+        Ok(Answer::done())
+    }
+
+    fn open_socket(&self, state: &mut BotState, open: &OpenBotSocket) -> Result<(), CommandError> {
+        let ticket = state.tickets.iter().position(|one| one.hash == open.ticket);
+        state
+            .tickets
+            .remove(ticket.ok_or(CommandRefusal::BotTicketUnknown)?);
+        (state.holder, state.opened_ms) = (open.socket, self.timestamp.0);
+        if state.position == 0 {
+            state.position = newest_position(self.connection)?;
+        }
+        Ok(())
+    }
+
+    fn advance_bot(&self, state: &mut BotState, progress: BotProgress) -> rusqlite::Result<()> {
+        // Only the first socket decides where the events of a bot begin.
+        if state.position > 0 {
+            let reached = progress.position.min(newest_position(self.connection)?);
+            state.position = state.position.max(reached);
+        }
+        if progress.closed == state.holder {
+            state.holder = 0;
+        }
+        Ok(())
+    }
+
+    fn store_bot(&self, bot: UserId, state: &BotState) -> rusqlite::Result<()> {
+        self.connection.run(
+            "INSERT OR REPLACE INTO bots (user, state) VALUES (?1, ?2)",
+            params![bot, state.encode_to_vec()],
+        )
+    }
+}
+
+fn sorted_commands(mut commands: Vec<BotCommand>) -> Result<Vec<BotCommand>, CommandRefusal> {
+    for command in &commands {
+        if command.name.is_empty() {
+            return Err(CommandRefusal::SlashCommandInvalid);
+        }
+        require_slash_command(&command.name, &command.description)?;
+    }
+    let count = commands.len();
+    commands.sort_by(|one, other| one.name.cmp(&other.name));
+    commands.dedup_by(|one, other| one.name == other.name);
+    if count > limits::BOT_COMMANDS_MAX || commands.len() < count {
+        return Err(CommandRefusal::BotCommandsInvalid);
+    }
+    Ok(commands)
+}
+
+/// Kinds are checked by a range, here and for troubles, so that a new one changes nothing without a rule.
+fn sorted_kinds(mut kinds: Vec<i32>) -> Result<Vec<i32>, CommandRefusal> {
+    let known = BotEventKind::Message as i32..=BotEventKind::Member as i32;
+    if !kinds.iter().all(|kind| known.contains(kind)) {
+        return Err(CommandRefusal::BotEventKindUnknown);
+    }
+    kinds.sort_unstable();
+    kinds.dedup();
+    Ok(kinds)
+}
+
+fn is_valid_step(step: &Step, rules: Rules) -> bool {
+    use bot_trouble::Kind::{AmbiguousName, Floods, MissedEvents};
+    match step {
+        Step::Ticket(hash) => hash.len() == limits::TOKEN_HASH_BYTES,
+        Step::Open(OpenBotSocket { socket, .. }) | Step::TakeOver(socket) => *socket != 0,
+        Step::Progress(_) => true,
+        Step::UnknownMethod(name) => {
+            let is_letter = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_');
+            (1..=limits::BOT_METHOD_BYTES_MAX).contains(&name.len()) && name.chars().all(is_letter)
+        }
+        Step::Trouble(trouble) if trouble.kind() == AmbiguousName => rules.has(Rule::EXACT_NAMES),
+        Step::Trouble(trouble) => (Floods as i32..=MissedEvents as i32).contains(&trouble.kind),
+    }
+}
+
+/// The newest is last.
+fn keep_newest<T>(list: &mut Vec<T>, most: usize) {
+    list.drain(..list.len().saturating_sub(most));
+}

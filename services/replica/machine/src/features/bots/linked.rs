@@ -1,0 +1,142 @@
+//! Adds to an event what it refers to, so that a gateway can translate it without further reads.
+
+use paxos::ids::Slot;
+use proto::v1::{LinkedEvent, MentionSpan, RoomEvent, mention_span, room_event};
+use rusqlite::{Connection, params};
+
+use crate::features::mentions::parse::{Mention, Mentionable};
+use crate::features::messages::message_states;
+use crate::model::error::StorageError;
+use crate::model::ids::{EventId, RoomId, Seq, UserId, from_sql};
+use crate::model::roles::Role;
+use crate::model::rules::Rules;
+use crate::permissions::share_a_room;
+use crate::storage::lookup;
+use crate::storage::sql::Sql as _;
+
+/// An event that another row refers to, as it was written.
+pub(super) fn known_event(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> Result<RoomEvent, StorageError> {
+    lookup::event_at(connection, room, seq)?
+        .ok_or_else(|| StorageError::Damaged(format!("the event {} of {room} is missing", seq.0)))
+}
+
+/// A message in its present state.
+pub(super) fn current(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> Result<LinkedEvent, StorageError> {
+    let mut event = known_event(connection, room, seq)?;
+    message_states::add_current_state(connection, &mut event)?;
+    let state = match &event.kind {
+        Some(room_event::Kind::Message(message)) => message.state.as_ref(),
+        _ => None,
+    };
+    let (edit, replies) = state.map_or((0, 0), |state| (state.edited_seq, state.replies));
+    let written = match edit {
+        0 => event.slot,
+        edit => known_event(connection, room, Seq(edit))?.slot,
+    };
+    let mut linked = link(connection, event, Slot(written))?;
+    if replies > 0 {
+        (linked.last_reply_seq, linked.last_reply_ms) = connection.row(
+            "SELECT e.seq, e.ts FROM message_states s
+             CROSS JOIN events e ON e.room = s.room AND e.seq = s.last_reply
+             WHERE s.room = ?1 AND s.seq = ?2",
+            params![room, seq],
+            |row| Ok((from_sql(row.get(0)?), from_sql(row.get(1)?))),
+        )?;
+    }
+    Ok(linked)
+}
+
+/// `written`: the slot of the event's text. It can mention only accounts that existed before.
+pub(super) fn link(
+    connection: &Connection,
+    event: RoomEvent,
+    written: Slot,
+) -> Result<LinkedEvent, StorageError> {
+    let author = UserId(event.author);
+    let role = role_of(connection, author)?;
+    let (body, reply_to) = match &event.kind {
+        Some(room_event::Kind::Message(message)) => (message.body.as_str(), message.reply_to),
+        Some(room_event::Kind::Edited(edited)) => (edited.body.as_str(), 0),
+        _ => ("", 0),
+    };
+    let mentionable = Mentionable {
+        connection,
+        event: EventId::last_of(written),
+        only_shared_with: (!role.is_some_and(Role::is_insider)).then_some(author),
+        rules: Rules::CURRENT,
+    };
+    let mentions = spans(&mentionable, body)?;
+    let (thread_ms, thread_author) = match reply_to {
+        0 => (0, 0),
+        root => connection.row(
+            "SELECT ts, author FROM events WHERE room = ?1 AND seq = ?2",
+            params![RoomId(event.room), Seq(root)],
+            |row| Ok((from_sql(row.get(0)?), from_sql(row.get(1)?))),
+        )?,
+    };
+    Ok(LinkedEvent {
+        event: Some(event),
+        mentions,
+        by_bot: role == Some(Role::Bot),
+        thread_ms,
+        thread_author,
+        ..LinkedEvent::default()
+    })
+}
+
+/// Removes the mentions in a bot's message that name accounts `reader` cannot see. The reader may have
+/// written the text, as with a reminder, and must not learn who shares a room with the bot.
+pub(super) fn hide_unseen_mentions(
+    connection: &Connection,
+    reader: UserId,
+    linked: &mut LinkedEvent,
+) -> rusqlite::Result<()> {
+    if !linked.by_bot || linked.mentions.is_empty() {
+        return Ok(());
+    }
+    if role_of(connection, reader)?.is_some_and(Role::is_insider) {
+        return Ok(());
+    }
+    for span in std::mem::take(&mut linked.mentions) {
+        let is_visible = match span.of {
+            Some(mention_span::Of::User(user)) => share_a_room(connection, reader, UserId(user))?,
+            _ => true,
+        };
+        linked.mentions.extend(is_visible.then_some(span));
+    }
+    Ok(())
+}
+
+fn role_of(connection: &Connection, user: UserId) -> rusqlite::Result<Option<Role>> {
+    let role = connection.find_value("SELECT role FROM accounts WHERE id = ?1", [user])?;
+    Ok(role.and_then(Role::from_number))
+}
+
+fn spans(mentionable: &Mentionable<'_>, body: &str) -> rusqlite::Result<Vec<MentionSpan>> {
+    if !body.contains('@') {
+        return Ok(Vec::new());
+    }
+    let found = mentionable.spans(body)?.into_iter();
+    let spans = found.filter_map(|(span, mention)| {
+        let of = match mention {
+            Mention::Account(user) => mention_span::Of::User(user),
+            Mention::Room => mention_span::Of::Room(true),
+            Mention::Here => mention_span::Of::Here(true),
+            Mention::Group(_) => return None,
+        };
+        Some(MentionSpan {
+            start: u32::try_from(span.start).ok()?,
+            end: u32::try_from(span.end).ok()?,
+            of: Some(of),
+        })
+    });
+    Ok(spans.collect())
+}

@@ -1,0 +1,244 @@
+//! Pages of a room's messages as Slack's API lists them: by time, and without other events.
+//!
+//! Must hold: the pages of a list have each of its messages once. A page examines a bounded number of
+//! messages, so it can be short or empty although a further one exists.
+
+use prost::Message as _;
+use proto::v1::read_messages_request::Which;
+use proto::v1::{MessageKey, ReadMessagesRequest, ReadMessagesResponse, room_event};
+use rusqlite::{Connection, params};
+
+use crate::features::bots::times::{Bound, Period, Place};
+use crate::features::bots::{linked, times};
+use crate::features::messages::streams;
+use crate::features::rooms;
+use crate::limits;
+use crate::model::error::StorageError;
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
+use crate::model::room_kind;
+use crate::query::{QueryError, page_limit};
+use crate::shared::reader::{Caller, Reader};
+use crate::storage::sql::Sql as _;
+use crate::storage::{event_rows, import_runs};
+
+impl Reader {
+    /// As `ReadMessagesRequest` describes it.
+    pub fn messages(
+        &mut self,
+        request: &ReadMessagesRequest,
+    ) -> Result<ReadMessagesResponse, QueryError> {
+        let (which, limit) = validate(request)?;
+        let (user, room) = (UserId(request.user), RoomId(request.room));
+        let view = self.read(|connection| {
+            let head = match rooms::queries::readable_head(connection, Caller::User(user), room)? {
+                Ok(head) => head,
+                Err(refusal) => return Ok(Err(refusal.into())),
+            };
+            let bound = |bound| Bound::of(connection, (room, head), bound);
+            let period = Period {
+                oldest: request.oldest.map(bound).transpose()?,
+                latest: request.latest.map(bound).transpose()?,
+                inclusive: request.inclusive,
+            };
+            let mut page = Page::new(connection, room, limit)?;
+            // No `seq` is higher, and a cursor is bound to statements.
+            let end = Seq(head.0 + 1);
+            let cursor = (request.cursor > 0).then(|| Seq(request.cursor).min(end));
+            match which {
+                Which::One(key) => page.add_one(user, head, key)?,
+                Which::InRoom(_) => page.add_shown(period, cursor.unwrap_or(end))?,
+                Which::Thread(key) => {
+                    let Some(named) = times::find(connection, (room, head), key)? else {
+                        return Ok(Err(QueryError::NotFound("message")));
+                    };
+                    page.add_thread(named.reply_to.unwrap_or(named.place.seq), period, cursor)?;
+                }
+                Which::Pinned(_) => page.add_pinned(cursor.unwrap_or(end))?,
+            }
+            for message in &mut page.response.messages {
+                linked::hide_unseen_mentions(connection, user, message)?;
+            }
+            Ok(Ok(page.response))
+        })?;
+        view.value
+    }
+}
+
+fn validate(request: &ReadMessagesRequest) -> Result<(Which, usize), QueryError> {
+    let (which, key) = match request.which {
+        Some(which @ (Which::One(key) | Which::Thread(key))) => (which, Some(key)),
+        Some(which @ (Which::InRoom(true) | Which::Pinned(true))) => (which, None),
+        _ => {
+            let why = "the `which` field is missing: specify one message, the room, a thread or pinned messages";
+            return Err(QueryError::Invalid(why.to_owned()));
+        }
+    };
+    let bounds = [request.oldest, request.latest].into_iter().flatten();
+    let mut digits = (bounds.map(|bound| bound.seq_digits)).chain(key.map(|key| key.seq_digits));
+    if let Some(wrong) = digits.find(|digits| u64::from(*digits) >= limits::TS_SEQ_MODULUS) {
+        let why = format!("seq_digits is {wrong}, but must have at most six digits");
+        return Err(QueryError::Invalid(why));
+    }
+    Ok(match which {
+        Which::One(_) => (which, 1),
+        _ => (which, page_limit(request.limit, limits::BOT_PAGE_MAX)?),
+    })
+}
+
+struct Page<'c> {
+    connection: &'c Connection,
+    room: RoomId,
+    limit: usize,
+    bytes_count: usize,
+    examined: usize,
+    response: ReadMessagesResponse,
+}
+
+impl<'c> Page<'c> {
+    fn new(connection: &'c Connection, room: RoomId, limit: usize) -> Result<Self, StorageError> {
+        // The cluster room has no row before its first event.
+        let kind = connection.find_value("SELECT kind FROM rooms WHERE id = ?1", [room])?;
+        let response = ReadMessagesResponse {
+            room_kind: room_kind::to_wire(kind.unwrap_or(room_kind::SYSTEM))?.into(),
+            ..ReadMessagesResponse::default()
+        };
+        Ok(Self {
+            connection,
+            room,
+            limit,
+            bytes_count: 0,
+            examined: 0,
+            response,
+        })
+    }
+
+    /// Returns `false` if the page is full, so that the message belongs to the next one.
+    fn add(&mut self, seq: Seq) -> Result<bool, StorageError> {
+        let messages = &mut self.response.messages;
+        if messages.len() >= self.limit || self.bytes_count >= limits::PAGE_BYTES_MAX {
+            return Ok(false);
+        }
+        let message = linked::current(self.connection, self.room, seq)?;
+        self.bytes_count += message.encoded_len();
+        messages.push(message);
+        Ok(true)
+    }
+
+    fn add_one(&mut self, user: UserId, head: Seq, key: MessageKey) -> Result<(), StorageError> {
+        let named = times::find(self.connection, (self.room, head), key)?;
+        let Some(seq) = named.filter(|one| !one.deleted).map(|one| one.place.seq) else {
+            return Ok(());
+        };
+        self.add(seq)?;
+        let mut events = self.response.messages.iter().flat_map(|one| &one.event);
+        if events.any(|event| event.author == user.0) {
+            self.response.stream = streams::of_message(self.connection, self.room, seq)?;
+        }
+        Ok(())
+    }
+
+    /// Times rise only within an imported run, and between two runs. So the page skips to the end of the
+    /// period in each of these stretches, and leaves it at the first message that is too old.
+    fn add_shown(&mut self, period: Period, mut below: Seq) -> Result<(), StorageError> {
+        while self.examined < limits::BOT_EXAMINED_MAX {
+            let Some((place, is_shown)) = self.message_below(below)? else {
+                return Ok(());
+            };
+            below = if period.begins_after(place) {
+                import_runs::ordered_from(self.connection, self.room, place.seq)?
+            } else if period.ends_before(place) {
+                self.first_after(period, place.seq)?
+            } else if !is_shown || self.add(place.seq)? {
+                place.seq
+            } else {
+                break;
+            };
+        }
+        self.response.next = below.0;
+        Ok(())
+    }
+
+    /// The `seq` from which all messages of a stretch are after the period, as the one at `after` is.
+    fn first_after(&mut self, period: Period, mut after: Seq) -> Result<Seq, StorageError> {
+        let mut low = import_runs::ordered_from(self.connection, self.room, after)?;
+        while low < after {
+            let above_middle = Seq(low.0.midpoint(after.0) + 1);
+            match self.message_below(above_middle)? {
+                Some((place, _)) if place.seq >= low && period.ends_before(place) => {
+                    after = place.seq;
+                }
+                _ => low = above_middle,
+            }
+        }
+        Ok(after)
+    }
+
+    /// The nearest message that is not deleted, and whether the room shows it.
+    fn message_below(&mut self, seq: Seq) -> Result<Option<(Place, bool)>, StorageError> {
+        self.examined += 1;
+        let mut statement = self.connection.prepare_cached(
+            "SELECT seq, ts, reply_to IS NULL, iif(reply_to IS NULL, x'', event)
+             FROM events INDEXED BY messages_by_room
+             WHERE room = ?1 AND seq < ?2 AND kind = 1 AND deleted = 0 ORDER BY seq DESC LIMIT 1",
+        )?;
+        let mut found = statement.query(params![self.room, seq])?;
+        let Some(row) = found.next()? else {
+            return Ok(None);
+        };
+        let (seq, at_ms) = (Seq(from_sql(row.get(0)?)), from_sql(row.get(1)?));
+        let is_shown = row.get(2)?
+            || matches!(event_rows::kind_of(row.get_ref(3)?)?,
+                        Some(room_event::Kind::Message(reply)) if reply.also_in_room);
+        Ok(Some((Place { seq, at_ms }, is_shown)))
+    }
+
+    fn add_thread(
+        &mut self,
+        root: Seq,
+        period: Period,
+        cursor: Option<Seq>,
+    ) -> Result<(), StorageError> {
+        if cursor.is_none() {
+            self.add(root)?;
+        }
+        let mut above = cursor.unwrap_or(root);
+        let mut statement = self.connection.prepare_cached(
+            "SELECT seq, ts, deleted FROM events INDEXED BY events_by_target
+             WHERE room = ?1 AND reply_to = ?2 AND kind = 1 AND seq > ?3 ORDER BY seq",
+        )?;
+        let mut replies = statement.query(params![self.room, root, above])?;
+        for _ in 0..limits::BOT_EXAMINED_MAX {
+            let Some(row) = replies.next()? else {
+                return Ok(());
+            };
+            let (seq, at_ms) = (Seq(from_sql(row.get(0)?)), from_sql(row.get(1)?));
+            let place = Place { seq, at_ms };
+            let is_left_out =
+                row.get(2)? || period.begins_after(place) || period.ends_before(place);
+            if !is_left_out && !self.add(seq)? {
+                break;
+            }
+            above = seq;
+        }
+        self.response.next = above.0;
+        Ok(())
+    }
+
+    /// `below`: the `seq` of a pin.
+    fn add_pinned(&mut self, mut below: Seq) -> Result<(), StorageError> {
+        let pins: Vec<(i64, i64)> = self.connection.rows(
+            "SELECT seq, pinned_seq FROM message_states
+             WHERE room = ?1 AND pinned_seq < ?2 ORDER BY pinned_seq DESC LIMIT ?3",
+            params![self.room, below, to_sql_saturating(self.limit as u64 + 1)],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )?;
+        for (seq, pin) in pins {
+            if !self.add(Seq(from_sql(seq)))? {
+                self.response.next = below.0;
+                break;
+            }
+            below = Seq(from_sql(pin));
+        }
+        Ok(())
+    }
+}

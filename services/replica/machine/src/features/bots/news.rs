@@ -1,0 +1,191 @@
+//! What has happened in all rooms of a user, in the order of the log.
+//!
+//! Nothing is queued for a bot: its position is an `eid`, and the events are read where history has them.
+//! The log of a restored cluster continues after the slot of its backup, so a stored position stays valid.
+//!
+//! Must hold: the pages from any position have each event once, and only of rooms that the user is in at
+//! the time of reading.
+
+use std::collections::BTreeMap;
+
+use paxos::ids::Slot;
+use prost::Message as _;
+use proto::v1::{
+    LinkedEvent, ListNewsRequest, ListNewsResponse, NewsItem, RoomEvent, room_event::Kind,
+};
+use rusqlite::{Connection, params};
+
+use crate::features::bots::linked::{hide_unseen_mentions, known_event, link};
+use crate::features::bots::{commands, queries};
+use crate::features::messages::message_states;
+use crate::limits;
+use crate::model::error::StorageError;
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
+use crate::model::roles::Role;
+use crate::model::room_kind;
+use crate::permissions::{Read, reader_role};
+use crate::query::{QueryError, page_limit};
+use crate::shared::reader::Reader;
+use crate::storage::event_kind::room_event_kind;
+use crate::storage::import_runs;
+use crate::storage::sql::Sql as _;
+
+/// The rooms of a user, each with the `seq` of the user's latest join.
+type Joined = BTreeMap<RoomId, Seq>;
+
+impl Reader {
+    /// As `ListNewsRequest` describes it.
+    pub fn news(&mut self, request: &ListNewsRequest) -> Result<ListNewsResponse, QueryError> {
+        let limit = page_limit(request.limit, limits::BOT_PAGE_MAX)?;
+        let user = UserId(request.user);
+        let view = self.read(|connection| {
+            let Some(role) = reader_role(connection, user, Read::Search)? else {
+                return Ok(None);
+            };
+            let joined = connection.rows(
+                "SELECT room, joined_seq FROM members WHERE user = ?1",
+                [user],
+                |row| Ok((RoomId(from_sql(row.get(0)?)), Seq(from_sql(row.get(1)?)))),
+            )?;
+            let joined: Joined = joined.into_iter().collect();
+            let mut page = match request.after {
+                Some(after) if !joined.is_empty() => {
+                    examine(connection, &joined, after, request.since_ms, limit)?
+                }
+                _ => ListNewsResponse::default(),
+            };
+            for item in &mut page.items {
+                for linked in item.event.iter_mut().chain(&mut item.target) {
+                    hide_unseen_mentions(connection, user, linked)?;
+                }
+            }
+            if !page.more {
+                let after = request.after.unwrap_or_default();
+                page.through = commands::newest_position(connection)?.max(after);
+            }
+            page.rooms = joined.keys().map(|room| room.0).collect();
+            if role == Role::Bot {
+                page.bot = Some(queries::without_tickets(commands::state(connection, user)?));
+            }
+            Ok(Some(page))
+        })?;
+        view.value.ok_or(QueryError::NotFound("person"))
+    }
+}
+
+/// Reads events until the page is full, or none is left.
+fn examine(
+    connection: &Connection,
+    joined: &Joined,
+    after: u64,
+    since_ms: u64,
+    limit: usize,
+) -> Result<ListNewsResponse, StorageError> {
+    let mut statement = connection
+        .prepare_cached("SELECT eid, room, seq, ts FROM events WHERE eid > ?1 ORDER BY eid")?;
+    let mut events = statement.query([to_sql_saturating(after)])?;
+    let mut page = ListNewsResponse::default();
+    let (mut examined, mut bytes_count) = (0, 0);
+    while let Some(row) = events.next()? {
+        if page.items.len() >= limit
+            || bytes_count >= limits::PAGE_BYTES_MAX
+            || examined >= limits::BOT_EXAMINED_MAX
+        {
+            page.more = true;
+            break;
+        }
+        examined += 1;
+        page.through = from_sql(row.get(0)?);
+        let (room, seq) = (RoomId(from_sql(row.get(1)?)), Seq(from_sql(row.get(2)?)));
+        let is_old = from_sql(row.get(3)?) < since_ms;
+        if joined.get(&room).is_none_or(|joined| seq < *joined)
+            || is_old && page.too_old
+            || import_runs::contain(connection, room, seq)?
+        {
+            continue;
+        }
+        let Some((event, target)) = news_at(connection, room, seq)? else {
+            continue;
+        };
+        if is_old {
+            page.too_old = true;
+            continue;
+        }
+        let item = item(connection, page.through, event, target)?;
+        bytes_count += item.encoded_len();
+        page.items.push(item);
+    }
+    Ok(page)
+}
+
+/// The event and the message that it changes, unless it is no news.
+fn news_at(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> Result<Option<(RoomEvent, Option<RoomEvent>)>, StorageError> {
+    let is_deleted =
+        |event: &RoomEvent| matches!(&event.kind, Some(Kind::Message(one)) if one.deleted);
+    let event = known_event(connection, room, seq)?;
+    let target = match &event.kind {
+        Some(Kind::Message(message)) if !message.deleted => None,
+        Some(Kind::Joined(_) | Kind::Added(_) | Kind::Left(_) | Kind::Removed(_)) => None,
+        Some(Kind::Edited(edited)) => Some(edited.target),
+        Some(Kind::Deleted(deleted)) if deleted.expired.is_empty() => Some(deleted.target),
+        // Without an emoji it reports a change of previews.
+        Some(Kind::ReactionAdded(one) | Kind::ReactionRemoved(one)) if !one.emoji.is_empty() => {
+            Some(one.target)
+        }
+        _ => return Ok(None),
+    };
+    let target = target.map(|seq| known_event(connection, room, Seq(seq)));
+    let target = target.transpose()?;
+    let is_deletion = matches!(event.kind, Some(Kind::Deleted(_)));
+    Ok((is_deletion || !target.as_ref().is_some_and(is_deleted)).then_some((event, target)))
+}
+
+fn item(
+    connection: &Connection,
+    position: u64,
+    mut event: RoomEvent,
+    target: Option<RoomEvent>,
+) -> Result<NewsItem, StorageError> {
+    let (kind, members) = connection.row(
+        "SELECT kind, members FROM rooms WHERE id = ?1",
+        [RoomId(event.room)],
+        |row| Ok((row.get(0)?, from_sql(row.get(1)?))),
+    )?;
+    let (seq, written) = (Seq(event.seq), Slot(event.slot));
+    let target = target.map(|message| as_before(connection, message, seq));
+    message_states::add_mentions(connection, &mut event)?;
+    Ok(NewsItem {
+        position,
+        room_kind: room_kind::to_wire(kind)?.into(),
+        members,
+        event: Some(link(connection, event, written)?),
+        target: target.transpose()?,
+    })
+}
+
+/// The message with the text that it had before the event `change`.
+fn as_before(
+    connection: &Connection,
+    mut message: RoomEvent,
+    change: Seq,
+) -> Result<LinkedEvent, StorageError> {
+    let (room, mut written) = (RoomId(message.room), message.slot);
+    let edit: Option<i64> = connection.find_value(
+        "SELECT seq FROM events INDEXED BY events_by_target
+         WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq < ?4 ORDER BY seq DESC LIMIT 1",
+        params![room, Seq(message.seq), room_event_kind::EDITED, change],
+    )?;
+    if let Some(edit) = edit {
+        let edit = known_event(connection, room, Seq(from_sql(edit)))?;
+        if let (Some(Kind::Message(first)), Some(Kind::Edited(edited))) =
+            (&mut message.kind, edit.kind)
+        {
+            (first.body, first.blocks, written) = (edited.body, edited.blocks, edit.slot);
+        }
+    }
+    link(connection, message, Slot(written))
+}

@@ -1,0 +1,42 @@
+//! Reads for bots and assistants, and the list of bots. Tests: tests/suite/features/bots/{news,messages}.rs,
+//! tests/suite/features/bots.rs.
+
+use proto::v1::{BotInfo, BotState};
+
+use crate::features::bots::commands;
+use crate::model::error::Error;
+use crate::permissions::programs::is_bot_with_token;
+use crate::permissions::{Read, reader_role};
+use crate::shared::reader::{Caller, Reader, View};
+use crate::storage::schema;
+use crate::storage::sql::Sql as _;
+
+impl Reader {
+    /// The bots that have a row and can connect, by id. `None` if a user has no permission to see them.
+    pub fn bots(&mut self, caller: Caller) -> Result<View<Option<Vec<BotInfo>>>, Error> {
+        self.read(|connection| {
+            if let Caller::User(user) = caller
+                && reader_role(connection, user, Read::Bots)?.is_none()
+            {
+                return Ok(None);
+            }
+            let now_ms = schema::read_applied(connection)?.timestamp.0;
+            let mut listed = Vec::new();
+            for (bot, state) in commands::all(connection)? {
+                if is_bot_with_token(connection, bot, now_ms)? {
+                    listed.push(BotInfo {
+                        bot: bot.0,
+                        name: connection.value("SELECT name FROM accounts WHERE id = ?1", [bot])?,
+                        state: Some(without_tickets(state)),
+                    });
+                }
+            }
+            Ok(Some(listed))
+        })
+    }
+}
+
+pub(super) fn without_tickets(mut state: BotState) -> BotState {
+    state.tickets.clear();
+    state
+}

@@ -1,0 +1,3 @@
+//! Custom emoji.
+
+mod commands;

@@ -1,0 +1,154 @@
+//! Profile pictures and custom emoji: files that belong to no message.
+//!
+//! Must hold: such a file is deleted exactly when its profile or its emoji stops naming it. Tests:
+//! tests/suite/features/emoji_and_photos.rs.
+
+use prost::Message as _;
+use proto::v1::{AddEmoji, AuditAction, AuditRecord, DeleteEmoji, SetPicture};
+use rusqlite::params;
+
+use crate::features::accounts::profiles;
+use crate::features::audit;
+use crate::features::files::commands::Place;
+use crate::features::messages::commands::require_emoji;
+use crate::limits;
+use crate::model::error::CommandError;
+use crate::model::ids::{FileId, UserId, from_sql, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
+use crate::shared::context::{Answer, Context};
+use crate::storage::sql::Sql as _;
+
+impl Context<'_> {
+    pub(crate) fn set_picture(
+        &mut self,
+        author: UserId,
+        command: SetPicture,
+    ) -> Result<Answer, CommandError> {
+        let user = UserId(command.user);
+        if user != author {
+            self.require_role(author, None)?;
+            let actor = self.known_account(author)?.role;
+            if !actor.may_manage(self.other_account(user)?.role) || command.file != 0 {
+                return Err(CommandRefusal::RoleTooLow.into());
+            }
+        }
+        let mut details = profiles::details(self.connection, user)?;
+        if details.picture == command.file {
+            return Ok(Answer::done());
+        }
+        if command.file != 0 {
+            self.files_to_send(author, &[command.file])?;
+            self.place_file(FileId(command.file), Place::Profile)?;
+        }
+        let previous = std::mem::replace(&mut details.picture, command.file);
+        self.delete_placed_file(FileId(previous))?;
+        self.connection.run(
+            "UPDATE accounts SET profile = ?2 WHERE id = ?1",
+            params![user, details.encode_to_vec()],
+        )?;
+        self.profile_changed(user)?;
+        if user != author {
+            self.record(author, AuditAction::PictureRemoved, audit::about(user))?;
+        }
+        Ok(Answer::done())
+    }
+
+    pub(crate) fn add_emoji(
+        &mut self,
+        author: UserId,
+        command: &AddEmoji,
+    ) -> Result<Answer, CommandError> {
+        self.require_role(author, None)?;
+        self.insert_emoji(author, &command.name, command.file)?;
+        Ok(Answer::done())
+    }
+
+    /// `file`: an upload of the author.
+    pub(crate) fn insert_emoji(
+        &mut self,
+        author: UserId,
+        name: &str,
+        file: u64,
+    ) -> Result<(), CommandError> {
+        if !limits::is_emoji_name(name) {
+            return Err(CommandRefusal::EmojiNameInvalid.into());
+        }
+        if self.custom_emoji(name)?.is_some() {
+            return Err(CommandRefusal::EmojiNameTaken.into());
+        }
+        let count: i64 = self.connection.value("SELECT count(*) FROM emoji", [])?;
+        if from_sql(count) >= limits::CUSTOM_EMOJI_MAX {
+            return Err(CommandRefusal::TooManyEmoji.into());
+        }
+        self.files_to_send(author, &[file])?;
+        let file = FileId(file);
+        self.place_file(file, Place::Emoji)?;
+        Ok(self.connection.run(
+            "INSERT INTO emoji (name, file, created_by, created_ms) VALUES (?1, ?2, ?3, ?4)",
+            params![name, file, author, to_sql(self.timestamp.0)],
+        )?)
+    }
+
+    pub(crate) fn delete_emoji(
+        &mut self,
+        author: UserId,
+        command: DeleteEmoji,
+    ) -> Result<Answer, CommandError> {
+        let Some((file, creator)) = self.custom_emoji(&command.name)? else {
+            return Ok(Answer::done());
+        };
+        if creator != author {
+            self.require_role(author, None)?;
+        }
+        self.connection
+            .run("DELETE FROM emoji WHERE name = ?1", [&command.name])?;
+        self.delete_placed_file(file)?;
+        let deleted = AuditRecord {
+            emoji: command.name,
+            ..audit::about(creator)
+        };
+        self.record(author, AuditAction::EmojiDeleted, deleted)?;
+        Ok(Answer::done())
+    }
+
+    /// Accepts an emoji, or `:name:` of a custom emoji that exists.
+    pub(crate) fn require_known_emoji(&self, emoji: &str) -> Result<(), CommandError> {
+        match self.custom_name(emoji) {
+            None => require_emoji(emoji),
+            Some(name) if self.custom_emoji(name)?.is_some() => Ok(()),
+            Some(_) => Err(CommandRefusal::NoSuchEmoji.into()),
+        }
+    }
+
+    /// Also accepts the name of a deleted emoji, whose reactions remain until their users remove them.
+    pub(crate) fn require_possible_emoji(&self, emoji: &str) -> Result<(), CommandError> {
+        match self.custom_name(emoji) {
+            None => require_emoji(emoji),
+            Some(_) => Ok(()),
+        }
+    }
+
+    /// Whether a bot can show this emoji as its picture.
+    pub(crate) fn is_known_emoji(&self, emoji: &str) -> rusqlite::Result<bool> {
+        Ok(match self.custom_name(emoji) {
+            None => require_emoji(emoji).is_ok(),
+            Some(name) => self.custom_emoji(name)?.is_some(),
+        })
+    }
+
+    /// The name in `:name:`.
+    fn custom_name<'a>(&self, emoji: &'a str) -> Option<&'a str> {
+        let name = emoji.strip_prefix(':')?.strip_suffix(':')?;
+        (self.rules.has(Rule::CUSTOM_EMOJI) && limits::is_emoji_name(name)).then_some(name)
+    }
+
+    /// The file and the creator.
+    pub(crate) fn custom_emoji(&self, name: &str) -> rusqlite::Result<Option<(FileId, UserId)>> {
+        self.connection.find_row(
+            "SELECT file, created_by FROM emoji WHERE name = ?1",
+            [name],
+            |row| Ok((FileId(from_sql(row.get(0)?)), UserId(from_sql(row.get(1)?)))),
+        )
+    }
+}

@@ -1,0 +1,5 @@
+//! Uploaded files and their disk usage.
+
+pub(crate) mod commands;
+pub(crate) mod queries;
+mod usage;

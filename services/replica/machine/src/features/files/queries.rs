@@ -1,0 +1,211 @@
+//! Files as users and replicas read them.
+//!
+//! Must hold: a user can read a file exactly as long as what it belongs to, and no answer reveals that
+//! another file exists. Tests: tests/suite/features/files.rs.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use proto::v1::{File, FileChunk, GetFileResponse};
+use rusqlite::{Connection, Row, params};
+
+use crate::features::files::commands::Place;
+use crate::features::rooms;
+use crate::limits;
+use crate::model::applied::ChunkHash;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{FileId, UserId, from_sql, to_sql};
+use crate::permissions::{Read, reader_role, share_a_room};
+use crate::shared::reader::{Caller, Reader, View};
+use crate::storage::sql::Sql as _;
+use crate::storage::{open, schema};
+
+/// A part of a file's content, as replicas store it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Chunk {
+    pub file: FileId,
+    /// Its position in the file.
+    pub start: u64,
+    pub hash: ChunkHash,
+}
+
+/// What a file consists of once no command can add to it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FinalContent {
+    Deleted,
+    /// The file is complete.
+    Chunks(BTreeSet<ChunkHash>),
+}
+
+impl Reader {
+    /// The file, if the user may read it: until it is sent, only its owner.
+    pub fn file(
+        &mut self,
+        user: UserId,
+        file: FileId,
+    ) -> Result<View<Option<GetFileResponse>>, Error> {
+        self.read(|connection| readable_file(connection, user, file))
+    }
+
+    /// The size that the file has when it is complete; `None` if there is no such file.
+    pub fn file_size(&mut self, file: FileId) -> Result<View<Option<u64>>, Error> {
+        self.read(|connection| {
+            let size = connection.find_value("SELECT size FROM files WHERE id = ?1", [file])?;
+            Ok(size.map(from_sql))
+        })
+    }
+
+    /// The given files whose content is final, in their order. The log will never name another chunk
+    /// of them.
+    pub fn final_contents(
+        &mut self,
+        files: &[FileId],
+    ) -> Result<Vec<(FileId, FinalContent)>, Error> {
+        let View { applied, mut value } = self.read(|connection| {
+            let mut found: Vec<(FileId, FinalContent)> = Vec::new();
+            for file in files {
+                found.extend(final_content(connection, *file)?.map(|content| (*file, content)));
+            }
+            Ok(found)
+        })?;
+        // A state that is older than a file lacks it, although it was not deleted.
+        value.retain(|(file, _)| file.created_at() <= applied);
+        Ok(value)
+    }
+
+    /// The next chunks of all files, in the order of their files. `after`: the last one of the
+    /// previous call.
+    pub fn chunks(&mut self, after: Option<Chunk>, limit: u32) -> Result<View<Vec<Chunk>>, Error> {
+        self.read(|connection| Ok(chunks(connection, after, limit)?))
+    }
+}
+
+/// As [`Reader::chunks`], from the copy of a snapshot, whose format may not know files yet.
+pub fn chunks_of_copy(state: &Path, after: Option<Chunk>, limit: u32) -> Result<Vec<Chunk>, Error> {
+    let connection = open::open_reader(state)?;
+    if schema::format(&connection, state)? == limits::FORMAT_VERSION_OLDEST {
+        return Ok(Vec::new());
+    }
+    let found = chunks(&connection, after, limit);
+    found.map_err(|source| Error::sqlite("read", state, source))
+}
+
+fn chunks(
+    connection: &Connection,
+    after: Option<Chunk>,
+    limit: u32,
+) -> rusqlite::Result<Vec<Chunk>> {
+    let (file, start) = after.map_or((0, 0), |last| (last.file.0, last.start));
+    connection.rows(
+        "SELECT file, start, sha256 FROM file_chunks WHERE (file, start) > (?1, ?2)
+         ORDER BY file, start LIMIT ?3",
+        params![to_sql(file), to_sql(start), limit],
+        |row| {
+            Ok(Chunk {
+                file: FileId(from_sql(row.get(0)?)),
+                start: from_sql(row.get(1)?),
+                hash: row.get(2)?,
+            })
+        },
+    )
+}
+
+fn final_content(connection: &Connection, file: FileId) -> rusqlite::Result<Option<FinalContent>> {
+    let is_complete: Option<bool> =
+        connection.find_value("SELECT received >= size FROM files WHERE id = ?1", [file])?;
+    match is_complete {
+        None => Ok(Some(FinalContent::Deleted)),
+        Some(false) => Ok(None),
+        Some(true) => {
+            let hashes = connection
+                .prepare_cached("SELECT sha256 FROM file_chunks WHERE file = ?1")?
+                .query_map([file], |row| row.get(0))?
+                .collect::<rusqlite::Result<BTreeSet<ChunkHash>>>()?;
+            Ok(Some(FinalContent::Chunks(hashes)))
+        }
+    }
+}
+
+/// Reads the columns `name, size, media_type, width, height, blurhash`.
+pub(crate) fn from_row(id: FileId, row: &Row<'_>) -> rusqlite::Result<File> {
+    Ok(File {
+        file: id.0,
+        name: row.get(0)?,
+        size: from_sql(row.get(1)?),
+        media_type: row.get(2)?,
+        width: row.get(3)?,
+        height: row.get(4)?,
+        blurhash: row.get(5)?,
+    })
+}
+
+fn readable_file(
+    connection: &Connection,
+    user: UserId,
+    id: FileId,
+) -> Result<Option<GetFileResponse>, StorageError> {
+    let found = connection.find_row(
+        "SELECT name, size, media_type, width, height, blurhash, created_ms, owner, room, seq
+         FROM files
+         WHERE id = ?1",
+        [id],
+        |row| {
+            let file = from_row(id, row)?;
+            let created_ms = from_sql(row.get(6)?);
+            let place = Place::from_columns(row.get(8)?, row.get(9)?);
+            Ok((
+                file,
+                created_ms,
+                UserId(from_sql(row.get(7)?)),
+                place,
+                row.get(9)?,
+            ))
+        },
+    )?;
+    let Some((file, created_ms, owner, place, seq)) = found else {
+        return Ok(None);
+    };
+    let may_read = match place {
+        Place::Upload => owner == user,
+        Place::Message(room) | Place::LinkPreview(room) => {
+            rooms::queries::readable_head(connection, Caller::User(user), room)?.is_ok()
+        }
+        Place::Profile => match reader_role(connection, user, Read::People)? {
+            Some(role) => {
+                role.is_insider() || owner == user || share_a_room(connection, user, owner)?
+            }
+            None => false,
+        },
+        Place::Emoji => reader_role(connection, user, Read::Emoji)?.is_some(),
+    };
+    if !may_read {
+        return Ok(None);
+    }
+    let (room, seq) = match place {
+        Place::Message(room) => (room.0, from_sql(seq)),
+        _ => (0, 0),
+    };
+    Ok(Some(GetFileResponse {
+        room,
+        seq,
+        file: Some(file),
+        chunks: chunks_of(connection, id)?,
+        sent: place != Place::Upload,
+        cacheable: matches!(place, Place::Profile | Place::Emoji),
+        created_ms,
+    }))
+}
+
+pub(crate) fn chunks_of(connection: &Connection, id: FileId) -> rusqlite::Result<Vec<FileChunk>> {
+    connection.rows(
+        "SELECT sha256, size FROM file_chunks WHERE file = ?1 ORDER BY start",
+        [id],
+        |row| {
+            Ok(FileChunk {
+                sha256: row.get(0)?,
+                size: row.get(1)?,
+                holders: Vec::new(),
+            })
+        },
+    )
+}

@@ -1,0 +1,45 @@
+//! The state at one slot, which stays readable while the machine keeps running.
+
+use std::path::PathBuf;
+
+use rusqlite::Connection;
+
+use crate::model::applied::Applied;
+use crate::model::error::Error;
+use crate::storage::hash::StateHash;
+use crate::storage::{hash, schema};
+
+/// A connection with an open read transaction. Meanwhile the WAL cannot start over and grows with
+/// every write, so keep it for seconds, not for hours.
+#[derive(Debug)]
+pub struct PinnedState {
+    connection: Connection,
+    path: PathBuf,
+    applied: Applied,
+}
+
+impl PinnedState {
+    pub(crate) fn new(connection: Connection, path: PathBuf) -> Result<Self, Error> {
+        connection
+            .execute_batch("BEGIN")
+            .map_err(|source| Error::sqlite("read", &path, source))?;
+        // The first read of a transaction determines the state that all others see.
+        let applied = schema::read_applied(&connection).map_err(|error| error.at("read", &path))?;
+        Ok(Self {
+            connection,
+            path,
+            applied,
+        })
+    }
+
+    #[must_use]
+    pub const fn applied(&self) -> &Applied {
+        &self.applied
+    }
+
+    /// A hash over every row, equal on all replicas at the same slot. Takes about a second per
+    /// million messages.
+    pub fn state_hash(&self) -> Result<StateHash, Error> {
+        hash::state_hash(&self.connection).map_err(|error| error.at("read", &self.path))
+    }
+}

@@ -1,0 +1,3 @@
+//! Invitations to sign up.
+
+pub(crate) mod commands;

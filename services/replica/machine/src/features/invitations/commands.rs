@@ -1,0 +1,247 @@
+//! Who can sign up, and invitations.
+//!
+//! Must hold: while sign-up is not open, its refusal reveals no account. An invitation creates at
+//! most as many accounts as it allows, and none after its end or once its author could not create it
+//! any more. Tests: tests/suite/features/invitations.rs.
+
+use proto::v1::{
+    AuditAction, AuditRecord, CreateInvitation, CreateInvitationWithTerms, InvitationCreated,
+    InvitationState, RevokeInvitation, SignUpMode, outcome,
+};
+use rusqlite::{Connection, params};
+
+use crate::features::credentials::addresses;
+use crate::features::sessions::commands::require_token_hash;
+use crate::features::sessions::revocation;
+use crate::features::settings;
+use crate::features::sign_in::policy;
+use crate::limits;
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::roles::Role;
+use crate::model::rules::Rule;
+use crate::shared::context::{Answer, Context};
+use crate::storage::sql::Sql as _;
+
+/// A stored invitation.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Invitation {
+    id: i64,
+    pub(crate) role: Role,
+    pub(crate) room: Option<RoomId>,
+    pub(crate) inviter: UserId,
+    is_unlimited: bool,
+    /// Without regard to the rights of the inviter and to the settings.
+    pub(crate) state: InvitationState,
+}
+
+/// The invitation with this secret, as it is at the time `now_ms`.
+pub(crate) fn find(
+    connection: &Connection,
+    secret_hash: &[u8],
+    now_ms: u64,
+) -> Result<Option<Invitation>, StorageError> {
+    let mut statement = connection.prepare_cached(
+        "SELECT i.id, i.role, i.room, i.created_by, ifnull(t.unlimited, 0), ifnull(t.revoked, 0),
+                i.uses_left, ifnull(t.until_ms, 0)
+         FROM invitations i LEFT JOIN invitation_terms t ON t.invitation = i.id
+         WHERE i.secret_hash = ?1",
+    )?;
+    let mut found = statement.query([secret_hash])?;
+    let Some(row) = found.next()? else {
+        return Ok(None);
+    };
+    let role = row.get(1)?;
+    let role = Role::from_number(role)
+        .ok_or_else(|| StorageError::Damaged(format!("unknown role {role} of an invitation")))?;
+    let (is_revoked, uses_left): (bool, i64) = (row.get(5)?, row.get(6)?);
+    let state = if is_revoked {
+        InvitationState::Revoked
+    } else if uses_left <= 0 {
+        InvitationState::UsedUp
+    } else if (1..=now_ms).contains(&from_sql(row.get(7)?)) {
+        InvitationState::Expired
+    } else {
+        InvitationState::Valid
+    };
+    Ok(Some(Invitation {
+        id: row.get(0)?,
+        role,
+        room: Some(RoomId(from_sql(row.get(2)?))).filter(|room| room.0 != 0),
+        inviter: UserId(from_sql(row.get(3)?)),
+        is_unlimited: row.get(4)?,
+        state,
+    }))
+}
+
+impl Context<'_> {
+    pub(crate) fn create_invitation(
+        &mut self,
+        author: UserId,
+        command: &CreateInvitation,
+    ) -> Result<Answer, CommandError> {
+        self.insert_invitation(author, command).map(created)
+    }
+
+    pub(crate) fn create_invitation_with_terms(
+        &mut self,
+        author: UserId,
+        command: CreateInvitationWithTerms,
+    ) -> Result<Answer, CommandError> {
+        let until_ms = command.until_ms;
+        let is_ahead = until_ms > self.timestamp.0 && i64::try_from(until_ms).is_ok();
+        if until_ms != 0 && !is_ahead {
+            return Err(CommandRefusal::InvitationEndInvalid.into());
+        }
+        let mut invitation = command.invitation.unwrap_or_default();
+        addresses::require_valid(&command.address, &command.language)?;
+        if !command.address.is_empty() && invitation.uses != 1 {
+            return Err(CommandRefusal::MailedInvitationUses.into());
+        }
+        let is_unlimited = invitation.uses == 0;
+        if is_unlimited {
+            // Released programs know only a count, and get the highest one.
+            invitation.uses = limits::INVITATION_USES_MAX;
+        }
+        let id = self.insert_invitation(author, &invitation)?;
+        self.connection.run(
+            "INSERT INTO invitation_terms (invitation, until_ms, unlimited, revoked)
+             VALUES (?1, ?2, ?3, 0)",
+            params![to_sql(id), to_sql(until_ms), is_unlimited],
+        )?;
+        if !command.address.is_empty() {
+            self.connection.run(
+                "INSERT INTO invitation_addresses (invitation, address, language) VALUES (?1, ?2, ?3)",
+                params![to_sql(id), command.address, command.language],
+            )?;
+        }
+        Ok(created(id))
+    }
+
+    /// Returns its id.
+    fn insert_invitation(
+        &mut self,
+        author: UserId,
+        command: &CreateInvitation,
+    ) -> Result<u64, CommandError> {
+        require_token_hash(&command.secret_hash)?;
+        let role = Role::from_number(i64::from(command.role));
+        let role = role.filter(|role| matches!(role, Role::Member | Role::Guest));
+        let role = role.ok_or(CommandRefusal::RoleUnknown)?;
+        if !(1..=limits::INVITATION_USES_MAX).contains(&command.uses) {
+            return Err(CommandRefusal::InvitationUses.into());
+        }
+        self.require_role(author, None)?;
+        if command.room != 0 {
+            self.permitted_room(author, command.room)?;
+        }
+        let is_used = self.connection.exists(
+            "SELECT 1 FROM invitations WHERE secret_hash = ?1",
+            [&command.secret_hash],
+        )?;
+        if is_used {
+            return Err(CommandRefusal::TokenHashUsed.into());
+        }
+        let id = self.next_id("SELECT max(id) FROM invitations")?;
+        self.connection.run(
+            "INSERT INTO invitations
+             (id, secret_hash, created_by, created_ms, uses_left, role, room)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+            params![
+                to_sql(id),
+                command.secret_hash,
+                author,
+                to_sql(self.timestamp.0),
+                i64::from(command.uses),
+                role.number(),
+                to_sql(command.room)
+            ],
+        )?;
+        let invited = AuditRecord {
+            room: command.room,
+            role: command.role,
+            ..AuditRecord::default()
+        };
+        self.record(author, AuditAction::InvitationCreated, invited)?;
+        Ok(id)
+    }
+
+    /// Revoking an invitation that does not exist succeeds, too.
+    pub(crate) fn revoke_invitation(
+        &mut self,
+        author: UserId,
+        command: RevokeInvitation,
+    ) -> Result<Answer, CommandError> {
+        self.require_role(author, None)?;
+        revocation::revoke_invitation(self.connection, self.rules, to_sql(command.invitation))?;
+        self.record(
+            author,
+            AuditAction::InvitationRevoked,
+            AuditRecord::default(),
+        )?;
+        Ok(Answer::done())
+    }
+
+    /// Whether a sign-up with this invitation, or without one, is possible. Uses nothing up.
+    pub(crate) fn check_sign_up(
+        &mut self,
+        secret_hash: &[u8],
+    ) -> Result<Option<Invitation>, CommandError> {
+        let mode = settings::commands::read(self.connection)?.sign_up();
+        if mode == SignUpMode::Closed {
+            return Err(CommandRefusal::SignUpClosed.into());
+        }
+        if policy(self.connection)?.passwords_off {
+            return Err(CommandRefusal::SignUpWithoutPasswords.into());
+        }
+        if secret_hash.is_empty() {
+            return match mode {
+                SignUpMode::Open => Ok(None),
+                _ => Err(CommandRefusal::InvitationNeeded.into()),
+            };
+        }
+        let refusal = match find(self.connection, secret_hash, self.timestamp.0)? {
+            None => CommandRefusal::InvitationUnknown,
+            Some(invitation) => match invitation.state {
+                InvitationState::Valid
+                    if self.may_still_invite(invitation.inviter, invitation.room)? =>
+                {
+                    return Ok(Some(invitation));
+                }
+                InvitationState::UsedUp => CommandRefusal::InvitationUsedUp,
+                InvitationState::Expired => CommandRefusal::InvitationExpired,
+                _ => CommandRefusal::InvitationRevoked,
+            },
+        };
+        // The number of a refusal is stored, so it must be the one that a released replica stores.
+        Err(match self.rules.has(Rule::INVITATION_STATES) {
+            true => refusal.into(),
+            false => CommandRefusal::InvitationInvalid.into(),
+        })
+    }
+
+    /// Records that an account was created with the invitation.
+    pub(crate) fn use_invitation(
+        &self,
+        invitation: Invitation,
+        user: UserId,
+    ) -> rusqlite::Result<()> {
+        self.connection.run(
+            "INSERT INTO account_addresses (user, address, language)
+             SELECT ?2, address, language FROM invitation_addresses WHERE invitation = ?1",
+            params![invitation.id, user],
+        )?;
+        if invitation.is_unlimited {
+            return Ok(());
+        }
+        self.connection.run(
+            "UPDATE invitations SET uses_left = uses_left - 1 WHERE id = ?1",
+            [invitation.id],
+        )
+    }
+}
+
+fn created(invitation: u64) -> Answer {
+    outcome::Result::InvitationCreated(InvitationCreated { invitation }).into()
+}

@@ -1,0 +1,162 @@
+//! The lease of the gateway that runs all jobs, and what that gateway reports.
+//!
+//! Must hold: by the leader's clock, at most one gateway has the lease. Progress never moves back,
+//! and never skips work that does not exist yet. So a renewal can be repeated, and its answer is not
+//! stored. Tests: tests/suite/features/jobs.rs.
+
+use prost::Message as _;
+use proto::v1::command::Body;
+use proto::v1::job_progress::Kind;
+use proto::v1::{AuditAction, AuditRecord, JobResult, JobStatus, Jobs, RenewLease};
+use rusqlite::Connection;
+
+use crate::features::notifications::commands::require_gateway;
+use crate::limits;
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::UserId;
+use crate::model::refusal::CommandRefusal;
+use crate::shared::context::{Answer, Context};
+use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
+
+/// Whether the command can change the work of the job runner in a way that no message shows. A
+/// command that is listed in vain costs the gateways one read; one that is missing delays a job.
+pub(crate) const fn concerns_jobs(body: &Body) -> bool {
+    matches!(
+        body,
+        Body::AddReminder(_)
+            | Body::DeleteReminder(_)
+            | Body::SendReminder(_)
+            | Body::RemindOfMessage(_)
+            | Body::MoveReminder(_)
+            | Body::ScheduleMessage(_)
+            | Body::ChangeScheduled(_)
+            | Body::SendScheduled(_)
+            // Webhooks, and the rights without which they are suspended.
+            | Body::CreateHook(_)
+            | Body::CreateOutgoingHook(_)
+            | Body::DeleteHook(_)
+            | Body::AddMember(_)
+            | Body::RemoveMember(_)
+            | Body::JoinRoom(_)
+            | Body::LeaveRoom(_)
+            // These commands change which users are notified, and when. A reset removes the mail address.
+            | Body::StartPush(_)
+            | Body::SubscribePush(_)
+            | Body::SetMailAddress(_)
+            | Body::ResetPassword(_)
+            | Body::ChangeNotifications(_)
+            | Body::SetRoomWishes(_)
+            | Body::UsePasswordLink(_)
+            | Body::ChangeOwnSignIn(_)
+            // Messages become due.
+            | Body::SetRetention(_)
+            | Body::EraseAccount(_)
+            // Comparisons with directories, and the end of sessions.
+            | Body::ChangeSignIn(_)
+            | Body::FinishComparison(_)
+            // The sockets of bots wake by the same sign.
+            | Body::ConfigureBot(_)
+    )
+}
+
+pub(crate) fn read(connection: &Connection) -> Result<Jobs, StorageError> {
+    let jobs = encoded::read(connection, "SELECT jobs FROM jobs WHERE id = 1", [])?;
+    Ok(jobs.unwrap_or_default())
+}
+
+fn write(connection: &Connection, jobs: &Jobs) -> Result<(), StorageError> {
+    connection.run(
+        "INSERT OR REPLACE INTO jobs (id, jobs) VALUES (1, ?1)",
+        [jobs.encode_to_vec()],
+    )?;
+    Ok(())
+}
+
+/// Frees the lease in the state for a new cluster, to which its holder does not belong.
+pub(crate) fn free_lease(connection: &Connection) -> Result<(), StorageError> {
+    let mut jobs = read(connection)?;
+    match std::mem::take(&mut jobs.lease_until_ms) {
+        0 => Ok(()),
+        _ => write(connection, &jobs),
+    }
+}
+
+impl Context<'_> {
+    pub(crate) fn renew_lease(
+        &mut self,
+        author: UserId,
+        command: RenewLease,
+    ) -> Result<Answer, CommandError> {
+        require_gateway(author)?;
+        require_valid(&command)?;
+        let now_ms = self.timestamp.0;
+        let mut jobs = read(self.connection)?;
+        let is_running = jobs.lease_until_ms > now_ms;
+        if is_running && jobs.holder != command.holder {
+            return Err(CommandRefusal::LeaseHeld.into());
+        }
+        // Replicas of a release skip a kind that they do not know, so a new kind needs a rule.
+        for progress in command.progress.into_iter().filter_map(|one| one.kind) {
+            match progress {
+                Kind::PushedThrough(event) => self.advance_push(event)?,
+                Kind::Webhook(progress) => self.advance_webhook(progress)?,
+                Kind::Mail(progress) => self.advance_mail(progress)?,
+            }
+        }
+        for result in command.results {
+            record_result(&mut jobs.statuses, result, now_ms);
+        }
+        jobs.holder = command.holder;
+        jobs.lease_until_ms = match command.for_ms {
+            0 => 0,
+            for_ms => now_ms.saturating_add(for_ms.into()),
+        };
+        write(self.connection, &jobs)?;
+        self.jobs_changed |= is_running && command.for_ms == 0;
+        Ok(Answer::done())
+    }
+
+    /// Refuses the claim of a gateway of a release, which would send what the lease holder sends.
+    pub(crate) fn require_no_lease(&self) -> Result<(), CommandError> {
+        if read(self.connection)?.lease_until_ms > self.timestamp.0 {
+            return Err(CommandRefusal::LeaseHeld.into());
+        }
+        Ok(())
+    }
+
+    pub(crate) fn record_test_mail(&mut self, author: UserId) -> Result<Answer, CommandError> {
+        self.require_role(author, None)?;
+        self.record(author, AuditAction::TestMailSent, AuditRecord::default())?;
+        Ok(Answer::done())
+    }
+}
+
+/// Keeps `statuses` in the order of their kinds.
+fn record_result(statuses: &mut Vec<JobStatus>, result: JobResult, now_ms: u64) {
+    let JobResult { kind, error } = result;
+    let found = statuses.binary_search_by_key(&kind, |status| status.kind);
+    let mut status = found.map_or_else(|_| JobStatus::default(), |at| statuses.remove(at));
+    status.kind = kind;
+    if error.is_empty() {
+        status.succeeded_ms = now_ms;
+    } else {
+        (status.failed_ms, status.error) = (now_ms, error);
+    }
+    statuses.insert(found.unwrap_or_else(|at| at), status);
+}
+
+fn require_valid(command: &RenewLease) -> Result<(), CommandRefusal> {
+    // A kind is checked by its number and not against `JobKind`. Programs that know different kinds
+    // then store the same, and a new kind of job needs no rule.
+    let is_result = |result: &JobResult| {
+        usize::try_from(result.kind).is_ok_and(|kind| (1..=limits::JOB_KINDS_MAX).contains(&kind))
+            && result.error.chars().count() <= limits::JOB_ERROR_CHARS_MAX
+    };
+    let is_valid = command.holder.len() == limits::LEASE_HOLDER_BYTES
+        && command.for_ms <= limits::LEASE_MS_MAX
+        && command.progress.len() <= limits::JOB_PROGRESS_MAX
+        && command.results.len() <= limits::JOB_KINDS_MAX
+        && command.results.iter().all(is_result);
+    is_valid.then_some(()).ok_or(CommandRefusal::LeaseInvalid)
+}

@@ -1,0 +1,32 @@
+//! The lease for jobs and their results, as gateways and admins read them. Tests:
+//! tests/suite/features/jobs.rs.
+
+use proto::v1::GetJobsResponse;
+
+use crate::features::jobs::commands;
+use crate::features::later;
+use crate::features::sessions::terms;
+use crate::model::error::Error;
+use crate::model::ids::from_sql;
+use crate::permissions::{Read, reader_role};
+use crate::shared::reader::{Caller, Reader, View};
+
+impl Reader {
+    /// `None` if a user has no permission to see them.
+    pub fn jobs(&mut self, caller: Caller) -> Result<View<Option<GetJobsResponse>>, Error> {
+        self.read(|connection| {
+            if let Caller::User(user) = caller
+                && reader_role(connection, user, Read::Jobs)?.is_none()
+            {
+                return Ok(None);
+            }
+            let next_ms = later::queries::next_due_ms(connection)?;
+            Ok(Some(GetJobsResponse {
+                jobs: Some(commands::read(connection)?),
+                // A reminder for the time 0 must not read as none.
+                next_reminder_ms: next_ms.map_or(0, |at_ms| from_sql(at_ms).max(1)),
+                next_session_end_ms: terms::next_end_ms(connection)?,
+            }))
+        })
+    }
+}

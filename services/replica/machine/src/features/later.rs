@@ -1,0 +1,8 @@
+//! Saved messages, scheduled messages and reminders.
+
+mod lists;
+pub(crate) mod queries;
+mod reminder_queries;
+mod reminders;
+mod saved;
+mod scheduled;

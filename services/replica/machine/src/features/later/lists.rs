@@ -1,0 +1,50 @@
+//! "Later": what saved messages, scheduled messages and reminders have in common. Reminders
+//! themselves are in notifications/reminders.rs.
+//!
+//! Must hold: each change to one of a user's three lists emits `LaterChanged`. Tests:
+//! tests/suite/features/later.rs.
+
+use proto::v1::{LaterChanged, user_event};
+
+use crate::features::later::queries::has_message;
+use crate::model::error::{CommandError, Error, StorageError};
+use crate::model::ids::{EventId, RoomId, Seq, UserId};
+use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
+use crate::shared::context::Context;
+
+impl Context<'_> {
+    pub(crate) fn later_changed(&mut self, user: UserId) -> Result<(), StorageError> {
+        if !self.rules.has(Rule::LATER) {
+            return Ok(());
+        }
+        self.emit_user_event(user, user_event::Kind::LaterChanged(LaterChanged {}))
+    }
+
+    /// The place of a message that the author can read, and that is not deleted.
+    pub(crate) fn require_readable_message(
+        &mut self,
+        author: UserId,
+        room: u64,
+        seq: u64,
+    ) -> Result<(RoomId, Seq), CommandError> {
+        let (room, seq) = (self.permitted_room(author, room)?, Seq(seq));
+        if !has_message(self.connection, room, seq)? {
+            return Err(CommandRefusal::NoSuchMessage.into());
+        }
+        Ok((room, seq))
+    }
+
+    pub(crate) const fn require_future(&self, at_ms: u64) -> Result<(), CommandRefusal> {
+        if at_ms <= self.timestamp.0 {
+            return Err(CommandRefusal::TimeInPast);
+        }
+        Ok(())
+    }
+
+    /// The position of the current command in the log, as a key that grows.
+    pub(crate) fn command_place(&self) -> Result<i64, Error> {
+        let place = EventId::new(self.slot, self.index as u64).map(EventId::to_sql);
+        place.ok_or(Error::Unnumberable { slot: self.slot })
+    }
+}

@@ -1,0 +1,206 @@
+//! A user's saved messages, waiting reminders and scheduled messages, and the scheduled messages that
+//! are due. Tests: tests/suite/features/later.rs.
+
+use std::cmp::Reverse;
+
+use prost::Message as _;
+use proto::v1::{
+    GetLaterResponse, MessageReference, ScheduledMessage, SendScheduled, WaitingReminder,
+};
+use rusqlite::{Connection, params};
+
+use crate::features::messages::message_states::add_current_state;
+use crate::features::rooms::queries::readable_head;
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
+use crate::permissions::{Read, reader_role};
+use crate::shared::reader::{Caller, Reader, View};
+use crate::storage::sql::Sql as _;
+use crate::storage::{encoded, lookup};
+
+impl Reader {
+    /// `with_messages`: adds the messages that the lists refer to, up to [`limits::PAGE_BYTES_MAX`].
+    pub fn later(&mut self, user: UserId, with_messages: bool) -> Result<GetLaterResponse, Error> {
+        let view = self.read(|connection| {
+            if reader_role(connection, user, Read::Own)?.is_none() {
+                return Ok(GetLaterResponse::default());
+            }
+            let mut references = References {
+                connection,
+                user,
+                bytes_left: if with_messages {
+                    limits::PAGE_BYTES_MAX
+                } else {
+                    0
+                },
+            };
+            let reminders = references.reminders()?;
+            let mut saved = Vec::new();
+            for (room, seq) in saved_by(connection, user)? {
+                saved.push(references.resolve(room, seq)?);
+            }
+            saved.retain(|one| !one.gone);
+            Ok(GetLaterResponse {
+                saved,
+                reminders,
+                scheduled: scheduled_by(connection, user)?,
+                applied: 0,
+            })
+        })?;
+        Ok(GetLaterResponse {
+            applied: view.applied.0,
+            ..view.value
+        })
+    }
+
+    /// The first scheduled messages of all users that are due at this time, in order.
+    pub fn due_messages(&mut self, now_ms: u64) -> Result<View<Vec<SendScheduled>>, Error> {
+        self.read(|connection| {
+            let due = connection.rows(
+                "SELECT user, cid FROM scheduled_messages WHERE due_ms <= ?1
+                 ORDER BY due_ms, place LIMIT ?2",
+                [to_sql_saturating(now_ms), limits::SCHEDULED_PER_PERSON_MAX],
+                |row| {
+                    let (user, id) = (from_sql(row.get(0)?), row.get(1)?);
+                    Ok(SendScheduled {
+                        user,
+                        id,
+                        online: None,
+                    })
+                },
+            )?;
+            Ok(due)
+        })
+    }
+}
+
+/// Looks up messages with the present rights of a user.
+struct References<'c> {
+    connection: &'c Connection,
+    user: UserId,
+    /// How much the response can still take.
+    bytes_left: usize,
+}
+
+impl References<'_> {
+    fn resolve(&mut self, room: RoomId, seq: Seq) -> Result<MessageReference, StorageError> {
+        let gone = !is_readable(self.connection, self.user, room, seq)?;
+        let mut message = None;
+        if !gone && self.bytes_left > 0 {
+            message = lookup::event_at(self.connection, room, seq)?;
+        }
+        if let Some(message) = &mut message {
+            add_current_state(self.connection, message)?;
+            self.bytes_left = self.bytes_left.saturating_sub(message.encoded_len());
+        }
+        Ok(MessageReference {
+            room: room.0,
+            seq: seq.0,
+            gone,
+            message,
+        })
+    }
+
+    fn reminders(&mut self) -> Result<Vec<WaitingReminder>, StorageError> {
+        let mut reminders = self.connection.rows(
+            "SELECT id, at_ms, text FROM reminders WHERE user = ?1 ORDER BY at_ms",
+            [self.user],
+            |row| {
+                Ok(WaitingReminder {
+                    reminder: from_sql(row.get(0)?),
+                    at_ms: from_sql(row.get(1)?),
+                    text: row.get(2)?,
+                    about: None,
+                })
+            },
+        )?;
+        for one in &mut reminders {
+            if let Some((room, seq)) = subject_of(self.connection, one.reminder.cast_signed())? {
+                one.about = Some(self.resolve(room, seq)?);
+            }
+        }
+        Ok(reminders)
+    }
+}
+
+/// The message that a reminder is about, if any.
+pub(crate) fn subject_of(
+    connection: &Connection,
+    reminder: i64,
+) -> rusqlite::Result<Option<(RoomId, Seq)>> {
+    connection.find_row(
+        "SELECT room, seq FROM reminder_subjects WHERE reminder = ?1",
+        [reminder],
+        |row| Ok((RoomId(from_sql(row.get(0)?)), Seq(from_sql(row.get(1)?)))),
+    )
+}
+
+/// Whether there is such a message, and it is not deleted.
+pub(crate) fn has_message(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM events WHERE room = ?1 AND seq = ?2 AND kind = 1 AND deleted = 0",
+        params![room, seq],
+    )
+}
+
+pub(crate) fn is_readable(
+    connection: &Connection,
+    user: UserId,
+    room: RoomId,
+    seq: Seq,
+) -> Result<bool, StorageError> {
+    let may_read = readable_head(connection, Caller::User(user), room)?.is_ok();
+    Ok(may_read && has_message(connection, room, seq)?)
+}
+
+/// The latest addition first, with those that the user cannot read.
+pub(crate) fn saved_by(
+    connection: &Connection,
+    user: UserId,
+) -> rusqlite::Result<Vec<(RoomId, Seq)>> {
+    let mut saved: Vec<(i64, RoomId, Seq)> = connection.rows(
+        "SELECT place, room, seq FROM saved_messages WHERE user = ?1",
+        [user],
+        |row| {
+            let (room, seq) = (from_sql(row.get(1)?), from_sql(row.get(2)?));
+            Ok((row.get(0)?, RoomId(room), Seq(seq)))
+        },
+    )?;
+    saved.sort_unstable_by_key(|(place, ..)| Reverse(*place));
+    Ok(saved
+        .into_iter()
+        .map(|(_, room, seq)| (room, seq))
+        .collect())
+}
+
+/// In the order of their times.
+pub(crate) fn scheduled_by(
+    connection: &Connection,
+    user: UserId,
+) -> Result<Vec<ScheduledMessage>, StorageError> {
+    let rows = connection.rows(
+        "SELECT message FROM scheduled_messages WHERE user = ?1 ORDER BY cid",
+        [user],
+        |row| Ok(encoded::decode(row.get_ref(0)?)),
+    )?;
+    let mut scheduled: Vec<ScheduledMessage> = rows.into_iter().collect::<Result<_, _>>()?;
+    scheduled.sort_by_key(|message| message.at_ms);
+    Ok(scheduled)
+}
+
+/// When the next reminder or scheduled message of any user is due.
+pub(crate) fn next_due_ms(connection: &Connection) -> rusqlite::Result<Option<i64>> {
+    // A negative time is never due: see `Reader::due_reminders`.
+    let reminder: Option<i64> =
+        connection.value("SELECT min(at_ms) FROM reminders WHERE at_ms >= 0", [])?;
+    let message: Option<i64> = connection.value(
+        "SELECT min(due_ms) FROM scheduled_messages WHERE due_ms >= 0",
+        [],
+    )?;
+    Ok(reminder.into_iter().chain(message).min())
+}

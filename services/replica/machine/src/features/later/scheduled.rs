@@ -1,0 +1,353 @@
+//! Scheduled messages: posted as their author at a later time, with the rights of that time.
+//!
+//! Must hold: each is posted at most once, because the command that posts it deletes it. One that
+//! cannot be posted keeps its text, and is not tried again unless its author asks for it.
+
+use prost::Message as _;
+use proto::v1::{
+    ChangeScheduled, DeleteFile, DeleteScheduled, File, Ids, LaterNote, PostMessage,
+    ScheduleMessage, ScheduledMessage, SendFailure, SendScheduled, SendScheduledNow, command,
+};
+use rusqlite::params;
+
+use crate::features::later::queries::{has_message, scheduled_by};
+use crate::features::messages::commands::require_text;
+use crate::features::notifications::commands::require_gateway;
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{Seq, UserId, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::shared::context::{Answer, Context};
+use crate::storage::sql::Sql as _;
+use crate::storage::{dedupe, encoded};
+use crate::{limits, permissions};
+
+impl Context<'_> {
+    pub(crate) fn schedule_message(
+        &mut self,
+        author: UserId,
+        cid: &[u8],
+        command: ScheduleMessage,
+    ) -> Result<Answer, CommandError> {
+        let mut message = ScheduledMessage {
+            id: cid.to_vec(),
+            room: command.room,
+            body: command.body,
+            reply_to: command.reply_to,
+            also_in_room: command.also_in_room && command.reply_to != 0,
+            at_ms: command.at_ms,
+            ..ScheduledMessage::default()
+        };
+        self.require_destination(author, &message)?;
+        self.require_time_to_send(message.at_ms)?;
+        message.files = self.files_to_send(author, &command.files)?;
+        self.require_unscheduled_files(author, &command.files)?;
+        require_content(&message)?;
+        let count: i64 = self.connection.value(
+            "SELECT count(*) FROM scheduled_messages WHERE user = ?1",
+            [author],
+        )?;
+        if count >= limits::SCHEDULED_PER_PERSON_MAX {
+            return Err(CommandRefusal::TooManyScheduled.into());
+        }
+        // The answer to this command is stored for ever, so no other row has its cid.
+        self.connection.run(
+            "INSERT INTO scheduled_messages (place, user, cid, due_ms, token_hash, message)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+            params![
+                self.command_place()?,
+                author,
+                cid,
+                to_sql(message.at_ms),
+                command.token_hash,
+                message.encode_to_vec()
+            ],
+        )?;
+        self.keep_uploads(&message)?;
+        self.later_changed(author)?;
+        Ok(Answer::done())
+    }
+
+    pub(crate) fn change_scheduled(
+        &mut self,
+        author: UserId,
+        command: ChangeScheduled,
+    ) -> Result<Answer, CommandError> {
+        let mut message = self.require_scheduled(author, &command.id)?;
+        let removed = match command.remove_files {
+            true => std::mem::take(&mut message.files),
+            false => Vec::new(),
+        };
+        let discards = command.body.is_some() || command.remove_files;
+        if let Some(body) = command.body {
+            message.body = body;
+        }
+        require_content(&message)?;
+        if command.at_ms != 0 {
+            self.require_destination(author, &message)?;
+            self.require_time_to_send(command.at_ms)?;
+            self.files_to_send(author, &file_ids(&message))?;
+            message.at_ms = command.at_ms;
+            message.set_failure(SendFailure::Unspecified);
+            self.keep_uploads(&message)?;
+        }
+        self.store_scheduled(author, &message)?;
+        // Otherwise a stolen token could put its text into a message that outlives the token.
+        self.connection.run(
+            "UPDATE scheduled_messages SET token_hash = ?3 WHERE user = ?1 AND cid = ?2",
+            params![author, message.id, command.token_hash],
+        )?;
+        self.delete_uploads(author, &removed)?;
+        if discards {
+            self.note_discarded_text()?;
+        }
+        self.later_changed(author)?;
+        Ok(Answer::done())
+    }
+
+    pub(crate) fn delete_scheduled(
+        &mut self,
+        author: UserId,
+        command: &DeleteScheduled,
+    ) -> Result<Answer, CommandError> {
+        let message = self.require_scheduled(author, &command.id)?;
+        self.delete_uploads(author, &message.files)?;
+        self.remove_scheduled(author, &message)?;
+        self.note_discarded_text()?;
+        Ok(Answer::done())
+    }
+
+    pub(crate) fn send_scheduled_now(
+        &mut self,
+        author: UserId,
+        cid: &[u8],
+        command: &SendScheduledNow,
+    ) -> Result<Answer, CommandError> {
+        let message = self.require_scheduled(author, &command.id)?;
+        self.post_scheduled(author, cid, &message, command.online.clone())
+    }
+
+    pub(crate) fn send_scheduled(
+        &mut self,
+        author: UserId,
+        cid: &[u8],
+        command: &SendScheduled,
+    ) -> Result<Answer, CommandError> {
+        require_gateway(author)?;
+        let user = UserId(command.user);
+        let token_hash: Option<Vec<u8>> = self.connection.find_value(
+            "SELECT token_hash FROM scheduled_messages
+             WHERE user = ?1 AND cid = ?2 AND due_ms <= ?3",
+            params![user, command.id, to_sql(self.timestamp.0)],
+        )?;
+        let Some(token_hash) = token_hash else {
+            return Ok(Answer::done());
+        };
+        let message = self.require_scheduled(user, &command.id)?;
+        if self.has_token_ended(user, &token_hash)? {
+            return self.report_failure(user, cid, message, SendFailure::TokenEnded);
+        }
+        let answer = match self.post_scheduled(user, cid, &message, command.online.clone()) {
+            Err(CommandError::Refused(refusal)) => {
+                return self.report_failure(user, cid, message, failure_of(refusal));
+            }
+            posted => posted?,
+        };
+        // The message has the cid of the gateway's command, whose answer is stored without an author.
+        // Clients identify a message by its author and cid, so that pair must be used up, too.
+        if let Some(event) = answer.event {
+            dedupe::store_expected(self.connection, &mut self.statements, cid, user, event)?;
+        }
+        Ok(answer)
+    }
+
+    /// Marks the waiting messages of an account that is being deactivated as failed, so that none is
+    /// posted after a later activation.
+    pub(crate) fn stop_scheduled(&self, user: UserId) -> Result<(), StorageError> {
+        for mut message in scheduled_by(self.connection, user)? {
+            if message.failure() == SendFailure::Unspecified {
+                message.set_failure(SendFailure::Deactivated);
+                self.store_scheduled(user, &message)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes the checks of a `PostMessage` of this user. A refusal has changed nothing.
+    fn post_scheduled(
+        &mut self,
+        user: UserId,
+        cid: &[u8],
+        message: &ScheduledMessage,
+        online: Option<Ids>,
+    ) -> Result<Answer, CommandError> {
+        let post = PostMessage {
+            room: message.room,
+            body: message.body.clone(),
+            reply_to: message.reply_to,
+            also_in_room: message.also_in_room,
+            files: file_ids(message),
+            online,
+            ..PostMessage::default()
+        };
+        let kind = command::Body::PostMessage(PostMessage::default());
+        self.permission = permissions::permission_for(&kind, self.rules);
+        self.require_account(user)?;
+        self.require_destination(user, message)?;
+        let answer = self.post_message(user, cid, post)?;
+        self.remove_scheduled(user, message)?;
+        Ok(answer)
+    }
+
+    fn report_failure(
+        &mut self,
+        user: UserId,
+        cid: &[u8],
+        mut message: ScheduledMessage,
+        failure: SendFailure,
+    ) -> Result<Answer, CommandError> {
+        message.set_failure(failure);
+        self.store_scheduled(user, &message)?;
+        let note = LaterNote {
+            room: message.room,
+            seq: 0,
+            failure: failure.into(),
+        };
+        self.notify_by_bot(user, cid, failure_text(failure), Some(note))
+    }
+
+    fn require_scheduled(&self, user: UserId, id: &[u8]) -> Result<ScheduledMessage, CommandError> {
+        let found = encoded::read(
+            self.connection,
+            "SELECT message FROM scheduled_messages WHERE user = ?1 AND cid = ?2",
+            params![user, id],
+        )?;
+        Ok(found.ok_or(CommandRefusal::NoSuchScheduled)?)
+    }
+
+    /// Unlike a reply that is typed, a scheduled one needs the first message of its thread: its author
+    /// has not seen that it was deleted.
+    fn require_destination(
+        &mut self,
+        user: UserId,
+        message: &ScheduledMessage,
+    ) -> Result<(), CommandError> {
+        let room = self.permitted_room(user, message.room)?;
+        if message.reply_to != 0 && !has_message(self.connection, room, Seq(message.reply_to))? {
+            return Err(CommandRefusal::ReplyTargetMissing.into());
+        }
+        Ok(())
+    }
+
+    /// Only one message can post a file. The other one would fail when its author is not there to see
+    /// it, and deleting either would delete the file of both.
+    fn require_unscheduled_files(&self, user: UserId, files: &[u64]) -> Result<(), CommandError> {
+        if files.is_empty() {
+            return Ok(());
+        }
+        let scheduled = scheduled_by(self.connection, user)?;
+        if scheduled
+            .iter()
+            .flat_map(file_ids)
+            .any(|file| files.contains(&file))
+        {
+            return Err(CommandRefusal::NoSuchFile.into());
+        }
+        Ok(())
+    }
+
+    fn require_time_to_send(&self, at_ms: u64) -> Result<(), CommandRefusal> {
+        self.require_future(at_ms)?;
+        if at_ms - self.timestamp.0 > limits::SCHEDULED_AHEAD_MS_MAX {
+            return Err(CommandRefusal::TimeTooFar);
+        }
+        Ok(())
+    }
+
+    /// An empty hash stands for a session, whose end does not concern its messages.
+    fn has_token_ended(&self, user: UserId, hash: &[u8]) -> rusqlite::Result<bool> {
+        if hash.is_empty() {
+            return Ok(false);
+        }
+        let until_ms = self.end_of_token(user, hash)?;
+        Ok(until_ms.is_none_or(|until_ms| until_ms != 0 && until_ms <= self.timestamp.0))
+    }
+
+    fn store_scheduled(&self, user: UserId, message: &ScheduledMessage) -> rusqlite::Result<()> {
+        let waits = message.failure() == SendFailure::Unspecified;
+        let due_ms = waits.then_some(to_sql(message.at_ms));
+        self.connection.run(
+            "UPDATE scheduled_messages SET due_ms = ?3, message = ?4 WHERE user = ?1 AND cid = ?2",
+            params![user, message.id, due_ms, message.encode_to_vec()],
+        )
+    }
+
+    fn remove_scheduled(
+        &mut self,
+        user: UserId,
+        message: &ScheduledMessage,
+    ) -> Result<(), StorageError> {
+        self.connection.run(
+            "DELETE FROM scheduled_messages WHERE user = ?1 AND cid = ?2",
+            params![user, message.id],
+        )?;
+        self.later_changed(user)
+    }
+
+    /// An upload expires [`limits::UPLOAD_KEPT_MS`] after `created_ms`. Those of a scheduled message
+    /// get its time there, so they wait for it, and still expire if it fails.
+    fn keep_uploads(&mut self, message: &ScheduledMessage) -> rusqlite::Result<()> {
+        for file in &message.files {
+            self.connection.run(
+                "UPDATE files SET created_ms = ?2 WHERE id = ?1",
+                [file.file, message.at_ms].map(to_sql),
+            )?;
+            self.cache.forget_oldest_upload();
+        }
+        Ok(())
+    }
+
+    fn delete_uploads(&mut self, author: UserId, files: &[File]) -> Result<(), CommandError> {
+        for file in files {
+            self.delete_file(author, DeleteFile { file: file.file })?;
+        }
+        Ok(())
+    }
+}
+
+fn require_content(message: &ScheduledMessage) -> Result<(), CommandError> {
+    if message.files.is_empty() || !message.body.is_empty() {
+        require_text(&message.body)?;
+    }
+    Ok(())
+}
+
+fn file_ids(message: &ScheduledMessage) -> Vec<u64> {
+    message.files.iter().map(|file| file.file).collect()
+}
+
+const fn failure_of(refusal: CommandRefusal) -> SendFailure {
+    match refusal {
+        // A private room does not exist for a user who has left it.
+        CommandRefusal::NotMember | CommandRefusal::NoSuchRoom => SendFailure::NotMember,
+        CommandRefusal::RoomArchived => SendFailure::RoomArchived,
+        CommandRefusal::ReplyTargetMissing => SendFailure::ThreadDeleted,
+        CommandRefusal::NoSuchFile => SendFailure::FileMissing,
+        CommandRefusal::NotSignedIn => SendFailure::Deactivated,
+        _ => SendFailure::Refused,
+    }
+}
+
+/// For clients that do not know [`LaterNote`], and for notifications. It is part of the state, so
+/// another wording needs a rule.
+fn failure_text(failure: SendFailure) -> String {
+    let reason = match failure {
+        SendFailure::NotMember => "you are no longer in its room",
+        SendFailure::RoomArchived => "its room is archived",
+        SendFailure::ThreadDeleted => "its thread was deleted",
+        SendFailure::FileMissing => "one of its files is gone",
+        SendFailure::TokenEnded => "the access token that scheduled it has ended",
+        SendFailure::Deactivated => "your account was deactivated",
+        SendFailure::Refused | SendFailure::Unspecified => "it was refused",
+    };
+    format!("⚠️ Your scheduled message was not sent: {reason}. You find its text under Later.")
+}

@@ -1,0 +1,4 @@
+//! Link previews in messages.
+
+pub(crate) mod commands;
+mod queries;

@@ -1,0 +1,4 @@
+//! Finds the mentions in a message and stores whom they notify.
+
+pub(crate) mod audience;
+pub(crate) mod parse;

@@ -1,0 +1,9 @@
+//! Messages, with their edits, reactions and pins, and the history of a room.
+
+pub(crate) mod commands;
+pub(crate) mod deletions;
+mod erasure;
+pub(crate) mod history;
+pub(crate) mod message_states;
+pub(crate) mod queries;
+pub(crate) mod streams;

@@ -1,0 +1,58 @@
+//! Finds deletions whose texts may still be in files beside the state.
+
+use paxos::ids::Slot;
+
+use crate::model::error::Error;
+use crate::model::ids::{EventId, from_sql, to_sql};
+use crate::shared::reader::Reader;
+use crate::storage::event_kind::room_event_kind;
+use crate::storage::schema;
+
+/// The result of [`Reader::deletions`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Deletions {
+    /// The slot of the last deletion that was found.
+    pub last: Option<Slot>,
+    /// Where the next search continues.
+    pub searched_to: Slot,
+}
+
+impl Reader {
+    /// Searches the slots above `after` for texts that were deleted, and accounts that were erased, by
+    /// `until_ms`. Reads each of their events at most once.
+    pub fn deletions(&mut self, after: Slot, until_ms: u64) -> Result<Deletions, Error> {
+        let view = self.read(|connection| {
+            let mut found = Deletions {
+                last: None,
+                searched_to: schema::read_applied(connection)?.slot.max(after),
+            };
+            let mut messages = connection.prepare_cached(
+                "SELECT eid >> 16, ts FROM events WHERE eid > ?1 AND kind = ?2 ORDER BY eid DESC",
+            )?;
+            let mut accounts = connection.prepare_cached(
+                "SELECT changed_slot, changed_ms FROM erased_accounts
+                 WHERE changed_slot > ?1 ORDER BY changed_slot DESC",
+            )?;
+            let mut discards = connection.prepare_cached(
+                "SELECT slot, at_ms FROM discarded_texts WHERE slot > ?1 ORDER BY slot DESC",
+            )?;
+            for mut newest_first in [
+                discards.query([to_sql(after.0)])?,
+                messages.query([EventId::last_of(after).to_sql(), room_event_kind::DELETED])?,
+                accounts.query([to_sql(after.0)])?,
+            ] {
+                // Imported events have earlier times, so only a deletion tells where the due ones end.
+                while let Some(row) = newest_first.next()? {
+                    let slot = from_sql(row.get(0)?);
+                    if from_sql(row.get(1)?) <= until_ms {
+                        found.last = found.last.max(Some(Slot(slot)));
+                        break;
+                    }
+                    found.searched_to = found.searched_to.min(Slot(slot.saturating_sub(1)));
+                }
+            }
+            Ok(found)
+        })?;
+        Ok(view.value)
+    }
+}

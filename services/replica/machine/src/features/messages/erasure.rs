@@ -1,0 +1,183 @@
+//! Erases the texts of deleted messages from the events.
+//!
+//! A message can have any number of edits: a program that updates a status line every few seconds
+//! makes hundreds of thousands. While a command is applied, the replica applies nothing else. So a
+//! deletion erases the text of the message itself and records its edits and reactions in
+//! `texts_to_forget`. Each log entry then erases at most [`limits::ERASED_EDITS_PER_ENTRY`] of them.
+//!
+//! Must hold: no read returns the text of an edit whose message is in `texts_to_forget`
+//! (event_rows.rs, search/index.rs), and no erased text stays in a free part of the file (open.rs).
+//! Tests: tests/suite/commands/limits.rs, tests/suite/storage/erasure.rs.
+
+use proto::v1::{MessageEvent, room_event};
+use rusqlite::params;
+
+use crate::features::messages::streams;
+use crate::limits;
+use crate::model::error::StorageError;
+use crate::model::ids::{RoomId, Seq, to_sql};
+use crate::model::rules::Rule;
+use crate::shared::context::Context;
+use crate::storage::event_kind::room_event_kind;
+use crate::storage::event_rows;
+use crate::storage::sql::Sql as _;
+
+impl Context<'_> {
+    /// Erases the text, the blocks and the stream of a message, and schedules its edits.
+    pub(crate) fn erase_texts(&mut self, room: RoomId, seq: Seq) -> Result<(), StorageError> {
+        self.erase_texts_and(room, seq, |_| ())
+    }
+
+    /// As [`Self::erase_texts`]. `mark` changes what remains of the message.
+    pub(crate) fn erase_texts_and(
+        &mut self,
+        room: RoomId,
+        seq: Seq,
+        mark: impl FnOnce(&mut MessageEvent),
+    ) -> Result<(), StorageError> {
+        self.rewrite_message(room, seq, |message| {
+            message.body.clear();
+            message.blocks.clear();
+            message.files.clear();
+            message.missing_files.clear();
+            message.deleted = true;
+            mark(message);
+        })?;
+        streams::end(self.connection, room, seq)?;
+        if !self.rules.has(Rule::GRADUAL_ERASURE) {
+            // The first release erases all of them at once.
+            for (edit, _) in self.changes_after(room, seq, 0, -1)? {
+                self.rewrite_event(edit, event_rows::erase_change)?;
+            }
+            return Ok(());
+        }
+        if !self.changes_after(room, seq, 0, 1)?.is_empty() {
+            self.connection.run(
+                "INSERT INTO texts_to_forget (room, seq, after) VALUES (?1, ?2, 0)",
+                params![room, seq],
+            )?;
+            self.cache.set_has_texts_to_forget(true);
+        }
+        Ok(())
+    }
+
+    /// Erases the next scheduled texts. Runs after the commands of each entry.
+    pub(crate) fn erase_next_texts(&mut self) -> Result<(), StorageError> {
+        let mut left = limits::ERASED_EDITS_PER_ENTRY;
+        while left > 0 && self.cache.has_texts_to_forget(self.connection)? {
+            let next: Option<(i64, i64, i64)> = self.connection.find_row(
+                "SELECT room, seq, after FROM texts_to_forget ORDER BY room, seq LIMIT 1",
+                [],
+                |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
+            )?;
+            let Some((room, seq, after)) = next else {
+                self.cache.set_has_texts_to_forget(false);
+                break;
+            };
+            let message = (RoomId(room.cast_unsigned()), Seq(seq.cast_unsigned()));
+            let edits = self.changes_after(message.0, message.1, after, left as i64)?;
+            for (edit, _) in &edits {
+                self.rewrite_event(*edit, event_rows::erase_change)?;
+            }
+            match edits.last() {
+                Some((_, last)) if edits.len() == left => {
+                    self.connection.run(
+                        "UPDATE texts_to_forget SET after = ?3 WHERE room = ?1 AND seq = ?2",
+                        [room, seq, *last],
+                    )?;
+                }
+                _ => {
+                    self.connection.run(
+                        "DELETE FROM texts_to_forget WHERE room = ?1 AND seq = ?2",
+                        [room, seq],
+                    )?;
+                }
+            }
+            left -= edits.len();
+        }
+        // A quiet team causes no further entry, so the job for retention does.
+        self.jobs_changed |= left == 0;
+        Ok(())
+    }
+
+    /// The `eid` and `seq` of a message's edits and reactions above the `seq` `after`. `limit`: -1 for all.
+    fn changes_after(
+        &self,
+        room: RoomId,
+        seq: Seq,
+        after: i64,
+        limit: i64,
+    ) -> rusqlite::Result<Vec<(i64, i64)>> {
+        use room_event_kind::{EDITED, REACTION_ADDED, REACTION_REMOVED};
+        let kinds: &[i64] = match self.rules.has(Rule::COMPLETE_DELETION) {
+            true => &[EDITED, REACTION_ADDED, REACTION_REMOVED],
+            false => &[EDITED],
+        };
+        let mut changes: Vec<(i64, i64)> = Vec::new();
+        for kind in kinds {
+            changes.extend(self.connection.rows(
+                "SELECT eid, seq FROM events
+                 WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
+                params![room, seq, kind, after, limit],
+                |row| Ok((row.get::<_, i64>(0)?, row.get::<_, i64>(1)?)),
+            )?);
+        }
+        changes.sort_unstable();
+        changes.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+        Ok(changes)
+    }
+
+    pub(crate) fn rewrite_message(
+        &self,
+        room: RoomId,
+        seq: Seq,
+        change: impl FnOnce(&mut MessageEvent),
+    ) -> Result<(), StorageError> {
+        self.rewrite_event(self.event_id_at(room, seq)?, |kind| {
+            if let room_event::Kind::Message(message) = kind {
+                change(message);
+            }
+        })
+    }
+
+    /// Records that a text without an event was deleted, so that replicas wipe it from their logs.
+    pub(crate) fn note_discarded_text(&self) -> rusqlite::Result<()> {
+        if !self.rules.has(Rule::COMPLETE_DELETION) {
+            return Ok(());
+        }
+        self.connection.run(
+            "DELETE FROM discarded_texts WHERE at_ms < ?1
+             AND slot IN (SELECT slot FROM discarded_texts ORDER BY slot LIMIT 2)",
+            [to_sql(
+                self.timestamp.0.saturating_sub(limits::DISCARDS_KEPT_MS),
+            )],
+        )?;
+        self.connection.run(
+            "INSERT OR IGNORE INTO discarded_texts (slot, at_ms) VALUES (?1, ?2)",
+            [self.slot.0, self.timestamp.0].map(to_sql),
+        )
+    }
+
+    pub(crate) fn event_id_at(&self, room: RoomId, seq: Seq) -> rusqlite::Result<i64> {
+        let query = "SELECT eid FROM events WHERE room = ?1 AND seq = ?2";
+        self.connection.value(query, params![room, seq])
+    }
+
+    pub(crate) fn rewrite_event(
+        &self,
+        eid: i64,
+        change: impl FnOnce(&mut room_event::Kind),
+    ) -> Result<(), StorageError> {
+        let query = format!("{} WHERE e.eid = ?1", event_rows::ROOM_EVENT_COLUMNS);
+        let mut statement = self.connection.prepare_cached(&query)?;
+        let (id, mut event) =
+            statement.query_row([eid], |row| Ok(event_rows::room_event(row)))??;
+        if let Some(kind) = &mut event.kind {
+            change(kind);
+        }
+        let mut update = self
+            .connection
+            .prepare_cached(event_rows::UPDATE_ROOM_EVENT)?;
+        event_rows::write_room_event(&mut update, id, &mut event)
+    }
+}

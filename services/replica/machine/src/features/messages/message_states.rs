@@ -1,0 +1,267 @@
+//! Messages in their present state: with edits, reactions, pins and replies.
+//!
+//! Must hold: the state that is added to a message is the result of all events up to its `rev`. A
+//! client that applies later events reaches the same state. Tests:
+//! tests/suite/features/messages.rs.
+
+use proto::v1::{ListMessagesResponse, MessageState, Reaction, Reactor, RoomEvent, room_event};
+use rusqlite::{Connection, params};
+
+use crate::features::threads::thread_states;
+use crate::features::{link_previews, mentions, rooms};
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::fold::same_emoji;
+use crate::model::ids::{RoomId, Seq, from_sql, to_sql};
+use crate::model::refusal::ReadRefusal;
+use crate::shared::reader::{Caller, Reader, View};
+use crate::storage::event_kind::room_event_kind;
+use crate::storage::event_rows;
+use crate::storage::lookup::event_at;
+use crate::storage::sql::Sql as _;
+
+/// Which messages of a room to read.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Related {
+    /// Replies to the first `seq`, if their own is above the second.
+    Replies(Seq, Seq),
+    /// The message with the first `seq` as it was written, and its edits, if their `seq` is above
+    /// the second.
+    Versions(Seq, Seq),
+    /// The latest pin first.
+    Pinned,
+    /// Messages with files below this `seq`, the latest first.
+    WithFiles(Seq),
+}
+
+impl Reader {
+    /// Messages that belong to another one, or pinned ones; at most `limit` and
+    /// [`limits::HISTORY_EVENTS_MAX`]. `None` if there is no such message.
+    pub fn related(
+        &mut self,
+        caller: Caller,
+        room: RoomId,
+        which: Related,
+        limit: usize,
+    ) -> Result<View<Result<Option<ListMessagesResponse>, ReadRefusal>>, Error> {
+        self.read(|connection| {
+            if let Err(refusal) = rooms::queries::readable_head(connection, caller, room)? {
+                return Ok(Err(refusal));
+            }
+            let limit = limit.min(limits::HISTORY_EVENTS_MAX);
+            let mut page = related(connection, room, which, limit)?;
+            thread_states::add_to_replies(connection, caller, room, which, page.as_mut())?;
+            Ok(Ok(page))
+        })
+    }
+}
+
+/// Adds the present mentions, which are stored apart from the event.
+pub(crate) fn add_mentions(
+    connection: &Connection,
+    event: &mut RoomEvent,
+) -> Result<(), StorageError> {
+    let (room, seq) = (event.room, event.seq);
+    match &mut event.kind {
+        Some(room_event::Kind::Message(message)) if message.body.contains('@') => {
+            message.mentions = mentions::parse::of_message(connection, room, seq)?;
+        }
+        Some(room_event::Kind::Edited(edited)) if edited.body.contains('@') => {
+            let newest: Option<Option<i64>> = connection.find_value(
+                "SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2",
+                params![to_sql(room), to_sql(edited.target)],
+            )?;
+            if newest.flatten() == Some(to_sql(seq)) {
+                edited.mentions = mentions::parse::of_message(connection, room, edited.target)?;
+            }
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Adds the present state to a message, as readers of history get it.
+pub(crate) fn add_current_state(
+    connection: &Connection,
+    event: &mut RoomEvent,
+) -> Result<(), StorageError> {
+    let (room, seq) = (RoomId(event.room), Seq(event.seq));
+    let Some(room_event::Kind::Message(message)) = &mut event.kind else {
+        return add_mentions(connection, event);
+    };
+    let row: Option<(i64, Option<i64>, Option<i64>, i64)> = connection.find_row(
+        "SELECT rev, edit_seq, pinned_seq, replies FROM message_states
+         WHERE room = ?1 AND seq = ?2",
+        params![room, seq],
+        |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
+    )?;
+    if let Some((rev, edit, pinned, replies)) = row {
+        let mut state = MessageState {
+            rev: from_sql(rev),
+            pinned_seq: pinned.map_or(0, from_sql),
+            replies: from_sql(replies),
+            reactions: reactions(connection, room, seq)?,
+            link_previews: link_previews::commands::read(connection, room, seq)?.shown,
+            ..MessageState::default()
+        };
+        if let Some(edit) = edit.map(from_sql) {
+            let event = event_at(connection, room, Seq(edit))?;
+            let Some(RoomEvent {
+                timestamp_ms,
+                kind: Some(room_event::Kind::Edited(edited)),
+                ..
+            }) = event
+            else {
+                return Err(StorageError::Damaged(format!(
+                    "the edit {edit} of {room} is missing"
+                )));
+            };
+            (state.edited_seq, state.edited_ms) = (edit, timestamp_ms);
+            (message.body, message.blocks) = (edited.body, edited.blocks);
+        }
+        if message.deleted {
+            state.taken_away_by = removed_by(connection, room, seq)?;
+        }
+        message.state = Some(state);
+    }
+    add_mentions(connection, event)
+}
+
+/// The moderator who removed the message; 0 if its author deleted it.
+fn removed_by(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<u64> {
+    let found: Option<i64> = connection.find_value(
+        "SELECT user FROM removed_messages WHERE room = ?1 AND seq = ?2",
+        params![room, seq],
+    )?;
+    Ok(found.map_or(0, from_sql))
+}
+
+fn reactions(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> Result<Vec<Reaction>, StorageError> {
+    let mut statement = connection.prepare_cached(
+        "SELECT r.emoji, r.user, a.name FROM reactions r CROSS JOIN accounts a ON a.id = r.user
+         WHERE r.room = ?1 AND r.seq = ?2 ORDER BY r.added_seq",
+    )?;
+    let mut found = statement.query(params![room, seq])?;
+    let mut reactions: Vec<Reaction> = Vec::new();
+    while let Some(row) = found.next()? {
+        let emoji: String = row.get(0)?;
+        let person = Reactor {
+            user: from_sql(row.get(1)?),
+            name: row.get(2)?,
+        };
+        match reactions
+            .iter_mut()
+            .find(|known| same_emoji(&known.emoji, &emoji))
+        {
+            // The first release stored both ways to write an emoji.
+            Some(known) if known.people.iter().any(|one| one.user == person.user) => {}
+            Some(known) => known.people.push(person),
+            None => reactions.push(Reaction {
+                emoji,
+                people: vec![person],
+            }),
+        }
+    }
+    Ok(reactions)
+}
+
+/// `None` if there is no such message.
+pub(crate) fn related(
+    connection: &Connection,
+    room: RoomId,
+    which: Related,
+    limit: usize,
+) -> Result<Option<ListMessagesResponse>, StorageError> {
+    if let Related::Replies(of, _) | Related::Versions(of, _) = which {
+        let message = match i64::try_from(of.0) {
+            Ok(_) => event_at(connection, room, of)?,
+            Err(_) => None,
+        };
+        if !matches!(
+            message.and_then(|message| message.kind),
+            Some(room_event::Kind::Message(_))
+        ) {
+            return Ok(None);
+        }
+    }
+    let (query, of, after) = match which {
+        Related::Replies(of, after) => (
+            format!(
+                "{} WHERE e.room = ?1 AND e.reply_to = ?2 AND e.kind = 1 AND e.seq > ?3
+                 ORDER BY e.seq",
+                event_rows::ROOM_EVENT_COLUMNS
+            ),
+            of,
+            after,
+        ),
+        // Two queries, each with its own index: with an OR, SQLite would read the whole room. The
+        // third column is the `seq`.
+        Related::Versions(of, after) => (
+            format!(
+                "{0} WHERE e.room = ?1 AND e.seq = ?2 AND e.seq > ?3
+                 UNION ALL
+                 {0} WHERE e.room = ?1 AND e.reply_to = ?2 AND e.kind = 70 AND e.seq > ?3
+                 ORDER BY 3",
+                event_rows::ROOM_EVENT_COLUMNS
+            ),
+            of,
+            after,
+        ),
+        Related::WithFiles(before) => (
+            format!(
+                "{} WHERE e.room = ?1 AND ?2 = ?2 AND e.seq IN (
+                   SELECT DISTINCT seq FROM files WHERE room = ?1 AND room > 0 AND seq < ?3
+                   ORDER BY seq DESC LIMIT 201)
+                 ORDER BY e.seq DESC",
+                event_rows::ROOM_EVENT_COLUMNS
+            ),
+            Seq(0),
+            before,
+        ),
+        Related::Pinned => (
+            format!(
+                "{} WHERE e.room = ?1 AND e.seq IN (
+                   SELECT seq FROM message_states
+                   WHERE room = ?1 AND pinned_seq IS NOT NULL AND ?2 = ?3)
+                 ORDER BY (SELECT pinned_seq FROM message_states s
+                           WHERE s.room = e.room AND s.seq = e.seq) DESC",
+                event_rows::ROOM_EVENT_COLUMNS
+            ),
+            Seq(0),
+            Seq(0),
+        ),
+    };
+    let mut statement = connection.prepare_cached(&query)?;
+    let after = i64::try_from(after.0).unwrap_or(i64::MAX);
+    let mut found = statement.query(params![room, of, after])?;
+    let (mut events, mut bytes_count) = (Vec::new(), 0);
+    while let Some(row) = found.next()? {
+        if events.len() >= limit || bytes_count >= limits::PAGE_BYTES_MAX {
+            return Ok(Some(ListMessagesResponse {
+                events,
+                more: true,
+                thread: None,
+            }));
+        }
+        let (_, mut event) = event_rows::room_event(row)?;
+        if !matches!(which, Related::Versions(..)) {
+            add_current_state(connection, &mut event)?;
+        }
+        bytes_count += prost::Message::encoded_len(&event);
+        events.push(event);
+    }
+    Ok(Some(ListMessagesResponse {
+        events,
+        more: false,
+        thread: None,
+    }))
+}
+
+const _: () = assert!(
+    room_event_kind::MESSAGE == 1 && room_event_kind::EDITED == 70,
+    "as the queries above have it"
+);

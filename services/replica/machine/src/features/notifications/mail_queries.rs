@@ -1,0 +1,157 @@
+//! Lists the mail addresses of users, and finds the users with unread messages for a mail. Tests:
+//! tests/suite/features/jobs.rs.
+
+use proto::v1::{ListMailAddressesRequest, MailAddress};
+use rusqlite::Connection;
+
+use crate::features::mentions::audience::Audiences;
+use crate::features::mentions::parse::WHOLE_ROOM;
+use crate::features::threads::thread_states::with_news;
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::model::room_kind;
+use crate::permissions::programs::is_program;
+use crate::shared::reader::{Reader, View};
+use crate::storage::import_runs;
+
+impl Reader {
+    pub fn mail_addresses(
+        &mut self,
+        request: &ListMailAddressesRequest,
+    ) -> Result<View<Vec<MailAddress>>, Error> {
+        self.read(|connection| {
+            let user = (request.user != 0).then_some(UserId(request.user));
+            let mut addresses = addresses(connection, user)?;
+            if request.only_unread {
+                let mut audiences = Audiences::default();
+                for address in &mut addresses {
+                    address.unread_since_ms =
+                        unread_since_ms(connection, address, &mut audiences)?.unwrap_or(0);
+                }
+                addresses.retain(|address| address.unread_since_ms != 0);
+            }
+            Ok(addresses)
+        })
+    }
+}
+
+/// All of them, or that of one user.
+pub(super) fn addresses(
+    connection: &Connection,
+    of: Option<UserId>,
+) -> rusqlite::Result<Vec<MailAddress>> {
+    let (first, last) = of.map_or((0, i64::MAX), |user| (to_sql(user.0), to_sql(user.0)));
+    let mut statement = connection.prepare_cached(
+        "SELECT m.user, m.address, m.language, m.sent_ms, m.mailed_ms
+         FROM mail_addresses m CROSS JOIN accounts a ON a.id = m.user
+         WHERE m.user BETWEEN ?1 AND ?2 AND a.deactivated_slot = 0
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = m.user AND rejected = 1)",
+    )?;
+    let (mut found, mut addresses) = (statement.query([first, last])?, Vec::new());
+    while let Some(row) = found.next()? {
+        let user = from_sql(row.get(0)?);
+        if !is_program(connection, UserId(user))? {
+            addresses.push(MailAddress {
+                user,
+                address: row.get(1)?,
+                language: row.get(2)?,
+                sent_ms: from_sql(row.get(3)?),
+                mailed_ms: from_sql(row.get(4)?),
+                unread_since_ms: 0,
+            });
+        }
+    }
+    Ok(addresses)
+}
+
+/// The time of the oldest unread mention or direct message that no mail has covered.
+fn unread_since_ms(
+    connection: &Connection,
+    of: &MailAddress,
+    audiences: &mut Audiences,
+) -> Result<Option<u64>, StorageError> {
+    // The third column: whether the message is read by another marker than the one of the list.
+    const MESSAGES: &str = "SELECT author, ts,
+           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq), seq
+         FROM events INDEXED BY messages_by_room
+         WHERE room = ?1 AND seq > ?2 AND seq < ?3 AND kind = 1 AND deleted = 0 ORDER BY seq DESC";
+    const MENTIONS: &str = "SELECT e.author, e.ts,
+           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq), m.seq
+         FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+         WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 ORDER BY m.seq DESC";
+    const REPLIES: &str =
+        "SELECT e.author, e.ts, 0, r.seq FROM thread_replies r INDEXED BY replies_by_thread
+         CROSS JOIN events e ON e.room = r.room AND e.seq = r.seq
+         WHERE r.room = ?1 AND r.thread = ?3 AND r.seq > ?2 ORDER BY r.seq DESC";
+    const MENTIONS_IN_REPLIES: &str = "SELECT e.author, e.ts,
+           NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq), m.seq
+         FROM mentions m INDEXED BY mentions_by_thread
+         CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+         WHERE m.user = ?4 AND m.room = ?1 AND m.thread = ?3 AND m.seq > ?2 ORDER BY m.seq DESC";
+    let mut oldest_ms = None;
+    // Each list is read from its newest message back to the last mail. So a user who never reads
+    // does not cost more with each day.
+    let mut examine = |list: &str, values: &[i64]| -> Result<(), StorageError> {
+        let room = RoomId(values.first().copied().map_or(0, from_sql));
+        let mut statement = connection.prepare_cached(list)?;
+        let messages = statement.query_map(rusqlite::params_from_iter(values), |row| {
+            let has_other_marker: bool = row.get(2)?;
+            Ok((
+                from_sql(row.get(0)?),
+                from_sql(row.get(1)?),
+                has_other_marker,
+                Seq(from_sql(row.get(3)?)),
+            ))
+        })?;
+        for message in messages.take(limits::UNREAD_MESSAGES_MAX as usize) {
+            let (author, at_ms, has_other_marker, seq) = message?;
+            if at_ms <= of.sent_ms {
+                break;
+            }
+            let is_unread = author != of.user && !has_other_marker;
+            if is_unread
+                && oldest_ms.is_none_or(|oldest_ms| at_ms < oldest_ms)
+                && !audiences.excludes(connection, room, seq, of.user)?
+            {
+                oldest_ms = Some(at_ms);
+            }
+        }
+        Ok(())
+    };
+    // Level 2 is `NotificationLevel::Nothing`.
+    let mut statement = connection.prepare_cached(
+        "SELECT r.id, r.kind, ifnull(k.seq, 0) FROM members m CROSS JOIN rooms r ON r.id = m.room
+         LEFT JOIN read_markers k ON k.user = m.user AND k.room = m.room
+         LEFT JOIN notification_settings s ON s.user = m.user AND s.room = m.room
+         WHERE m.user = ?1 AND s.level IS NOT 2 AND (r.head > ifnull(k.seq, 0) OR EXISTS (
+           SELECT 1 FROM thread_markers t INDEXED BY threads_with_news
+           WHERE t.user = m.user AND t.room = m.room AND t.has_news = 1))",
+    )?;
+    let user = to_sql(of.user);
+    let mut unread_rooms = statement.query([user])?;
+    while let Some(row) = unread_rooms.next()? {
+        let (room, kind, read): (i64, i64, i64) = (row.get(0)?, row.get(1)?, row.get(2)?);
+        let is_direct = kind == room_kind::DIRECT;
+        if is_direct {
+            for (above, below) in
+                import_runs::gaps(connection, RoomId(from_sql(room)), Seq(from_sql(read)))?
+            {
+                examine(MESSAGES, &[room, to_sql(above.0), to_sql(below.0)])?;
+            }
+        } else {
+            examine(MENTIONS, &[room, read, user])?;
+            examine(MENTIONS, &[room, read, to_sql(WHOLE_ROOM)])?;
+        }
+        let threads = with_news(connection, UserId(of.user), RoomId(from_sql(room)))?;
+        for (id, marker) in threads.into_iter().take(limits::UNREAD_THREADS_MAX) {
+            let (thread, read) = (to_sql(id.thread.0), to_sql(marker.seq.0));
+            if is_direct {
+                examine(REPLIES, &[room, read, thread])?;
+            } else {
+                examine(MENTIONS_IN_REPLIES, &[room, read, thread, user])?;
+            }
+        }
+    }
+    Ok(oldest_ms)
+}

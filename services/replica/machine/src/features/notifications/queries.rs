@@ -1,0 +1,432 @@
+//! Whom a message notifies.
+//!
+//! | Message | Notifies |
+//! |---|---|
+//! | in a direct room | its members |
+//! | mentions a person | that person |
+//! | mentions `@room` | the members of the room |
+//! | replies in a thread | its followers |
+//! | has a keyword of a person | that person |
+//! | any other | those who want all messages of the room |
+//!
+//! A reply that is only in its thread notifies only followers, those whom it mentions and those with
+//! a keyword, and it is read by the marker of the thread.
+//!
+//! Never: its author, people who are not in the room, have read the message or want nothing of the room.
+//! Pauses and quiet hours depend on the clock, so the gateway applies them. A new reason must
+//! also be known to reach.rs. Tests: tests/suite/features/notifications.rs.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use proto::v1::notification::Reason;
+use proto::v1::{
+    GetNotificationPreferencesResponse, ListNotificationsResponse, Notification, NotificationLevel,
+    NotificationPreferences, PushSubscription, RoomEvent, room_event,
+};
+use rusqlite::{Connection, params};
+
+use crate::features::accounts::queries::latest_time;
+use crate::features::mentions::audience::Audiences;
+use crate::features::mentions::parse::WHOLE_ROOM;
+use crate::features::notifications::mail_queries;
+use crate::features::read_markers;
+use crate::features::rooms::room_settings;
+use crate::features::sessions::terms;
+use crate::features::threads::thread_states::ThreadId;
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
+use crate::model::room_kind;
+use crate::permissions::programs::is_program;
+use crate::search::keywords::Terms;
+use crate::shared::reader::{Reader, View};
+use crate::storage::event_kind::user_event_kind;
+use crate::storage::sql::Sql as _;
+use crate::storage::{encoded, lookup};
+
+struct Message {
+    eid: i64,
+    room: RoomId,
+    seq: Seq,
+    author: UserId,
+    reply_to: Option<i64>,
+}
+
+impl Reader {
+    /// Whom the messages after an event notify; 0: after those that are done. `None`: no browser has
+    /// subscribed yet.
+    pub fn notifications(
+        &mut self,
+        after: u64,
+    ) -> Result<View<Option<ListNotificationsResponse>>, Error> {
+        self.read(|connection| {
+            let Some(mut page) = sender(connection)? else {
+                return Ok(None);
+            };
+            page.through = if after == 0 { page.done } else { after };
+            let limit = limits::NOTIFICATION_EVENTS_MAX as i64;
+            let messages = messages_after(connection, page.through, limit)?;
+            for message in messages {
+                page.through = from_sql(message.eid);
+                if let Some(message) = message.message {
+                    let notifications = of_message(connection, &message, None)?;
+                    page.notifications.extend(notifications);
+                }
+                if page.notifications.len() >= limits::NOTIFICATIONS_LISTED_MAX {
+                    break;
+                }
+            }
+            Ok(Some(page))
+        })
+    }
+
+    /// As [`Self::notifications`], for one user and only the first event after `after`: whether a
+    /// notification that has waited is still due.
+    pub fn notification_of(
+        &mut self,
+        user: UserId,
+        after: u64,
+    ) -> Result<View<Option<ListNotificationsResponse>>, Error> {
+        self.read(|connection| {
+            let Some(mut page) = sender(connection)? else {
+                return Ok(None);
+            };
+            page.through = after;
+            if let Some(first) = messages_after(connection, after, 1)?.pop() {
+                page.through = from_sql(first.eid);
+                if let Some(message) = first.message {
+                    page.notifications = of_message(connection, &message, Some(user))?;
+                }
+            }
+            Ok(Some(page))
+        })
+    }
+
+    pub fn notification_preferences(
+        &mut self,
+        user: UserId,
+    ) -> Result<View<GetNotificationPreferencesResponse>, Error> {
+        self.read(|connection| {
+            Ok(GetNotificationPreferencesResponse {
+                preferences: Some(preferences(connection, user)?),
+                private_key: sender(connection)?.unwrap_or_default().private_key,
+                subscribed: subscriptions(connection, user)?
+                    .into_iter()
+                    .map(|one| one.token_hash)
+                    .collect(),
+                mail_address: mail_queries::addresses(connection, Some(user))?
+                    .pop()
+                    .unwrap_or_default()
+                    .address,
+                profile_version: profile_version(connection, user)?,
+            })
+        })
+    }
+}
+
+/// The id of the user's latest `ProfileChanged`; 0 if there is none.
+fn profile_version(connection: &Connection, user: UserId) -> rusqlite::Result<u64> {
+    let event: Option<i64> = connection.find_value(
+        "SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = 0",
+        params![user, user_event_kind::PROFILE_CHANGED],
+    )?;
+    Ok(event.map_or(0, from_sql))
+}
+
+fn sender(connection: &Connection) -> rusqlite::Result<Option<ListNotificationsResponse>> {
+    connection.find_row(
+        "SELECT private_key, sender, done, claimed, claimed_ms FROM push WHERE id = 1",
+        [],
+        |row| {
+            Ok(ListNotificationsResponse {
+                private_key: row.get(0)?,
+                sender: row.get(1)?,
+                done: from_sql(row.get(2)?),
+                claimed: from_sql(row.get(3)?),
+                claimed_ms: from_sql(row.get(4)?),
+                through: 0,
+                notifications: Vec::new(),
+            })
+        },
+    )
+}
+
+/// An event, and the message if it is one.
+struct Examined {
+    eid: i64,
+    message: Option<Message>,
+}
+
+fn messages_after(
+    connection: &Connection,
+    after: u64,
+    limit: i64,
+) -> rusqlite::Result<Vec<Examined>> {
+    connection.rows(
+        "SELECT eid, room, seq, author, reply_to, kind = 1 AND deleted = 0 FROM events
+         WHERE eid > ?1 ORDER BY eid LIMIT ?2",
+        params![to_sql_saturating(after), limit],
+        |row| {
+            let eid = row.get(0)?;
+            let message = Message {
+                eid,
+                room: RoomId(from_sql(row.get(1)?)),
+                seq: Seq(from_sql(row.get(2)?)),
+                author: UserId(from_sql(row.get(3)?)),
+                reply_to: row.get(4)?,
+            };
+            let message = row.get::<_, bool>(5)?.then_some(message);
+            Ok(Examined { eid, message })
+        },
+    )
+}
+
+/// `only`: the one user in question; `None` for all.
+fn of_message(
+    connection: &Connection,
+    message: &Message,
+    only: Option<UserId>,
+) -> Result<Vec<Notification>, StorageError> {
+    let room = to_sql(message.room.0);
+    let (kind, name): (i64, String) = connection.row(
+        "SELECT kind, name FROM rooms WHERE id = ?1",
+        [room],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
+    let is_direct = kind == room_kind::DIRECT;
+    let Some(event) = lookup::event_at(connection, message.room, message.seq)? else {
+        return Ok(Vec::new());
+    };
+    if matches!(&event.kind, Some(room_event::Kind::Message(message)) if message.imported) {
+        return Ok(Vec::new());
+    }
+    let only_in = ThreadId::of_reply(connection, message.room, message.seq)?;
+    let mut reasons = reasons(
+        connection,
+        message,
+        &event,
+        is_direct,
+        only_in.is_some(),
+        only,
+    )?;
+    reasons.remove(&message.author);
+    let text = lookup::newest_text(connection, message.room, message.seq)?;
+    let text = text.unwrap_or_default();
+    for user in with_keywords(connection, &text)? {
+        if user != message.author {
+            reasons.entry(user).or_insert(Reason::Keyword);
+        }
+    }
+    reasons.retain(|user, _| only.is_none_or(|only| only == *user));
+    let mut notifications = Vec::new();
+    for (user, reason) in reasons {
+        let subscriptions = subscriptions(connection, user)?;
+        if subscriptions.is_empty() || !is_unread(connection, message, only_in, user)? {
+            continue;
+        }
+        let (level, _, muted_until_ms) = room_settings::stored(connection, user, message.room)?;
+        if level == NotificationLevel::Nothing {
+            continue;
+        }
+        notifications.push(Notification {
+            event: from_sql(message.eid),
+            user: user.0,
+            reason: reason.into(),
+            room: message.room.0,
+            room_name: if is_direct {
+                String::new()
+            } else {
+                name.clone()
+            },
+            seq: message.seq.0,
+            timestamp_ms: event.timestamp_ms,
+            author_name: event.author_name.clone(),
+            text: shown_text(&text, &event),
+            muted_until_ms,
+            preferences: Some(preferences(connection, user)?),
+            subscriptions,
+        });
+    }
+    Ok(notifications)
+}
+
+/// The people that the message may notify, each with the strongest reason.
+fn reasons(
+    connection: &Connection,
+    message: &Message,
+    event: &RoomEvent,
+    is_direct: bool,
+    thread_only: bool,
+    only: Option<UserId>,
+) -> Result<BTreeMap<UserId, Reason>, StorageError> {
+    let (room, seq) = (to_sql(message.room.0), to_sql(message.seq.0));
+    let [first, last] = only.map_or([0, i64::MAX], |user| [to_sql(user.0); 2]);
+    let in_room = [room, first, last];
+    let mut reasons = BTreeMap::new();
+    let mut add = |users: Vec<i64>, reason: Reason| {
+        reasons.extend(
+            users
+                .into_iter()
+                .map(|user| (UserId(from_sql(user)), reason)),
+        );
+    };
+    let mentioned = "SELECT user FROM mentions WHERE room = ?1 AND seq = ?2";
+    let mentioned = users(connection, mentioned, &[room, seq])?;
+    if !thread_only {
+        let of_all = "SELECT user FROM notification_settings WHERE room = ?1 AND level = 1 AND user BETWEEN ?2 AND ?3";
+        add(users(connection, of_all, &in_room)?, Reason::Level);
+    }
+    if let Some(thread) = ThreadId::of_event(event) {
+        let followers = thread.followers_behind(connection, message.seq)?;
+        let reason = if is_direct {
+            Reason::Direct
+        } else {
+            Reason::Thread
+        };
+        add(followers.into_iter().map(to_sql).collect(), reason);
+    } else if let Some(thread) = message.reply_to {
+        // The reply is older than the followers of threads.
+        for participants in [
+            "SELECT author FROM events WHERE room = ?1 AND seq = ?2",
+            "SELECT author FROM events WHERE room = ?1 AND reply_to = ?2 AND kind = 1",
+            "SELECT user FROM mentions WHERE room = ?1 AND seq = ?2 AND user > 0",
+        ] {
+            add(
+                users(connection, participants, &[room, thread])?,
+                Reason::Thread,
+            );
+        }
+    }
+    let members = "SELECT user FROM members WHERE room = ?1 AND user BETWEEN ?2 AND ?3";
+    if is_direct {
+        if !thread_only {
+            add(users(connection, members, &in_room)?, Reason::Direct);
+        }
+        return Ok(reasons);
+    }
+    if !thread_only && mentioned.contains(&to_sql(WHOLE_ROOM)) {
+        let (mut audiences, mut meant) = (Audiences::default(), Vec::new());
+        for user in users(connection, members, &in_room)? {
+            if !audiences.excludes(connection, message.room, message.seq, from_sql(user))? {
+                meant.push(user);
+            }
+        }
+        add(meant, Reason::Room);
+    }
+    add(mentioned, Reason::Mention);
+    Ok(reasons)
+}
+
+fn users(connection: &Connection, query: &str, values: &[i64]) -> rusqlite::Result<Vec<i64>> {
+    connection.rows(query, rusqlite::params_from_iter(values), |row| row.get(0))
+}
+
+/// The people who have a keyword in this text.
+pub(crate) fn with_keywords(
+    connection: &Connection,
+    text: &str,
+) -> Result<Vec<UserId>, StorageError> {
+    let terms = Terms::of(text);
+    let mut candidates = BTreeSet::new();
+    for (first, last) in terms.index_ranges() {
+        candidates.extend(connection.rows(
+            "SELECT user FROM notification_keywords WHERE word BETWEEN ?1 AND ?2",
+            [first, last],
+            |row| row.get::<_, i64>(0),
+        )?);
+    }
+    let mut users = Vec::new();
+    for user in candidates {
+        let user = UserId(from_sql(user));
+        let keywords = preferences(connection, user)?.keywords;
+        if keywords.iter().any(|keyword| terms.contain(keyword)) {
+            users.push(user);
+        }
+    }
+    Ok(users)
+}
+
+fn preferences(
+    connection: &Connection,
+    user: UserId,
+) -> Result<NotificationPreferences, StorageError> {
+    let query = "SELECT preferences FROM notification_preferences WHERE user = ?1";
+    Ok(encoded::read(connection, query, [user])?.unwrap_or_default())
+}
+
+/// The subscriptions of sessions that may read, and of access tokens that had not expired at the
+/// last entry of the log. A time above `i64::MAX` is stored as a negative number.
+fn subscriptions(
+    connection: &Connection,
+    user: UserId,
+) -> Result<Vec<PushSubscription>, StorageError> {
+    let subscriptions: Vec<PushSubscription> = connection.rows(
+        "SELECT p.token_hash, p.endpoint, p.p256dh, p.auth, ifnull(t.until_ms, 0)
+         FROM push_subscriptions p CROSS JOIN sessions s ON s.token_hash = p.token_hash
+         LEFT JOIN tokens t ON t.token_hash = p.token_hash
+         WHERE p.user = ?1 AND s.user = ?1
+           AND ifnull(t.until_ms, 0) NOT BETWEEN 1 AND (SELECT timestamp FROM applied WHERE id = 1)",
+        [user],
+        |row| {
+            Ok(PushSubscription {
+                token_hash: row.get(0)?,
+                endpoint: row.get(1)?,
+                p256dh: row.get(2)?,
+                auth: row.get(3)?,
+                until_ms: from_sql(row.get(4)?),
+            })
+        },
+    )?;
+    if !subscriptions.is_empty() && is_program(connection, user)? {
+        return Ok(Vec::new());
+    }
+    let mut allowed = Vec::new();
+    for mut subscription in subscriptions {
+        if let Some(terms) = terms::of(connection, user, &subscription.token_hash)? {
+            if terms.lacks_second_factor
+                || (1..=latest_time(connection, 0)?).contains(&terms.ends_ms)
+            {
+                continue;
+            }
+            subscription.until_ms = terms.ends_ms;
+        }
+        allowed.push(subscription);
+    }
+    Ok(allowed)
+}
+
+/// Whether the user is in the room and has not read the message. `only_in`: the thread by whose
+/// marker it is read.
+fn is_unread(
+    connection: &Connection,
+    message: &Message,
+    only_in: Option<ThreadId>,
+    user: UserId,
+) -> rusqlite::Result<bool> {
+    let was_member = connection.exists(
+        "SELECT 1 FROM members WHERE room = ?1 AND user = ?2 AND joined_seq < ?3",
+        params![message.room, user, message.seq],
+    )?;
+    let read = match only_in {
+        Some(thread) => thread
+            .stored_marker(connection, user)?
+            .map(|marker| marker.seq),
+        None => Some(read_markers::marker(connection, user, message.room)?),
+    };
+    Ok(was_member && read.is_none_or(|read| read < message.seq))
+}
+
+fn shown_text(text: &str, event: &RoomEvent) -> String {
+    let Some(room_event::Kind::Message(message)) = &event.kind else {
+        return String::new();
+    };
+    let text = match message.files.first() {
+        Some(file) if text.is_empty() => &file.name,
+        _ => text,
+    };
+    let end = text.char_indices().nth(limits::NOTIFICATION_TEXT_CHARS);
+    match end {
+        Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
+        None => text.to_owned(),
+    }
+}

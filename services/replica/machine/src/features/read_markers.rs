@@ -1,0 +1,212 @@
+//! Read markers and unread counts.
+//!
+//! Must hold (claim C5): a marker moves back only when its user wants that, and never behind the
+//! join. An unread count is never stored, so it cannot
+//! be wrong: it is the number of messages after the marker that others wrote and that are not
+//! deleted. It is made twice: of all messages, as released clients expect it, and without the
+//! replies that are read by the marker of their thread (threads.rs).
+//! Tests: tests/suite/features/messages.rs.
+
+use proto::v1::{JoinedRoom, MarkRead, ReadMarker, RoomKind, UnreadCounts, user_event};
+use rusqlite::{Connection, params};
+
+use crate::limits;
+use crate::model::error::CommandError;
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::model::rules::Rule;
+use crate::shared::context::{Answer, Context};
+use crate::storage::import_runs;
+use crate::storage::sql::Sql as _;
+
+impl Context<'_> {
+    pub(crate) fn mark_read(
+        &mut self,
+        author: UserId,
+        command: &MarkRead,
+    ) -> Result<Answer, CommandError> {
+        let room = self.permitted_room(author, command.room)?;
+        // The first release does not know the field.
+        let unread = command.unread && self.rules.has(Rule::MARK_UNREAD);
+        let moved = if unread {
+            self.move_marker_back(author, room, command.seq)?
+        } else {
+            let head = self.cache.known_room(self.connection, room)?.head;
+            self.move_marker_forward(author, room, command.seq.min(head))?
+        };
+        let Some(seq) = moved else {
+            return Ok(Answer::room_changed(room));
+        };
+        let marker = ReadMarker {
+            room: room.0,
+            seq,
+            unread,
+        };
+        self.emit_user_event(author, user_event::Kind::Read(marker))?;
+        Ok(Answer::room_changed(room))
+    }
+
+    /// The new marker, or `None` if it was there or further already. Every reader of every message
+    /// causes this, so one statement both compares and writes.
+    fn move_marker_forward(
+        &self,
+        user: UserId,
+        room: RoomId,
+        seq: u64,
+    ) -> rusqlite::Result<Option<u64>> {
+        // A missing row stands for 0.
+        if seq == 0 {
+            return Ok(None);
+        }
+        let mut statement = self.connection.prepare_cached(
+            "INSERT INTO read_markers (user, room, seq) VALUES (?1, ?2, ?3)
+             ON CONFLICT (user, room) DO UPDATE SET seq = excluded.seq WHERE excluded.seq > seq",
+        )?;
+        let changed = statement.execute(params![user, room, Seq(seq)])?;
+        Ok((changed > 0).then_some(seq))
+    }
+
+    /// The new marker, or `None` if it cannot move back.
+    fn move_marker_back(
+        &self,
+        user: UserId,
+        room: RoomId,
+        seq: u64,
+    ) -> rusqlite::Result<Option<u64>> {
+        let seq = seq.max(self.joined_seq(user, room)?);
+        if seq >= marker(self.connection, user, room)?.0 {
+            return Ok(None);
+        }
+        self.set_read_marker(user, room, Seq(seq))?;
+        Ok(Some(seq))
+    }
+
+    /// The author's latest join, who is a member.
+    pub(super) fn joined_seq(&self, author: UserId, room: RoomId) -> rusqlite::Result<u64> {
+        self.connection.row(
+            "SELECT joined_seq FROM members WHERE room = ?1 AND user = ?2",
+            params![room, author],
+            |row| row.get(0).map(from_sql),
+        )
+    }
+
+    /// A new member's marker starts at the join: earlier messages do not count as unread.
+    pub(crate) fn set_read_marker(
+        &self,
+        user: UserId,
+        room: RoomId,
+        seq: Seq,
+    ) -> rusqlite::Result<()> {
+        self.connection.run(
+            "INSERT INTO read_markers (user, room, seq) VALUES (?1, ?2, ?3)
+             ON CONFLICT (user, room) DO UPDATE SET seq = excluded.seq",
+            params![user, room, seq],
+        )
+    }
+
+    pub(crate) fn delete_read_marker(&self, user: UserId, room: RoomId) -> rusqlite::Result<()> {
+        self.connection.run(
+            "DELETE FROM read_markers WHERE user = ?1 AND room = ?2",
+            params![user, room],
+        )
+    }
+}
+
+pub(crate) fn marker(connection: &Connection, user: UserId, room: RoomId) -> rusqlite::Result<Seq> {
+    let found: Option<i64> = connection.find_value(
+        "SELECT seq FROM read_markers WHERE user = ?1 AND room = ?2",
+        params![user, room],
+    )?;
+    Ok(Seq(found.map_or(0, from_sql)))
+}
+
+/// Adds the marker and the unread counts to a room in the list of the user's rooms.
+pub(crate) fn add_unread(
+    connection: &Connection,
+    user: UserId,
+    room: &mut JoinedRoom,
+) -> rusqlite::Result<()> {
+    let mut read = marker(connection, user, RoomId(room.room))?;
+    if read.0 < room.head {
+        read = import_runs::skipped(connection, RoomId(room.room), read)?;
+    }
+    room.read_seq = read.0;
+    if read.0 >= room.head {
+        return Ok(());
+    }
+    let all = count(connection, user, room, true)?;
+    (room.unread, room.unread_more, room.mentions) = (all.unread, all.unread_more, all.mentions);
+    let has_replies = connection.exists(
+        "SELECT 1 FROM thread_replies WHERE room = ?1 AND seq > ?2",
+        params![to_sql(room.room), read],
+    )?;
+    if has_replies {
+        let counts = count(connection, user, room, false)?;
+        room.without_threads = (counts != all).then_some(counts);
+    }
+    Ok(())
+}
+
+/// `with_threads`: includes the replies that are read by the marker of their thread.
+fn count(
+    connection: &Connection,
+    user: UserId,
+    room: &JoinedRoom,
+    with_threads: bool,
+) -> rusqlite::Result<UnreadCounts> {
+    let (id, read) = (RoomId(room.room), Seq(room.read_seq));
+    let (unread, unread_more) = unread_messages(connection, user, id, read, with_threads)?;
+    let mentions = if room.kind() == RoomKind::Direct {
+        // In a direct room every message is meant for each member.
+        unread
+    } else {
+        connection.value(
+            "SELECT count(*) FROM (
+               SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+               WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND (?5 OR
+                 NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
+               UNION
+               SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+               WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND (?5 OR
+                 NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
+               ORDER BY 1 LIMIT ?4)",
+            params![id, read, user, limits::UNREAD_MAX, with_threads],
+        )?
+    };
+    Ok(UnreadCounts {
+        unread,
+        unread_more,
+        mentions,
+    })
+}
+
+/// How many messages of others follow the marker, and whether there may be more. Reads an index of
+/// messages, so that their edits and reactions cost nothing.
+fn unread_messages(
+    connection: &Connection,
+    user: UserId,
+    room: RoomId,
+    read: Seq,
+    with_threads: bool,
+) -> rusqlite::Result<(u32, bool)> {
+    let mut statement = connection.prepare_cached(
+        "SELECT CASE WHEN author = ?4 THEN 0 WHEN ?5 THEN 1 ELSE NOT EXISTS (
+           SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq) END
+         FROM events INDEXED BY messages_by_room
+         WHERE room = ?1 AND seq > ?2 AND seq < ?6 AND kind = 1 AND deleted = 0 ORDER BY seq LIMIT ?3",
+    )?;
+    let scanned_max = limits::UNREAD_MESSAGES_MAX;
+    let (mut unread, mut scanned) = (0, 0);
+    for (above, below) in import_runs::gaps(connection, room, read)? {
+        let limit = scanned_max - scanned;
+        let mut messages =
+            statement.query(params![room, above, limit, user, with_threads, below])?;
+        while let Some(row) = messages.next()? {
+            scanned += 1;
+            unread += row.get::<_, u32>(0)?;
+            if unread == limits::UNREAD_MAX {
+                return Ok((unread, true));
+            }
+        }
+    }
+    Ok((unread, scanned == scanned_max))
+}

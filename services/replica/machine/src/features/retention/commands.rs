@@ -1,0 +1,226 @@
+//! Deletes messages after a time that owners set, for the team or for a room.
+//!
+//! Must hold: the leader's clock in the entry decides what is due, so all replicas delete the same messages
+//! at the same slot. One step deletes a bounded number, and reports them in one event. A deleted message
+//! keeps its `seq` and the answer to its command. Tests: tests/suite/features/retention.rs.
+
+use std::collections::BTreeMap;
+
+use proto::v1::{AuditAction, AuditRecord, DeletedEvent, ExpireMessages, SetRetention, room_event};
+use rusqlite::{Connection, params};
+
+use crate::features::messages::commands::Target;
+use crate::features::notifications::commands::require_gateway;
+use crate::features::settings;
+use crate::limits;
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::shared::context::{Answer, Context};
+use crate::storage::import_runs;
+use crate::storage::sql::Sql as _;
+
+const DAY_MS: u64 = 24 * 60 * 60 * 1000;
+
+/// What a room has set for itself.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub(crate) struct RoomRule {
+    /// 0: as the team.
+    pub(crate) days: u32,
+    pub(crate) hold: bool,
+}
+
+impl RoomRule {
+    pub(crate) fn of(connection: &Connection, room: RoomId) -> rusqlite::Result<Self> {
+        let query = "SELECT days, hold FROM room_retention WHERE room = ?1";
+        let found = connection.find_row(query, [room], |row| {
+            Ok(Self {
+                days: row.get(0)?,
+                hold: row.get(1)?,
+            })
+        })?;
+        Ok(found.unwrap_or_default())
+    }
+
+    /// Messages before this time are due; 0: none is.
+    pub(crate) fn due_before_ms(self, team_days: u32, now_ms: u64) -> u64 {
+        match if self.days == 0 { team_days } else { self.days } {
+            days if days == 0 || self.hold => 0,
+            days => now_ms.saturating_sub(u64::from(days) * DAY_MS),
+        }
+    }
+}
+
+/// The first messages before this time that are not deleted, with their authors, by `seq`.
+///
+/// Times rise within an imported run, and between two runs. So each of these stretches is read only up to
+/// its first message that is not due.
+pub(crate) fn due(
+    connection: &Connection,
+    room: RoomId,
+    before_ms: u64,
+    limit: usize,
+) -> rusqlite::Result<Vec<(Seq, UserId)>> {
+    let mut due = Vec::new();
+    if before_ms == 0 {
+        return Ok(due);
+    }
+    let mut statement = connection.prepare_cached(
+        "SELECT seq, author, ts FROM events INDEXED BY messages_by_room
+         WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq",
+    )?;
+    let mut next = Some(Seq(0));
+    while let Some(above) = next.take() {
+        let mut messages = statement.query(params![room, above])?;
+        while due.len() < limit
+            && let Some(row) = messages.next()?
+        {
+            let seq = Seq(from_sql(row.get(0)?));
+            if from_sql(row.get(2)?) >= before_ms {
+                next = import_runs::ordered_until(connection, room, seq)?;
+                break;
+            }
+            due.push((seq, UserId(from_sql(row.get(1)?))));
+        }
+    }
+    Ok(due)
+}
+
+/// The messages that one step deletes.
+#[derive(Default)]
+pub(super) struct Portion {
+    /// Each list ascends by `seq`.
+    by_room: BTreeMap<RoomId, Vec<Target>>,
+    messages: usize,
+    files: usize,
+}
+
+impl Portion {
+    pub(super) fn add(&mut self, connection: &Connection, target: Target) -> rusqlite::Result<()> {
+        let query = "SELECT count(*) FROM files WHERE room = ?1 AND seq = ?2 AND room > 0";
+        self.files += connection.value::<u32>(query, params![target.room, target.seq])? as usize;
+        self.messages += 1;
+        self.by_room.entry(target.room).or_default().push(target);
+        Ok(())
+    }
+
+    /// Each room costs an event.
+    pub(super) fn is_full(&self) -> bool {
+        self.messages >= limits::EXPIRED_MESSAGES_MAX
+            || self.files >= limits::EXPIRED_FILES_MAX
+            || self.by_room.len() >= limits::COMMAND_EFFECTS_MAX
+    }
+}
+
+impl Context<'_> {
+    pub(crate) fn set_retention(
+        &mut self,
+        author: UserId,
+        command: SetRetention,
+    ) -> Result<Answer, CommandError> {
+        let SetRetention { room, days, hold } = command;
+        if days > limits::RETENTION_DAYS_MAX || hold && room == 0 {
+            return Err(CommandRefusal::RetentionInvalid.into());
+        }
+        self.require_role(author, None)?;
+        if room == 0 {
+            let mut settings = settings::commands::read(self.connection)?;
+            settings.retention_days = days;
+            settings::commands::write(self.connection, &settings)?;
+        } else {
+            let room = self.visible_room(author, room)?;
+            if room == RoomId::CLUSTER {
+                return Err(CommandRefusal::ClusterRoom.into());
+            }
+            if !hold && RoomRule::of(self.connection, room)?.hold {
+                self.resume_erasures_after_hold()?;
+            }
+            self.connection
+                .run("DELETE FROM room_retention WHERE room = ?1", [room])?;
+            if days > 0 || hold {
+                self.connection.run(
+                    "INSERT INTO room_retention (room, days, hold) VALUES (?1, ?2, ?3)",
+                    params![room, days, hold],
+                )?;
+            }
+        }
+        let changed = AuditRecord {
+            room,
+            detail: if hold {
+                "hold".to_owned()
+            } else {
+                days.to_string()
+            },
+            ..AuditRecord::default()
+        };
+        self.record(author, AuditAction::RetentionChanged, changed)?;
+        Ok(Answer::done())
+    }
+
+    pub(crate) fn expire_messages(
+        &mut self,
+        author: UserId,
+        command: ExpireMessages,
+    ) -> Result<Answer, CommandError> {
+        require_gateway(author)?;
+        let room = RoomId(command.room);
+        let answer = |has_work| match has_work {
+            true => Answer::room_changed(room),
+            false => Answer::done(),
+        };
+        if room == RoomId(0) {
+            // The entry itself erases further edits.
+            let has_work =
+                self.erase_next_traces()? || self.cache.has_texts_to_forget(self.connection)?;
+            return Ok(answer(has_work));
+        }
+        let (before_ms, mut portion) = (self.due_before_ms(room)?, Portion::default());
+        for (seq, author) in due(
+            self.connection,
+            room,
+            before_ms,
+            limits::EXPIRED_MESSAGES_MAX,
+        )? {
+            portion.add(self.connection, Target { room, seq, author })?;
+            if portion.is_full() {
+                break;
+            }
+        }
+        let has_work = portion.messages > 0;
+        self.expire(portion)?;
+        Ok(answer(has_work))
+    }
+
+    /// As [`RoomRule::due_before_ms`], at the time of this entry.
+    pub(crate) fn due_before_ms(&self, room: RoomId) -> Result<u64, StorageError> {
+        let team_days = settings::commands::read(self.connection)?.retention_days;
+        Ok(RoomRule::of(self.connection, room)?.due_before_ms(team_days, self.timestamp.0))
+    }
+
+    /// Deletes the messages, with one event for each room.
+    pub(super) fn expire(&mut self, portion: Portion) -> Result<(), CommandError> {
+        for (room, targets) in portion.by_room {
+            let Some(first) = targets.first() else {
+                continue;
+            };
+            let deleted = DeletedEvent {
+                target: first.seq.0,
+                expired: targets.iter().map(|target| target.seq.0).collect(),
+            };
+            let rev =
+                self.emit_room_event(room, first.author, room_event::Kind::Deleted(deleted))?;
+            for target in &targets {
+                let none_before = !self.connection.exists(
+                    "SELECT 1 FROM events INDEXED BY messages_by_room
+                     WHERE room = ?1 AND seq < ?2 AND kind = 1 AND deleted = 0",
+                    params![room, target.seq],
+                )?;
+                self.erase_texts_and(room, target.seq, |message| {
+                    (message.expired, message.none_before) = (true, none_before);
+                })?;
+                self.delete_belongings(target, rev)?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,117 @@
+//! The rules of retention, and the messages that are past them. Tests: tests/suite/features/retention.rs.
+
+use proto::v1::{GetRetentionRequest, GetRetentionResponse, RoomRetention};
+use rusqlite::{Connection, params};
+
+use crate::features::retention::commands::{RoomRule, due};
+use crate::features::retention::erased_accounts;
+use crate::features::settings;
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{RoomId, UserId, from_sql};
+use crate::model::room_kind;
+use crate::permissions::{Read, reader_role};
+use crate::shared::reader::{Reader, View};
+use crate::storage::sql::Sql as _;
+
+impl Reader {
+    /// `None` if a user has no permission to see them.
+    pub fn retention(
+        &mut self,
+        request: &GetRetentionRequest,
+    ) -> Result<View<Option<GetRetentionResponse>>, Error> {
+        self.read(|connection| match UserId(request.user) {
+            UserId(0) => due_rooms(connection, request.now_ms).map(Some),
+            user if reader_role(connection, user, Read::Audit)?.is_none() => Ok(None),
+            user => counted(connection, user, request).map(Some),
+        })
+    }
+}
+
+fn rooms(connection: &Connection) -> rusqlite::Result<Vec<(RoomId, String, i64)>> {
+    connection.rows(
+        "SELECT id, name, kind FROM rooms WHERE id < 4294967295 ORDER BY id",
+        [],
+        |row| Ok((RoomId(from_sql(row.get(0)?)), row.get(1)?, row.get(2)?)),
+    )
+}
+
+fn is_on(connection: &Connection, team_days: u32) -> rusqlite::Result<bool> {
+    Ok(team_days > 0
+        || connection.exists("SELECT 1 FROM room_retention WHERE days > 0 LIMIT 1", [])?)
+}
+
+fn due_rooms(connection: &Connection, now_ms: u64) -> Result<GetRetentionResponse, StorageError> {
+    let days = settings::commands::read(connection)?.retention_days;
+    let mut found = GetRetentionResponse {
+        is_on: is_on(connection, days)?,
+        ..GetRetentionResponse::default()
+    };
+    if found.is_on {
+        for (room, ..) in rooms(connection)? {
+            let before_ms = RoomRule::of(connection, room)?.due_before_ms(days, now_ms);
+            if !due(connection, room, before_ms, 1)?.is_empty() {
+                found.due_rooms.push(room.0);
+            }
+        }
+    }
+    // Each entry erases further edits, and a quiet team causes none.
+    if erased_accounts::are_unfinished(connection)?
+        || connection.exists("SELECT 1 FROM texts_to_forget LIMIT 1", [])?
+    {
+        found.due_rooms.push(0);
+    }
+    Ok(found)
+}
+
+fn counted(
+    connection: &Connection,
+    user: UserId,
+    request: &GetRetentionRequest,
+) -> Result<GetRetentionResponse, StorageError> {
+    let mut found = GetRetentionResponse {
+        days: match request.preview {
+            Some(change) if change.room == 0 => change.days,
+            _ => settings::commands::read(connection)?.retention_days,
+        },
+        ..GetRetentionResponse::default()
+    };
+    let mut left = limits::RETENTION_COUNTED_MAX;
+    for (room, name, kind) in rooms(connection)? {
+        let is_visible = kind == room_kind::PUBLIC
+            || connection.exists(
+                "SELECT 1 FROM members WHERE room = ?1 AND user = ?2",
+                params![room, user],
+            )?;
+        let rule = match request.preview {
+            Some(change) if change.room == room.0 && is_visible => RoomRule {
+                days: change.days,
+                hold: change.hold,
+            },
+            _ => RoomRule::of(connection, room)?,
+        };
+        let count = due(
+            connection,
+            room,
+            rule.due_before_ms(found.days, request.now_ms),
+            left,
+        )?
+        .len();
+        left -= count;
+        let RoomRule { days, hold } = rule;
+        if !is_visible {
+            found.due_elsewhere += count as u64;
+        } else if count > 0 || rule != RoomRule::default() {
+            found.rooms.push(RoomRetention {
+                room: room.0,
+                name,
+                days,
+                hold,
+                due: count as u64,
+            });
+        }
+    }
+    found.is_on = is_on(connection, found.days)?;
+    found.has_more = left == 0;
+    Ok(found)
+}

@@ -1,0 +1,227 @@
+//! Removes the traces of an erased account that can be any number: first its former names and its name in
+//! direct rooms, then its messages, or its name in them.
+//!
+//! No index leads from an author to the messages, because each new message would pay for it. So the steps
+//! read all events since the account's creation, a bounded number each.
+
+use std::collections::BTreeMap;
+
+use proto::v1::{room_event, user_event};
+use rusqlite::params;
+
+use crate::features::messages::commands::Target;
+use crate::features::retention::commands::{Portion, RoomRule};
+use crate::features::transfer::commands::Imported;
+use crate::limits;
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::model::room_kind;
+use crate::shared::context::Context;
+use crate::storage::event_rows;
+use crate::storage::sql::Sql as _;
+
+/// What one step has found among the events.
+#[derive(Default)]
+struct Found {
+    expired: Portion,
+    /// Messages of a bot, each of which has a name of its own.
+    named: Vec<(RoomId, Seq)>,
+    /// The `eid` of the first message that a hold keeps.
+    held: Option<i64>,
+    /// The `eid` of the last event that was read; `None`: it is the last of all.
+    last: Option<i64>,
+}
+
+impl Context<'_> {
+    /// Takes the next step for one erased account, and returns whether any had steps left.
+    pub(crate) fn erase_next_traces(&mut self) -> Result<bool, CommandError> {
+        let next: Option<(i64, bool, Option<i64>, i64)> = self.connection.find_row(
+            "SELECT user, messages, after_room, after_event FROM erased_accounts
+             WHERE after_event IS NOT NULL ORDER BY user LIMIT 1",
+            [],
+            |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
+        )?;
+        let Some((user, messages, after_room, after_event)) = next else {
+            return Ok(false);
+        };
+        let user = UserId(from_sql(user));
+        match after_room {
+            Some(after_room) => self.erase_next_names(user, after_room)?,
+            None => self.erase_next_messages(user, messages, after_event)?,
+        }
+        Ok(true)
+    }
+
+    /// Lets the steps return to the messages that they had to leave. Those of other holds stay again.
+    pub(crate) fn resume_erasures_after_hold(&self) -> rusqlite::Result<()> {
+        self.connection.run(
+            "UPDATE erased_accounts
+             SET after_event = min(ifnull(after_event, held_event), held_event - 1), held_event = NULL
+             WHERE held_event IS NOT NULL",
+            [],
+        )
+    }
+
+    pub(super) fn erase_next_names(
+        &mut self,
+        user: UserId,
+        after_room: i64,
+    ) -> Result<(), StorageError> {
+        let most = limits::ERASED_NAMES_MAX as i64;
+        self.connection.run(
+            "DELETE FROM former_names WHERE user = ?1 AND until IN
+               (SELECT until FROM former_names WHERE user = ?1 ORDER BY until LIMIT ?2)",
+            params![user, most],
+        )?;
+        let rooms: Vec<i64> = self.connection.rows(
+            "SELECT room FROM members WHERE user = ?1 AND room > ?2 ORDER BY room LIMIT ?3",
+            params![user, after_room, most],
+            |row| row.get(0),
+        )?;
+        for room in &rooms {
+            self.rename_direct_room(RoomId(from_sql(*room)))?;
+        }
+        let query = "SELECT 1 FROM former_names WHERE user = ?1";
+        let has_more =
+            rooms.len() == limits::ERASED_NAMES_MAX || self.connection.exists(query, [user])?;
+        let after_room = has_more.then(|| rooms.last().copied().unwrap_or(after_room));
+        self.connection.run(
+            "UPDATE erased_accounts SET after_room = ?2 WHERE user = ?1",
+            params![user, after_room],
+        )?;
+        Ok(self.note_erased_names(user)?)
+    }
+
+    /// A direct room is named after its members, in its row and in the events that created it. Does nothing
+    /// to other rooms.
+    fn rename_direct_room(&mut self, room: RoomId) -> Result<(), StorageError> {
+        let state = self.cache.known_room(self.connection, room)?;
+        let people = room_kind::people_of(state.kind, &state.key)?;
+        if people.is_empty() {
+            return Ok(());
+        }
+        let name = self.name_of_direct_room(&people)?;
+        self.connection.run(
+            "UPDATE rooms SET name = ?2 WHERE id = ?1",
+            params![room, name],
+        )?;
+        self.cache
+            .room_mut(self.connection, room)?
+            .name
+            .clone_from(&name);
+        Imported::Room.rename(self.connection, room.0, &name)?;
+        let created = self.event_id_at(room, Seq(1))?;
+        self.rewrite_event(created, |kind| {
+            if let room_event::Kind::Created(created) = kind {
+                created.name.clone_from(&name);
+            }
+        })?;
+        // Each member's own event follows directly.
+        let query = format!(
+            "{} WHERE e.eid BETWEEN ?1 AND ?2",
+            event_rows::USER_EVENT_COLUMNS
+        );
+        let bounds = [created, created + people.len() as i64];
+        let events = self
+            .connection
+            .rows(&query, bounds, |row| Ok(event_rows::user_event(row)))?;
+        let mut update = self
+            .connection
+            .prepare_cached(event_rows::UPDATE_USER_EVENT)?;
+        for event in events {
+            let (id, mut event) = event?;
+            if let Some(user_event::Kind::Joined(joined)) = &mut event.kind {
+                joined.name.clone_from(&name);
+                event_rows::write_user_event(&mut update, id, &event)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn erase_next_messages(
+        &mut self,
+        user: UserId,
+        messages: bool,
+        after_event: i64,
+    ) -> Result<(), CommandError> {
+        let name = self.author_name(user)?;
+        let found = self.find_messages(user, &name, messages, after_event)?;
+        for (room, seq) in &found.named {
+            self.rewrite_message(*room, *seq, |message| {
+                message.shown_name.clone_from(&name);
+                message.shown_emoji.clear();
+            })?;
+        }
+        if !found.named.is_empty() {
+            self.note_erased_names(user)?;
+        }
+        self.expire(found.expired)?;
+        Ok(self.connection.run(
+            "UPDATE erased_accounts
+             SET after_event = ?2, held_event = coalesce(min(held_event, ?3), held_event, ?3)
+             WHERE user = ?1",
+            params![user, found.last, found.held],
+        )?)
+    }
+
+    /// The reminders that the account has received are deleted even without `messages`.
+    fn find_messages(
+        &self,
+        user: UserId,
+        name: &str,
+        messages: bool,
+        after_event: i64,
+    ) -> Result<Found, CommandError> {
+        let (reminders, bot) = self.reminder_room(user)?.unwrap_or((RoomId(0), UserId(0)));
+        let mut statement = self.connection.prepare_cached(
+            "SELECT eid, kind = 1 AND (author = ?2 OR room = ?3 AND author = ?4), room, seq, author, event
+             FROM events WHERE eid > ?1 ORDER BY eid",
+        )?;
+        let mut events = statement.query(params![after_event, user, reminders, bot])?;
+        let (mut found, mut holds) = (Found::default(), BTreeMap::new());
+        for _ in 0..limits::ERASURE_EVENTS_MAX {
+            let Some(row) = events.next()? else {
+                found.last = None;
+                break;
+            };
+            found.last = Some(row.get(0)?);
+            if !row.get::<_, bool>(1)? {
+                continue;
+            }
+            let Some(room_event::Kind::Message(message)) = event_rows::kind_of(row.get_ref(5)?)?
+            else {
+                continue;
+            };
+            let (room, seq) = (RoomId(from_sql(row.get(2)?)), Seq(from_sql(row.get(3)?)));
+            let author = UserId(from_sql(row.get(4)?));
+            if author == user && !message.shown_name.is_empty() && message.shown_name != name {
+                found.named.push((room, seq));
+            }
+            if !message.deleted && (messages || author != user) {
+                let is_held = match holds.get(&room) {
+                    Some(is_held) => *is_held,
+                    None => RoomRule::of(self.connection, room)?.hold,
+                };
+                holds.insert(room, is_held);
+                match is_held {
+                    true => found.held = found.held.or(found.last),
+                    false => found
+                        .expired
+                        .add(self.connection, Target { room, seq, author })?,
+                }
+            }
+            if found.expired.is_full() || found.named.len() >= limits::EXPIRED_MESSAGES_MAX {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    /// No event reports an erased name, so this row tells the replica to wipe its log (features/messages/deletions.rs).
+    fn note_erased_names(&self, user: UserId) -> rusqlite::Result<()> {
+        self.connection.run(
+            "UPDATE erased_accounts SET changed_slot = ?2, changed_ms = ?3 WHERE user = ?1",
+            params![user, to_sql(self.slot.0), to_sql(self.timestamp.0)],
+        )
+    }
+}

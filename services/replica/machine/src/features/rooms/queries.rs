@@ -1,0 +1,133 @@
+//! Lists of rooms, and of their members.
+
+use std::collections::BTreeMap;
+
+use proto::v1::{Member, RoomSummary};
+use rusqlite::{Connection, params};
+
+use crate::limits;
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::model::refusal::ReadRefusal;
+use crate::model::room_kind;
+use crate::permissions::{ALL_ACCOUNTS, Read, known_accounts, may_read_room, reader_role};
+use crate::shared::reader::{Caller, Reader, View};
+use crate::storage::sql::Sql as _;
+
+/// The ranges skip the keys of private and direct rooms, which begin with `+` and `@`. Blobs sort after all texts.
+const LISTED_ROOMS: &str =
+    "SELECT r.id, r.name, r.members, 1, r.head, r.kind, r.name_folded, r.topic, r.archived
+     FROM members m CROSS JOIN rooms r ON r.id = m.room WHERE m.user = ?1
+     UNION ALL
+     SELECT id, name, members, 0, head, kind, name_folded, topic, archived FROM rooms r
+     WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'
+            OR name_folded BETWEEN 'A' AND x'') AND kind = 1 AND ?3
+       AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)
+     LIMIT ?2";
+
+impl Reader {
+    /// The rooms that the user is in or can join, by name, without the cluster room; at most
+    /// [`limits::ROOMS_LISTED_MAX`].
+    pub fn rooms(&mut self, user: UserId) -> Result<View<Vec<RoomSummary>>, Error> {
+        self.read(|connection| {
+            let Some(role) = reader_role(connection, user, Read::Own)? else {
+                return Ok(Vec::new());
+            };
+            let mut statement = connection.prepare_cached(LISTED_ROOMS)?;
+            let limit = limits::ROOMS_LISTED_MAX as i64;
+            let mut found = statement.query(params![user, limit, role.is_insider()])?;
+            let mut rooms = BTreeMap::new();
+            while let Some(row) = found.next()? {
+                let (kind, key): (i64, String) = (row.get(5)?, row.get(6)?);
+                let room = RoomSummary {
+                    room: from_sql(row.get(0)?),
+                    name: row.get(1)?,
+                    members: from_sql(row.get(2)?),
+                    joined: row.get(3)?,
+                    head: from_sql(row.get(4)?),
+                    kind: room_kind::to_wire(kind)?.into(),
+                    people: room_kind::people_of(kind, &key)?,
+                    topic: row.get(7)?,
+                    archived: row.get(8)?,
+                };
+                rooms.insert(key, room);
+            }
+            Ok(rooms.into_values().collect())
+        })
+    }
+
+    /// The members of a room, by id; at most [`limits::MEMBERS_LISTED_MAX`]. Every account is in
+    /// the cluster room, but guests and bots see only the accounts that [`Self::people`] returns to
+    /// them.
+    pub fn members(
+        &mut self,
+        caller: Caller,
+        room: RoomId,
+    ) -> Result<View<Result<Vec<Member>, ReadRefusal>>, Error> {
+        self.read(|connection| {
+            if let Err(refusal) = readable_head(connection, caller, room)? {
+                return Ok(Err(refusal));
+            }
+            let (condition, parameter) = match caller {
+                _ if room != RoomId::CLUSTER => {
+                    ("a.id IN (SELECT user FROM members WHERE room = ?1)", room.0)
+                }
+                Caller::User(user) => (known_accounts(connection, user)?, user.0),
+                Caller::Gateway => (ALL_ACCOUNTS, 0),
+            };
+            let members = connection.rows(
+                &format!(
+                    "SELECT a.id, a.name FROM accounts a WHERE {condition} ORDER BY a.id LIMIT ?2"
+                ),
+                params![to_sql(parameter), limits::MEMBERS_LISTED_MAX as i64],
+                |row| {
+                    Ok(Member {
+                        user: from_sql(row.get(0)?),
+                        name: row.get(1)?,
+                    })
+                },
+            )?;
+            Ok(Ok(members))
+        })
+    }
+}
+
+/// The highest `seq` in the room, if the room exists.
+pub(crate) fn head(connection: &Connection, room: RoomId) -> rusqlite::Result<Option<Seq>> {
+    connection.find_row("SELECT head FROM rooms WHERE id = ?1", [room], |row| {
+        Ok(Seq(from_sql(row.get(0)?)))
+    })
+}
+
+/// The same, if the caller may read the room.
+pub(crate) fn readable_head(
+    connection: &Connection,
+    caller: Caller,
+    room: RoomId,
+) -> Result<Result<Seq, ReadRefusal>, StorageError> {
+    let role = match caller {
+        Caller::Gateway => None,
+        Caller::User(user) => match reader_role(connection, user, Read::Room)? {
+            Some(role) => Some((user, role)),
+            None => return Ok(Err(ReadRefusal::NoSuchRoom)),
+        },
+    };
+    let head = head(connection, room)?;
+    if room == RoomId::CLUSTER {
+        // It exists for all accounts, even before its first event.
+        return Ok(Ok(head.unwrap_or_default()));
+    }
+    let Some(head) = head else {
+        return Ok(Err(ReadRefusal::NoSuchRoom));
+    };
+    let Some((user, role)) = role else {
+        return Ok(Ok(head));
+    };
+    let (kind, is_member) = connection.row(
+        "SELECT kind, EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = ?2)
+         FROM rooms WHERE id = ?1",
+        params![room, user],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
+    Ok(may_read_room(role, kind, is_member).map(|()| head))
+}

@@ -1,0 +1,105 @@
+//! A user's notification settings for a room, and whether it is a favourite.
+//!
+//! Must hold: the settings belong to one user and are the same on all devices. They are deleted
+//! when the user leaves the room. Tests: tests/suite/features/rooms/room_settings.rs.
+
+use proto::v1::{JoinedRoom, NotificationLevel, RoomWishes, SetRoomWishes, user_event};
+use rusqlite::{Connection, params};
+
+use crate::model::error::CommandError;
+use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
+use crate::shared::context::{Answer, Context};
+use crate::storage::sql::Sql as _;
+
+impl Context<'_> {
+    /// Setting the same values again changes nothing.
+    pub(crate) fn set_notification_settings(
+        &mut self,
+        author: UserId,
+        command: &SetRoomWishes,
+    ) -> Result<Answer, CommandError> {
+        let room = self.visible_room(author, command.room)?;
+        let level = NotificationLevel::try_from(command.level);
+        let level = level.map_err(|_| CommandRefusal::LevelUnknown)?;
+        self.require_not_excluded(author, room)?;
+        let muted_until_ms = match self.rules.has(Rule::TIMED_MUTE) {
+            true => command.muted_until_ms,
+            false => 0,
+        };
+        let settings = (level, command.favourite, muted_until_ms);
+        if stored(self.connection, author, room)? == settings {
+            return Ok(Answer::room_changed(room));
+        }
+        self.connection.run(
+            "INSERT OR REPLACE INTO notification_settings
+               (user, room, level, favourite, muted_until_ms)
+             VALUES (?1, ?2, ?3, ?4, ?5)",
+            params![
+                author,
+                room,
+                i64::from(command.level),
+                i64::from(command.favourite),
+                to_sql(muted_until_ms)
+            ],
+        )?;
+        let settings = RoomWishes {
+            room: room.0,
+            level: command.level,
+            favourite: command.favourite,
+            muted_until_ms,
+        };
+        self.emit_user_event(author, user_event::Kind::Wishes(settings))?;
+        Ok(Answer::room_changed(room))
+    }
+
+    pub(crate) fn delete_notification_settings(
+        &self,
+        user: UserId,
+        room: RoomId,
+    ) -> rusqlite::Result<()> {
+        self.connection.run(
+            "DELETE FROM notification_settings WHERE user = ?1 AND room = ?2",
+            params![user, room],
+        )
+    }
+}
+
+pub(crate) fn stored(
+    connection: &Connection,
+    user: UserId,
+    room: RoomId,
+) -> rusqlite::Result<(NotificationLevel, bool, u64)> {
+    let found: Option<(i64, i64, i64)> = connection.find_row(
+        "SELECT level, favourite, muted_until_ms FROM notification_settings
+         WHERE user = ?1 AND room = ?2",
+        params![user, room],
+        |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
+    )?;
+    let (level, favourite, muted_until_ms) = found.unwrap_or_default();
+    Ok((
+        level_of(from_sql(level)),
+        favourite == 1,
+        from_sql(muted_until_ms),
+    ))
+}
+
+/// Only known levels are stored.
+pub(crate) fn level_of(number: u64) -> NotificationLevel {
+    let level = i32::try_from(number).ok().map(NotificationLevel::try_from);
+    level.and_then(Result::ok).unwrap_or_default()
+}
+
+/// Adds the user's settings to a room in the list of the user's rooms.
+pub(crate) fn add_to(
+    connection: &Connection,
+    user: UserId,
+    room: &mut JoinedRoom,
+) -> rusqlite::Result<()> {
+    let (level, favourite, muted_until_ms) = stored(connection, user, RoomId(room.room))?;
+    room.set_level(level);
+    room.favourite = favourite;
+    room.muted_until_ms = muted_until_ms;
+    Ok(())
+}

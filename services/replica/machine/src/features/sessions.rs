@@ -1,0 +1,6 @@
+//! Sessions, their expiry, and the revocation of access.
+
+pub(crate) mod commands;
+pub(crate) mod revocation;
+pub(crate) mod terms;
+pub(crate) mod token_parents;

@@ -1,0 +1,194 @@
+//! Revokes access. Every command that takes a session, a token or a link away does it here.
+//!
+//! Must hold: revoked access is deleted, so that a looser policy or a new promotion cannot restore it.
+//! A session is deleted together with its push subscription, and gateways learn of it from the same log
+//! entry and close its sockets. Queued deliveries read the state again before they send.
+//! Tests: tests/suite/features/sessions/revocation.rs.
+
+use proto::v1::user_event;
+use rusqlite::{Connection, params};
+
+use crate::features::sessions::terms;
+use crate::features::sign_in::password_links;
+use crate::model::error::StorageError;
+use crate::model::ids::{UserId, to_sql};
+use crate::model::rules::{Rule, Rules};
+use crate::shared::context::Context;
+use crate::storage::sql::Sql as _;
+
+/// The lowest and the highest id of the accounts that a change concerns.
+pub(crate) type Accounts = [i64; 2];
+
+const EVERYONE: Accounts = [0, i64::MAX];
+
+/// Deletes the access that earlier rules only treated as revoked, at the slot from which
+/// [`Rule::RECORDED_REVOCATION`] applies.
+pub(crate) fn adopt_earlier_state(
+    connection: &Connection,
+    rules: Rules,
+) -> Result<(), StorageError> {
+    connection.run(
+        "DELETE FROM push_subscriptions WHERE NOT EXISTS
+           (SELECT 1 FROM sessions s WHERE s.token_hash = push_subscriptions.token_hash)",
+        [],
+    )?;
+    delete_disallowed(connection, rules, EVERYONE)
+}
+
+impl Context<'_> {
+    /// Revokes everything that lets a deactivated or rejected account read, post or return.
+    pub(crate) fn revoke_access(
+        &mut self,
+        author: UserId,
+        user: UserId,
+    ) -> Result<(), StorageError> {
+        self.stop_scheduled(user)?;
+        self.end_sessions(author, user, &[])?;
+        self.delete_password_links(user)?;
+        self.revoke_disallowed(Some(user))
+    }
+
+    /// Revokes the sessions, invitations and password links that the policy and a user's rights no
+    /// longer allow. `None`: those of all users.
+    ///
+    /// A policy can revoke more sessions than a command can have events. So a caller that makes the
+    /// terms stricter sets `team_changes.sessions`, and gateways then check all their sockets.
+    pub(crate) fn revoke_disallowed(&self, user: Option<UserId>) -> Result<(), StorageError> {
+        if !self.rules.has(Rule::RECORDED_REVOCATION) {
+            return Ok(());
+        }
+        delete_disallowed(
+            self.connection,
+            self.rules,
+            user.map_or(EVERYONE, |user| [to_sql(user.0); 2]),
+        )
+    }
+
+    /// Revokes expired sessions that the expiry job has not reached, before their limits change.
+    pub(crate) fn revoke_expired(&self) -> Result<(), StorageError> {
+        if self.rules.has(Rule::RECORDED_REVOCATION) {
+            for limit in terms::Limit::ALL {
+                for hash in self.expired_sessions(limit, i64::MAX)? {
+                    delete_session(self.connection, self.rules, &hash)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Revokes all sessions and tokens of a user except one, and the tokens of the bots that these
+    /// have created. `kept`: the token hash of the exception, or empty.
+    pub(crate) fn end_sessions(
+        &mut self,
+        author: UserId,
+        user: UserId,
+        kept: &[u8],
+    ) -> Result<(), StorageError> {
+        // A token cannot be kept without its parent, which is revoked here.
+        let kept: &[u8] = if self.has_parent(kept)? { &[] } else { kept };
+        let of_bots = self.bot_tokens_of(user, kept)?;
+        self.end_tokens(author, &of_bots)?;
+        let revoked: Vec<Vec<u8>> = self.connection.rows(
+            "SELECT token_hash FROM sessions WHERE user = ?1 AND token_hash <> ?2",
+            params![user, kept],
+            |row| row.get(0),
+        )?;
+        for hash in revoked {
+            delete_session(self.connection, self.rules, &hash)?;
+        }
+        if self.rules.has(Rule::RECORDED_REVOCATION) {
+            self.revoke_tickets(user)?;
+        }
+        self.emit_user_event(user, user_event::Kind::SessionsEnded(kept.to_vec()))
+    }
+
+    /// A sign-in that waits for its second factor would otherwise start a new session.
+    pub(crate) fn revoke_tickets(&self, user: UserId) -> rusqlite::Result<()> {
+        self.connection
+            .run("DELETE FROM tickets WHERE user = ?1", [user])
+    }
+
+    /// The caller revokes the descendants of an access token.
+    pub(crate) fn end_session(
+        &mut self,
+        user: UserId,
+        token_hash: &[u8],
+    ) -> Result<(), StorageError> {
+        delete_session(self.connection, self.rules, token_hash)?;
+        self.emit_user_event(user, user_event::Kind::SessionRevoked(token_hash.to_vec()))
+    }
+}
+
+fn delete_session(
+    connection: &Connection,
+    rules: Rules,
+    token_hash: &[u8],
+) -> rusqlite::Result<()> {
+    for statement in [
+        "DELETE FROM token_parents WHERE token_hash = ?1",
+        "DELETE FROM token_uses WHERE token_hash = ?1",
+        "DELETE FROM tokens WHERE token_hash = ?1",
+        "DELETE FROM session_terms WHERE token_hash = ?1",
+        "DELETE FROM provider_sessions WHERE token_hash = ?1",
+        "DELETE FROM sessions WHERE token_hash = ?1",
+    ] {
+        connection.run(statement, [token_hash])?;
+    }
+    if rules.has(Rule::RECORDED_REVOCATION) {
+        connection.run(
+            "DELETE FROM push_subscriptions WHERE token_hash = ?1",
+            [token_hash],
+        )?;
+    }
+    Ok(())
+}
+
+fn delete_disallowed(
+    connection: &Connection,
+    rules: Rules,
+    accounts: Accounts,
+) -> Result<(), StorageError> {
+    for hash in terms::without_required_factor(connection, accounts)? {
+        delete_session(connection, rules, &hash)?;
+    }
+    let links: Vec<Vec<u8>> = connection.rows(
+        "SELECT secret_hash FROM password_links WHERE user BETWEEN ?1 AND ?2
+         UNION ALL SELECT secret_hash FROM password_links WHERE created_by BETWEEN ?1 AND ?2",
+        accounts,
+        |row| row.get(0),
+    )?;
+    for hash in links {
+        if password_links::find(connection, &hash, 0)?.is_none() {
+            connection.run("DELETE FROM password_links WHERE secret_hash = ?1", [hash])?;
+        }
+    }
+    let invitations: Vec<i64> = connection.rows(
+        "SELECT i.id FROM invitations i CROSS JOIN accounts a ON a.id = i.created_by
+         WHERE i.created_by BETWEEN ?1 AND ?2 AND i.uses_left > 0
+           AND (a.deactivated_slot <> 0 OR a.role > 2
+             OR EXISTS (SELECT 1 FROM identity_states WHERE user = a.id AND rejected = 1)
+             OR i.room <> 0 AND NOT EXISTS (SELECT 1 FROM members WHERE room = i.room AND user = a.id))",
+        accounts,
+        |row| row.get(0),
+    )?;
+    for id in invitations {
+        revoke_invitation(connection, rules, id)?;
+    }
+    Ok(())
+}
+
+pub(crate) fn revoke_invitation(
+    connection: &Connection,
+    rules: Rules,
+    id: i64,
+) -> rusqlite::Result<()> {
+    if rules.has(Rule::INVITATION_STATES) {
+        connection.run(
+            "INSERT INTO invitation_terms (invitation, until_ms, unlimited, revoked)
+             SELECT id, 0, 0, 1 FROM invitations WHERE id = ?1 AND uses_left > 0
+             ON CONFLICT (invitation) DO UPDATE SET revoked = 1",
+            [id],
+        )?;
+    }
+    connection.run("UPDATE invitations SET uses_left = 0 WHERE id = ?1", [id])
+}

@@ -1,0 +1,3 @@
+//! Team settings, including the sign-in policy.
+
+pub(crate) mod commands;

@@ -1,0 +1,142 @@
+//! The settings of the workspace: who can sign up and the name of the team, which owners change, and
+//! the default rooms and the address for calls, which admins change, too. Tests:
+//! tests/suite/features/settings.rs.
+
+use prost::Message as _;
+use proto::v1::{AuditAction, AuditRecord, ChangeTeam, SetSignUpMode, SignUpMode, TeamSettings};
+use rusqlite::Connection;
+
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{UserId, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::room_kind;
+use crate::model::rules::Rule;
+use crate::shared::context::{Answer, Context};
+use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
+use crate::{limits, names};
+
+pub(crate) fn read(connection: &Connection) -> Result<TeamSettings, StorageError> {
+    let stored = encoded::read(connection, "SELECT settings FROM settings WHERE id = 1", [])?;
+    let settings = stored.unwrap_or_else(|| TeamSettings {
+        sign_up: SignUpMode::Open.into(),
+        ..TeamSettings::default()
+    });
+    // Damage must not open the sign-up.
+    if !is_known(settings.sign_up) {
+        let number = settings.sign_up;
+        return Err(StorageError::Damaged(format!(
+            "unknown sign-up mode {number}"
+        )));
+    }
+    Ok(settings)
+}
+
+pub(crate) fn write(connection: &Connection, settings: &TeamSettings) -> rusqlite::Result<()> {
+    connection.run(
+        "INSERT OR REPLACE INTO settings (id, settings) VALUES (1, ?1)",
+        [settings.encode_to_vec()],
+    )
+}
+
+/// Whether the room is public and not archived.
+pub(crate) fn is_open_to_newcomers(connection: &Connection, room: u64) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM rooms WHERE id = ?1 AND kind = ?2 AND archived = 0",
+        [to_sql(room), room_kind::PUBLIC],
+    )
+}
+
+fn is_known(mode: i32) -> bool {
+    SignUpMode::try_from(mode).is_ok_and(|mode| mode != SignUpMode::Unspecified)
+}
+
+impl Context<'_> {
+    pub(crate) fn change_settings(
+        &mut self,
+        author: UserId,
+        command: &SetSignUpMode,
+    ) -> Result<Answer, CommandError> {
+        let mut settings = read(self.connection)?;
+        let mut is_empty = true;
+        if let Some(team) = &command.team
+            && self.rules.has(Rule::TEAM_NAME)
+        {
+            settings.team = team_name(team)?.to_owned();
+            is_empty = false;
+        }
+        if is_known(command.mode) {
+            settings.sign_up = command.mode;
+        } else if command.mode != 0 || is_empty {
+            return Err(CommandRefusal::SignUpModeUnknown.into());
+        }
+        self.require_role(author, None)?;
+        self.store_settings(author, &settings)
+    }
+
+    pub(crate) fn change_team(
+        &mut self,
+        author: UserId,
+        command: ChangeTeam,
+    ) -> Result<Answer, CommandError> {
+        self.require_role(author, None)?;
+        let mut settings = read(self.connection)?;
+        if let Some(rooms) = command.default_rooms {
+            settings.default_rooms = self.default_rooms(rooms.ids)?;
+        }
+        if let Some(url) = &command.call_url {
+            call_url(url)?.clone_into(&mut settings.call_url);
+        }
+        self.store_settings(author, &settings)
+    }
+
+    /// The rooms, ascending and each once. A private room gets the same refusal as a missing one.
+    fn default_rooms(&self, mut rooms: Vec<u64>) -> Result<Vec<u64>, CommandError> {
+        rooms.sort_unstable();
+        rooms.dedup();
+        if rooms.len() > limits::DEFAULT_ROOMS_MAX {
+            return Err(CommandRefusal::DefaultRoomsInvalid.into());
+        }
+        for room in &rooms {
+            if !is_open_to_newcomers(self.connection, *room)? {
+                return Err(CommandRefusal::DefaultRoomsInvalid.into());
+            }
+        }
+        Ok(rooms)
+    }
+
+    fn store_settings(
+        &self,
+        author: UserId,
+        settings: &TeamSettings,
+    ) -> Result<Answer, CommandError> {
+        write(self.connection, settings)?;
+        self.record(author, AuditAction::SettingsChanged, AuditRecord::default())?;
+        Ok(Answer::done())
+    }
+}
+
+/// The name without white space around it; empty for none.
+fn team_name(text: &str) -> Result<&str, CommandRefusal> {
+    let text = text.trim();
+    let is_visible = |c: char| !c.is_control() && !names::is_formatting(c);
+    let is_valid = text.is_empty()
+        || names::has_length(text, limits::TEAM_NAME_CHARS_MAX) && text.chars().all(is_visible);
+    is_valid.then_some(text).ok_or(CommandRefusal::TeamInvalid)
+}
+
+/// The address without white space around it; empty for none. Only the gateway parses it, because
+/// parsers differ between versions.
+fn call_url(text: &str) -> Result<&str, CommandRefusal> {
+    let text = text.trim();
+    let is_visible = |c: char| !c.is_control() && !c.is_whitespace() && !names::is_formatting(c);
+    let is_valid = text.is_empty()
+        || text.len() <= limits::CALL_URL_BYTES_MAX
+            && text
+                .strip_prefix("https://")
+                .is_some_and(|rest| !rest.is_empty())
+            && text.chars().all(is_visible);
+    is_valid
+        .then_some(text)
+        .ok_or(CommandRefusal::CallUrlInvalid)
+}

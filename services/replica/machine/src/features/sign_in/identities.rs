@@ -1,0 +1,317 @@
+//! The links between accounts and the people of providers, and what a provider changes about them.
+//!
+//! Must hold: an account is found by the provider's id of the person, never by a name. An address links
+//! an account only if both sides have verified it, and never an owner's. A provider neither changes
+//! the role of an owner nor deactivates the last one, and activates only whom it has deactivated.
+
+use std::collections::BTreeSet;
+
+use proto::v1::apply_identity::Occasion;
+use proto::v1::{
+    AccountCreated, ApplyIdentity, AuditAction, AuditRecord, Grants, Identity, Provider,
+    TeamChanges, outcome,
+};
+use rusqlite::{Connection, Row, params};
+
+use crate::features::credentials::addresses;
+use crate::features::notifications::commands::require_gateway;
+use crate::features::sign_in::providers::mappable_role;
+use crate::features::sign_in::{NO_ONE, at_provider, offboarding, providers};
+use crate::limits;
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{UserId, from_sql, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::roles::Role;
+use crate::model::rules::Rule;
+use crate::names::free;
+use crate::permissions::programs::is_program;
+use crate::shared::context::{Answer, Context};
+use crate::storage::sql::Sql as _;
+
+/// From the columns `provider, subject, user, address, absent`.
+pub(crate) fn from_row(row: &Row<'_>) -> rusqlite::Result<Identity> {
+    Ok(Identity {
+        provider: from_sql(row.get(0)?),
+        subject: row.get(1)?,
+        user: from_sql(row.get(2)?),
+        address: row.get(3)?,
+        is_absent: row.get(4)?,
+        state: None,
+    })
+}
+
+/// By provider.
+pub(crate) fn of(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<Identity>> {
+    connection.rows(
+        "SELECT provider, subject, user, address, absent FROM identities
+         WHERE user = ?1 ORDER BY provider",
+        [user],
+        from_row,
+    )
+}
+
+pub(super) fn find(
+    connection: &Connection,
+    provider: u64,
+    subject: &str,
+) -> rusqlite::Result<Option<Identity>> {
+    connection.find_row(
+        "SELECT provider, subject, user, address, absent FROM identities
+         WHERE provider = ?1 AND subject = ?2",
+        params![to_sql(provider), subject],
+        from_row,
+    )
+}
+
+pub(super) fn find_for(
+    connection: &Connection,
+    provider: u64,
+    user: UserId,
+) -> rusqlite::Result<Option<Identity>> {
+    Ok(of(connection, user)?
+        .into_iter()
+        .find(|one| one.provider == provider))
+}
+
+impl Context<'_> {
+    pub(crate) fn apply_identity(
+        &mut self,
+        author: UserId,
+        command: &ApplyIdentity,
+    ) -> Result<Answer, CommandError> {
+        let occasion = Occasion::try_from(command.occasion).ok();
+        let is_valid = (1..=limits::SUBJECT_BYTES_MAX).contains(&command.subject.len());
+        let occasion = occasion
+            .filter(|_| is_valid)
+            .ok_or(CommandRefusal::ProofInvalid)?;
+        addresses::require_valid(&command.address, "")?;
+        match occasion {
+            Occasion::Link => {
+                self.require_no_program(author)?;
+                self.require_confirmed(author, &command.session)?;
+            }
+            _ => require_gateway(author)?,
+        }
+        let provider = self.unchanged_provider(command.provider, command.version)?;
+        let known = find(self.connection, provider.id, &command.subject)?;
+        let is_new = known.is_none();
+        let identity = match (occasion, known) {
+            (Occasion::Link, Some(known)) if known.user != author.0 => {
+                return Err(CommandRefusal::IdentityTaken.into());
+            }
+            (_, Some(known)) => known,
+            (Occasion::Link, None) => self.link(author, author, &provider, command)?,
+            (Occasion::SignIn, None) => self.admit_newcomer(&provider, command)?,
+            (_, None) => return Err(CommandRefusal::NoSuchPerson.into()),
+        };
+        let user = UserId(identity.user);
+        if occasion == Occasion::Absent {
+            self.deactivate_absent(user, &provider)?;
+        } else {
+            self.follow_provider(&identity, &provider, command, is_new)?;
+        }
+        let name = self.known_account(user)?.name.clone();
+        Ok(outcome::Result::AccountCreated(AccountCreated { user: user.0, name }).into())
+    }
+
+    /// Links the account with the person's address, or creates one.
+    fn admit_newcomer(
+        &mut self,
+        provider: &Provider,
+        command: &ApplyIdentity,
+    ) -> Result<Identity, CommandError> {
+        // Deactivated accounts count, or their owners would return under a new name.
+        let mut holders = Vec::new();
+        for holder in addresses::holders(self.connection, &command.address, false)? {
+            // Another subject at the same provider is another person (OpenID Connect Core, section 5.7).
+            if !self.rules.has(Rule::MANAGED_IDENTITIES)
+                || find_for(self.connection, provider.id, holder)?.is_none()
+            {
+                holders.push(holder);
+            }
+        }
+        match holders[..] {
+            [] => {}
+            [holder] => {
+                let account = self.known_account(holder)?;
+                let (is_active, is_owner) = (account.active, account.role == Role::Owner);
+                let is_linked = find_for(self.connection, provider.id, holder)?.is_some();
+                // A release let programs have an address.
+                let is_linkable = !is_owner && !is_linked && !is_program(self.connection, holder)?;
+                return match (is_active, provider.links_by_address && is_linkable) {
+                    (false, _) => Err(CommandRefusal::AccountDeactivated.into()),
+                    (true, false) => Err(CommandRefusal::LinkNeeded.into()),
+                    (true, true) => self.link(NO_ONE, holder, provider, command),
+                };
+            }
+            _ => return Err(CommandRefusal::LinkNeeded.into()),
+        }
+        if !provider.creates_accounts {
+            return Err(CommandRefusal::NoAccountForPerson.into());
+        }
+        let granted = command
+            .grants
+            .as_ref()
+            .and_then(|one| mappable_role(one.role));
+        let role = granted.or_else(|| mappable_role(provider.default_role));
+        let role = role.unwrap_or(Role::Guest);
+        let name = free::person(self.connection, &command.name, self.rules, |_| false)?;
+        let user = self.insert_account(&name, role)?;
+        self.join_default_rooms(user, role)?;
+        let identity = self.link(user, user, provider, command)?;
+        let signed_up = AuditRecord {
+            role: role.to_wire().into(),
+            ..at_provider(NO_ONE, &provider.name)
+        };
+        self.record(user, AuditAction::SignedUp, signed_up)?;
+        Ok(identity)
+    }
+
+    fn link(
+        &self,
+        author: UserId,
+        user: UserId,
+        provider: &Provider,
+        command: &ApplyIdentity,
+    ) -> Result<Identity, CommandError> {
+        if find_for(self.connection, provider.id, user)?.is_some() {
+            return Err(CommandRefusal::IdentityTaken.into());
+        }
+        self.connection.run(
+            "INSERT INTO identities (provider, subject, user, address, absent) VALUES (?1, ?2, ?3, '', 0)",
+            params![to_sql(provider.id), command.subject, user],
+        )?;
+        self.record(
+            author,
+            AuditAction::ProviderLinked,
+            at_provider(user, &provider.name),
+        )?;
+        Ok(Identity {
+            provider: provider.id,
+            subject: command.subject.clone(),
+            user: user.0,
+            ..Identity::default()
+        })
+    }
+
+    /// Removing a link that does not exist succeeds, too.
+    pub(super) fn unlink(
+        &mut self,
+        author: UserId,
+        user: UserId,
+        provider: u64,
+        about: AuditRecord,
+    ) -> Result<(), StorageError> {
+        if find_for(self.connection, provider, user)?.is_none() {
+            return Ok(());
+        }
+        self.connection.run(
+            "DELETE FROM identities WHERE user = ?1 AND provider = ?2",
+            params![user, to_sql(provider)],
+        )?;
+        self.clear_rejection(provider, user)?;
+        self.connection.run(
+            "DELETE FROM identity_states WHERE user = ?1 AND provider = ?2",
+            params![user, to_sql(provider)],
+        )?;
+        let provider = providers::find(self.connection, provider)?
+            .unwrap_or_default()
+            .name;
+        self.record(
+            author,
+            AuditAction::ProviderUnlinked,
+            AuditRecord { provider, ..about },
+        )
+    }
+
+    fn deactivate_absent(&mut self, user: UserId, provider: &Provider) -> Result<(), CommandError> {
+        if !self.known_account(user)?.active {
+            return Ok(());
+        }
+        self.require_other_owner(user)?;
+        self.store_active(NO_ONE, user, false)?;
+        self.connection.run(
+            "UPDATE identities SET absent = 1 WHERE user = ?1 AND provider = ?2",
+            params![user, to_sql(provider.id)],
+        )?;
+        Ok(self.record(
+            NO_ONE,
+            AuditAction::Deactivated,
+            at_provider(user, &provider.name),
+        )?)
+    }
+
+    /// Brings the account in line with what the provider says. A new link never gets its refusal.
+    fn follow_provider(
+        &mut self,
+        identity: &Identity,
+        provider: &Provider,
+        command: &ApplyIdentity,
+        is_new: bool,
+    ) -> Result<(), CommandError> {
+        let user = UserId(identity.user);
+        let about = at_provider(user, &provider.name);
+        if !self.known_account(user)?.active {
+            if !identity.is_absent {
+                return Err(CommandRefusal::AccountDeactivated.into());
+            }
+            self.store_active(NO_ONE, user, true)?;
+            self.record_numbered(1, NO_ONE, AuditAction::Activated, about.clone())?;
+        }
+        if self.rules.has(Rule::MANAGED_IDENTITIES) {
+            if command.occasion() != Occasion::Present {
+                self.clear_rejection(provider.id, user)?;
+            }
+            let mut state = offboarding::state_of(self.connection, provider.id, user)?;
+            if !command.refresh_token.is_empty() && provider.sync_minutes() > 0 {
+                state.refresh_token = offboarding::storable(&command.refresh_token);
+            }
+            self.follow_name(user, &mut state, &command.name, is_new, about.clone())?;
+            self.store_identity_state(provider.id, user, &state)?;
+        }
+        self.follow_address(identity, &command.address, about.clone())?;
+        match &command.grants {
+            Some(grants) => self.grant(user, provider, grants, about),
+            None => Ok(()),
+        }
+    }
+
+    fn grant(
+        &mut self,
+        user: UserId,
+        provider: &Provider,
+        grants: &Grants,
+        about: AuditRecord,
+    ) -> Result<(), CommandError> {
+        let before = self.known_account(user)?.role;
+        if let Some(role) = mappable_role(grants.role)
+            && role != before
+            && before != Role::Owner
+            && !(before == Role::Guest && grants.is_default_role)
+        {
+            self.store_role(user, role)?;
+            let granted = AuditRecord {
+                role: role.to_wire().into(),
+                ..about.clone()
+            };
+            self.record_numbered(3, NO_ONE, AuditAction::RoleChanged, granted)?;
+        }
+        let mut has_changed = false;
+        for group in provider
+            .groups
+            .iter()
+            .map(|one| one.id)
+            .collect::<BTreeSet<u64>>()
+        {
+            has_changed |= self.set_group_member(group, user, grants.groups.contains(&group))?;
+        }
+        if has_changed {
+            self.team_changes.include(&TeamChanges {
+                groups: true,
+                ..TeamChanges::default()
+            });
+            self.record_numbered(4, NO_ONE, AuditAction::GroupsMapped, about)?;
+        }
+        Ok(())
+    }
+}

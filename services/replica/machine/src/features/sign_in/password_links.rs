@@ -1,0 +1,165 @@
+//! Links that set a forgotten password.
+//!
+//! Must hold: a link counts once, and only while its author could still make it. It signs no one in, so
+//! it is no way around a second factor. Requests of visitors cannot end a link that someone waits for.
+
+use proto::v1::{
+    AccountCreated, AuditAction, AuditRecord, RequestPasswordLink, UsePasswordLink, outcome,
+};
+use rusqlite::{Connection, params};
+
+use crate::features::accounts::profiles::require_new_password;
+use crate::features::audit;
+use crate::features::credentials::addresses;
+use crate::features::notifications::commands::require_gateway;
+use crate::features::sessions::commands::require_token_hash;
+use crate::features::sign_in::{NO_ONE, identities, policy};
+use crate::limits;
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
+use crate::model::refusal::CommandRefusal;
+use crate::model::roles::Role;
+use crate::shared::context::{Answer, Context};
+use crate::storage::sql::Sql as _;
+
+/// How a link reaches its user. The numbers are stored.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Origin {
+    Mail = 1,
+    /// An admin or an operator hands it over.
+    Helper = 2,
+}
+
+/// A link that is valid.
+pub(crate) struct Link {
+    pub(crate) user: UserId,
+    pub(crate) name: String,
+    is_mailed: bool,
+}
+
+pub(crate) fn find(
+    connection: &Connection,
+    secret_hash: &[u8],
+    now_ms: u64,
+) -> Result<Option<Link>, StorageError> {
+    let found = connection.find_row(
+        "SELECT l.user, a.name, l.origin, a.role, iif(l.created_by = 0, 1, ifnull(c.role, 0))
+         FROM password_links l CROSS JOIN accounts a ON a.id = l.user
+         LEFT JOIN accounts c ON c.id = l.created_by AND c.deactivated_slot = 0
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = c.id AND rejected = 1)
+         WHERE l.secret_hash = ?1 AND l.until_ms > ?2 AND a.deactivated_slot = 0",
+        params![secret_hash, to_sql_saturating(now_ms)],
+        |row| {
+            let link = Link {
+                user: UserId(from_sql(row.get(0)?)),
+                name: row.get(1)?,
+                is_mailed: row.get::<_, i64>(2)? == Origin::Mail as i64,
+            };
+            let roles = Role::from_number(row.get(3)?).zip(Role::from_number(row.get(4)?));
+            Ok(roles.map(|roles| (link, roles)))
+        },
+    )?;
+    // An operator, and the mailbox, have the rights of an owner over the account.
+    let Some((link, (role, author_role))) = found.flatten() else {
+        return Ok(None);
+    };
+    let is_valid =
+        author_role.may_manage(role) && policy(connection)?.allows_password(role.to_wire());
+    Ok(is_valid.then_some(link))
+}
+
+impl Context<'_> {
+    pub(crate) fn request_password_link(
+        &mut self,
+        author: UserId,
+        command: &RequestPasswordLink,
+    ) -> Result<Answer, CommandError> {
+        require_gateway(author)?;
+        let user = UserId(command.user);
+        let has_password = self.other_account(user)?.password_slot != 0;
+        let (address, _) = addresses::of(self.connection, user)?;
+        let waiting: i64 = self.connection.value(
+            "SELECT count(*) FROM password_links WHERE user = ?1 AND origin = ?2 AND until_ms > ?3",
+            params![user, Origin::Mail as i64, to_sql(self.timestamp.0)],
+        )?;
+        // A mailbox must not give a first password to someone whom the provider no longer lets in.
+        let may_have_one = has_password || identities::of(self.connection, user)?.is_empty();
+        if address.is_empty()
+            || address != command.address
+            || waiting >= limits::MAILED_LINKS_MAX
+            || !may_have_one
+        {
+            return Err(CommandRefusal::NoMailedLink.into());
+        }
+        self.insert_password_link(NO_ONE, user, &command.secret_hash, Origin::Mail)?;
+        self.record(NO_ONE, AuditAction::PasswordLinkCreated, audit::about(user))?;
+        Ok(Answer::done())
+    }
+
+    /// The caller has checked the author's rights.
+    pub(super) fn insert_password_link(
+        &mut self,
+        author: UserId,
+        user: UserId,
+        secret_hash: &[u8],
+        origin: Origin,
+    ) -> Result<(), CommandError> {
+        require_token_hash(secret_hash)?;
+        if !self.known_account(user)?.active {
+            return Err(CommandRefusal::AccountDeactivated.into());
+        }
+        self.require_changeable_password(user)?;
+        self.require_allowed_password(user)?;
+        let query = "SELECT 1 FROM password_links WHERE secret_hash = ?1";
+        if self.connection.exists(query, [secret_hash])? {
+            return Err(CommandRefusal::TokenHashUsed.into());
+        }
+        let (valid_ms, replaced) = match origin {
+            Origin::Mail => (limits::MAILED_LINK_MS, 0),
+            Origin::Helper => (limits::HANDED_LINK_MS, Origin::Helper as i64),
+        };
+        let now_ms = self.timestamp.0;
+        self.connection.run(
+            "DELETE FROM password_links WHERE user = ?1 AND (origin = ?2 OR until_ms <= ?3)",
+            params![user, replaced, to_sql(now_ms)],
+        )?;
+        let until_ms = to_sql(now_ms.saturating_add(valid_ms));
+        self.connection.run(
+            "INSERT INTO password_links (secret_hash, user, origin, created_by, until_ms)
+             VALUES (?1, ?2, ?3, ?4, ?5)",
+            params![secret_hash, user, origin as i64, author, until_ms],
+        )?;
+        Ok(())
+    }
+
+    pub(crate) fn use_password_link(
+        &mut self,
+        author: UserId,
+        command: &UsePasswordLink,
+    ) -> Result<Answer, CommandError> {
+        require_gateway(author)?;
+        require_new_password(&command.password)?;
+        let link = find(self.connection, &command.secret_hash, self.timestamp.0)?;
+        let Link {
+            user,
+            name,
+            is_mailed,
+        } = link.ok_or(CommandRefusal::PasswordLinkInvalid)?;
+        self.require_changeable_password(user)?;
+        // The address may be that of an intruder who knew the old password. An imported account had none.
+        if !is_mailed && self.known_account(user)?.password_slot != 0 {
+            self.delete_mail_address(user)?;
+            self.store_address(user, "", "")?;
+        }
+        self.store_password(user, &command.password)?;
+        self.end_sessions(user, user, &[])?;
+        self.profile_changed(user)?;
+        self.record(user, AuditAction::PasswordLinkUsed, AuditRecord::default())?;
+        Ok(outcome::Result::AccountCreated(AccountCreated { user: user.0, name }).into())
+    }
+
+    pub(crate) fn delete_password_links(&self, user: UserId) -> rusqlite::Result<()> {
+        self.connection
+            .run("DELETE FROM password_links WHERE user = ?1", [user])
+    }
+}

@@ -1,0 +1,180 @@
+//! How accounts sign in, as gateways, admins and operators read it. Tests: tests/suite/features/sign_in.
+
+use std::collections::BTreeSet;
+
+use proto::v1::{
+    AccountSignIn, CheckPasswordLinkResponse, Grants, LinkedAccount, Provider, SignInSummary,
+};
+use rusqlite::{Connection, Row, params};
+
+use crate::features::accounts::queries::latest_time;
+use crate::features::credentials::addresses;
+use crate::features::groups;
+use crate::features::sign_in::{
+    factors, identities, offboarding, password_links, providers, tickets,
+};
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
+use crate::permissions::programs::is_program;
+use crate::permissions::{Read, reader_role};
+use crate::shared::reader::{Caller, Reader, View};
+use crate::storage::sql::Sql as _;
+use crate::{limits, names};
+
+pub(crate) fn of(connection: &Connection, user: UserId) -> Result<AccountSignIn, StorageError> {
+    let (address, language) = addresses::of(connection, user)?;
+    let mut identities = identities::of(connection, user)?;
+    for identity in &mut identities {
+        identity.state = Some(offboarding::state_of(connection, identity.provider, user)?);
+    }
+    Ok(AccountSignIn {
+        factors: Some(factors::of(connection, user)?),
+        address,
+        language,
+        identities,
+        role: connection.value("SELECT role FROM accounts WHERE id = ?1", [user])?,
+        tickets: tickets::of(connection, user)?,
+    })
+}
+
+impl Reader {
+    /// With their secrets.
+    pub fn providers(&mut self) -> Result<View<Vec<Provider>>, Error> {
+        self.read(providers::all)
+    }
+
+    /// `None` unless the link is valid at the time `now_ms`.
+    pub fn check_password_link(
+        &mut self,
+        secret_hash: &[u8],
+        now_ms: u64,
+    ) -> Result<View<Option<CheckPasswordLinkResponse>>, Error> {
+        self.read(|connection| {
+            let now_ms = latest_time(connection, now_ms)?;
+            let link = password_links::find(connection, secret_hash, now_ms)?;
+            Ok(link.map(|link| CheckPasswordLinkResponse {
+                user: link.user.0,
+                name: link.name,
+            }))
+        })
+    }
+
+    /// A page of the accounts that are linked to the provider, by subject.
+    pub fn linked_accounts(
+        &mut self,
+        provider: u64,
+        after: &str,
+    ) -> Result<View<Vec<LinkedAccount>>, Error> {
+        self.read(|connection| {
+            let mappings = providers::find(connection, provider)?.unwrap_or_default().groups;
+            let mut members = Vec::new();
+            for group in mappings.iter().map(|one| one.id).collect::<BTreeSet<u64>>() {
+                members.push((group, groups::commands::members_of(connection, group)?));
+            }
+            Ok(connection.rows(
+                "SELECT i.provider, i.subject, i.user, i.address, i.absent, a.deactivated_slot = 0, a.role
+                 FROM identities i CROSS JOIN accounts a ON a.id = i.user
+                 WHERE i.provider = ?1 AND i.subject > ?2 ORDER BY i.subject LIMIT ?3",
+                params![to_sql(provider), after, limits::SIGN_INS_LISTED_MAX as i64],
+                |row| {
+                    let mut identity = identities::from_row(row)?;
+                    let mut state = offboarding::state_of(connection, provider, UserId(identity.user))?;
+                    let has_refresh_token = !std::mem::take(&mut state.refresh_token).is_empty();
+                    identity.state = Some(state);
+                    let groups = members.iter();
+                    let groups = groups.filter(|(_, users)| users.binary_search(&identity.user).is_ok());
+                    let grants = Grants {
+                        is_default_role: false,
+                        role: row.get(6)?,
+                        groups: groups.map(|(group, _)| *group).collect(),
+                    };
+                    Ok(LinkedAccount {
+                        identity: Some(identity),
+                        active: row.get(5)?,
+                        grants: Some(grants),
+                        has_refresh_token,
+                    })
+                },
+            )?)
+        })
+    }
+
+    /// Counts the provider's accounts that have access but no refresh token.
+    pub fn unchecked_accounts(&mut self, provider: u64) -> Result<View<u32>, Error> {
+        self.read(|connection| {
+            Ok(connection.value(
+                "SELECT count(*) FROM identities i CROSS JOIN accounts a ON a.id = i.user
+                 WHERE i.provider = ?1 AND a.deactivated_slot = 0 AND NOT EXISTS (
+                   SELECT 1 FROM identity_states s WHERE s.provider = ?1 AND s.user = i.user
+                     AND (s.rejected = 1 OR s.refresh_token <> ''))",
+                [to_sql(provider)],
+            )?)
+        })
+    }
+
+    /// At most `limit` accounts of people with an id above `after`. `None` if a user has no permission
+    /// to see them.
+    pub fn sign_ins(
+        &mut self,
+        caller: Caller,
+        after: u64,
+        limit: usize,
+    ) -> Result<View<Option<Vec<SignInSummary>>>, Error> {
+        self.read(|connection| {
+            if let Caller::User(user) = caller
+                && reader_role(connection, user, Read::SignIns)?.is_none()
+            {
+                return Ok(None);
+            }
+            let mut statement = connection.prepare_cached(
+                "SELECT id, name, deactivated_slot = 0, password <> '' FROM accounts
+                 WHERE id > ?1 ORDER BY id",
+            )?;
+            let mut rows = statement.query([to_sql_saturating(after)])?;
+            let mut people = Vec::new();
+            while people.len() < limit
+                && let Some(row) = rows.next()?
+            {
+                people.extend(summary(connection, row)?);
+            }
+            Ok(Some(people))
+        })
+    }
+
+    /// The account of the person with this name, also if it is deactivated. For operators.
+    pub fn sign_in_by_name(&mut self, name: &str) -> Result<View<Option<SignInSummary>>, Error> {
+        self.read(|connection| {
+            let mut statement = connection.prepare_cached(
+                "SELECT id, name, deactivated_slot = 0, password <> '' FROM accounts
+                 WHERE name_folded IN (?1, ?2) ORDER BY name_folded = ?1 DESC",
+            )?;
+            let mut rows = statement.query(names::keys(name))?;
+            rows.next()?
+                .map_or(Ok(None), |row| summary(connection, row))
+        })
+    }
+}
+
+/// From the columns: id, name, whether it is active, whether it has a password. `None` for a program.
+fn summary(connection: &Connection, row: &Row<'_>) -> Result<Option<SignInSummary>, StorageError> {
+    let user = UserId(from_sql(row.get(0)?));
+    if is_program(connection, user)? {
+        return Ok(None);
+    }
+    let sign_in = of(connection, user)?;
+    Ok(Some(SignInSummary {
+        user: user.0,
+        name: row.get(1)?,
+        role: sign_in.role,
+        active: row.get(2)?,
+        has_password: row.get(3)?,
+        has_second_factor: sign_in.has_second_factor(),
+        providers: sign_in.identities.iter().map(|one| one.provider).collect(),
+        is_rejected: sign_in
+            .identities
+            .iter()
+            .filter_map(|one| one.state.as_ref())
+            .any(|one| one.is_rejected),
+        address: sign_in.address,
+    }))
+}

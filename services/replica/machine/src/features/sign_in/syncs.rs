@@ -1,0 +1,74 @@
+//! The progress of the sync with each identity provider, and an owner's approval of a held one.
+//!
+//! Must hold: an approval covers one sync, and no more people than the owner saw.
+
+use proto::v1::{AuditAction, AuditRecord, FinishComparison, Provider, RequestSync};
+
+use crate::features::notifications::commands::require_gateway;
+use crate::features::sign_in::{NO_ONE, at_provider, providers};
+use crate::limits;
+use crate::model::error::CommandError;
+use crate::model::ids::UserId;
+use crate::model::refusal::CommandRefusal;
+use crate::shared::context::{Answer, Context};
+
+impl Context<'_> {
+    pub(super) fn request_sync(
+        &self,
+        author: UserId,
+        request: RequestSync,
+    ) -> Result<(), CommandError> {
+        let provider = providers::find(self.connection, request.provider)?;
+        let mut provider = provider
+            .filter(|one| one.enabled)
+            .ok_or(CommandRefusal::NoSuchProvider)?;
+        if request.approve != 0 {
+            if provider.held_sync.take().map(|held| held.affected) != Some(request.approve) {
+                return Err(CommandRefusal::HeldSyncChanged.into());
+            }
+            provider.approved_removals = request.approve;
+            self.record(
+                author,
+                AuditAction::SyncApproved,
+                about(&provider, request.approve),
+            )?;
+        }
+        provider.sync_request = self.slot.0;
+        Ok(self.store_provider(provider.id, &provider)?)
+    }
+
+    pub(crate) fn finish_comparison(
+        &self,
+        author: UserId,
+        mut command: FinishComparison,
+    ) -> Result<Answer, CommandError> {
+        require_gateway(author)?;
+        let mut provider = self.unchanged_provider(command.provider, command.version)?;
+        // This sync began before the request, so the next one answers it.
+        if provider.sync_request > command.request {
+            return Ok(Answer::done());
+        }
+        if let Some(held) = &mut command.held {
+            held.users.truncate(limits::HELD_SYNC_USERS_MAX);
+            if provider.held_sync.is_none() {
+                self.record(
+                    NO_ONE,
+                    AuditAction::SyncHeld,
+                    about(&provider, held.affected),
+                )?;
+            }
+        }
+        provider.compared_ms = self.timestamp.0;
+        provider.held_sync = command.held;
+        (provider.approved_removals, provider.sync_request) = (0, 0);
+        self.store_provider(provider.id, &provider)?;
+        Ok(Answer::done())
+    }
+}
+
+fn about(provider: &Provider, affected: u32) -> AuditRecord {
+    AuditRecord {
+        detail: affected.to_string(),
+        ..at_provider(NO_ONE, &provider.name)
+    }
+}

@@ -1,0 +1,45 @@
+//! The cookies and links that gateways have handed out for an account.
+//!
+//! Must hold: the state has only their hashes, so the reader of a backup can present none of them. Each
+//! carries its own end, so an old one does no harm until newer ones displace it.
+
+use proto::v1::IssueTicket;
+use rusqlite::{Connection, params};
+
+use crate::limits;
+use crate::model::error::CommandError;
+use crate::model::ids::UserId;
+use crate::model::refusal::CommandRefusal;
+use crate::shared::context::{Answer, Context};
+use crate::storage::sql::Sql as _;
+
+const HASH_BYTES: usize = 32;
+
+/// The newest is last.
+pub(crate) fn of(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<Vec<u8>>> {
+    let query = "SELECT hashes FROM tickets WHERE user = ?1";
+    let hashes: Option<Vec<u8>> = connection.find_row(query, [user], |row| row.get(0))?;
+    let hashes = hashes.unwrap_or_default();
+    Ok(hashes.chunks(HASH_BYTES).map(<[u8]>::to_vec).collect())
+}
+
+impl Context<'_> {
+    pub(crate) fn issue_ticket(
+        &mut self,
+        author: UserId,
+        command: &IssueTicket,
+    ) -> Result<Answer, CommandError> {
+        if command.hash.len() != HASH_BYTES {
+            return Err(CommandRefusal::ProofInvalid.into());
+        }
+        self.require_no_program(author)?;
+        let mut hashes = of(self.connection, author)?;
+        hashes.push(command.hash.clone());
+        let kept = &hashes[hashes.len().saturating_sub(limits::TICKETS_MAX)..];
+        self.connection.run(
+            "INSERT OR REPLACE INTO tickets (user, hashes) VALUES (?1, ?2)",
+            params![author, kept.concat()],
+        )?;
+        Ok(Answer::done())
+    }
+}

@@ -1,0 +1,124 @@
+//! What a client receives when it connects: the account, and the rooms that the user is in.
+
+use proto::v1::{GetUserStateRequest, GetUserStateResponse, JoinedRoom, RoomKind};
+use rusqlite::Connection;
+
+use crate::features::accounts::queries::{PROFILE_COLUMNS, profile_of};
+use crate::features::rooms::room_settings;
+use crate::features::threads::thread_states;
+use crate::features::{cluster, read_markers, rooms, settings};
+use crate::model::error::Error;
+use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::model::room_kind;
+use crate::permissions::{Read, reader_role};
+use crate::shared::reader::{Reader, View};
+use crate::storage::sql::Sql as _;
+
+/// The cluster room, which users see even before its first event. Every account is a member, and
+/// accounts are never deleted.
+fn cluster_room(connection: &Connection) -> rusqlite::Result<JoinedRoom> {
+    let members: Option<i64> = connection.value("SELECT max(id) FROM accounts", [])?;
+    Ok(JoinedRoom {
+        room: RoomId::CLUSTER.0,
+        name: cluster::events::ROOM_NAME.to_owned(),
+        head: rooms::queries::head(connection, RoomId::CLUSTER)?.map_or(0, |head| head.0),
+        members: members.map_or(0, from_sql),
+        system: true,
+        kind: RoomKind::Public.into(),
+        ..JoinedRoom::default()
+    })
+}
+
+fn add_last_time(connection: &Connection, room: &mut JoinedRoom) -> rusqlite::Result<()> {
+    let query = "SELECT ts FROM events WHERE room = ?1 AND seq = ?2";
+    let found = connection.find_value(query, [room.room, room.head].map(to_sql))?;
+    room.last_ms = found.map_or(0, from_sql);
+    Ok(())
+}
+
+impl Reader {
+    /// `None` if the account does not exist or is deactivated. The rooms are ordered by id. The last
+    /// one is the cluster room, which every user is in.
+    pub fn user_state(
+        &mut self,
+        user: UserId,
+    ) -> Result<View<Option<GetUserStateResponse>>, Error> {
+        self.requested_user_state(&GetUserStateRequest {
+            user: user.0,
+            ..Default::default()
+        })
+    }
+
+    pub(crate) fn requested_user_state(
+        &mut self,
+        request: &GetUserStateRequest,
+    ) -> Result<View<Option<GetUserStateResponse>>, Error> {
+        let user = UserId(request.user);
+        self.read(|connection| {
+            if reader_role(connection, user, Read::Own)?.is_none() {
+                return Ok(None);
+            }
+            let mut statement = connection.prepare_cached(&format!(
+                "SELECT a.name, a.user_seq, {PROFILE_COLUMNS}
+                 FROM accounts a WHERE a.id = ?1"
+            ))?;
+            let mut found = statement.query([user])?;
+            let Some(row) = found.next()? else {
+                return Ok(None);
+            };
+            let (name, user_seq) = (row.get(0)?, row.get(1)?);
+            let profile = profile_of(row, 2)?;
+            let mut statement = connection.prepare_cached(
+                "SELECT r.id, r.name, r.head, r.members, r.kind, r.name_folded, r.topic, r.archived
+                 FROM members m CROSS JOIN rooms r ON r.id = m.room
+                 WHERE m.user = ?1 ORDER BY m.room",
+            )?;
+            let mut found = statement.query([user])?;
+            let (mut rooms, mut unchanged) = (Vec::new(), Vec::new());
+            let knows_user_events =
+                request.known_useq > 0 && request.known_useq == from_sql(user_seq);
+            while let Some(row) = found.next()? {
+                let (id, head) = (from_sql(row.get(0)?), from_sql(row.get(2)?));
+                if knows_user_events && request.known_heads.get(&id) == Some(&head) {
+                    unchanged.push(id);
+                    continue;
+                }
+                let kind = row.get(4)?;
+                let mut room = JoinedRoom {
+                    room: id,
+                    name: row.get(1)?,
+                    head,
+                    members: from_sql(row.get(3)?),
+                    kind: room_kind::to_wire(kind)?.into(),
+                    people: room_kind::people_of(kind, &row.get::<_, String>(5)?)?,
+                    topic: row.get(6)?,
+                    archived: row.get(7)?,
+                    ..JoinedRoom::default()
+                };
+                read_markers::add_unread(connection, user, &mut room)?;
+                thread_states::add_news(connection, user, &mut room)?;
+                room_settings::add_to(connection, user, &mut room)?;
+                rooms.push(room);
+            }
+            let mut cluster = cluster_room(connection)?;
+            room_settings::add_to(connection, user, &mut cluster)?;
+            rooms.push(cluster);
+            if request.with_last_ms {
+                for room in &mut rooms {
+                    add_last_time(connection, room)?;
+                }
+            }
+            Ok(Some(GetUserStateResponse {
+                user: user.0,
+                name,
+                profile: Some(profile),
+                useq: from_sql(user_seq),
+                rooms,
+                unchanged,
+                // `Reader::query` takes it from the view.
+                applied: 0,
+                team: settings::commands::read(connection)?.team,
+            }))
+        })
+    }
+}

@@ -1,0 +1,302 @@
+//! A thread as one user sees it: whether the user follows it, and what is unread in it.
+//!
+//! Must hold (claim C5): counts are made from `thread_replies` at each read. A reply counts either
+//! for its thread or for its room, never for both. Tests: tests/suite/features/threads.rs.
+
+use proto::v1::{JoinedRoom, ListMessagesResponse, RoomEvent, ThreadState, room_event};
+use rusqlite::{Connection, Row, params};
+
+use crate::features::messages::message_states::Related;
+use crate::features::rooms;
+use crate::limits;
+use crate::model::error::StorageError;
+use crate::model::ids::{RoomId, Seq, UserId, from_sql};
+use crate::model::rules::Rule;
+use crate::model::{room_kind, rules};
+use crate::shared::reader::Caller;
+use crate::storage::lookup;
+use crate::storage::sql::Sql as _;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ThreadId {
+    pub(crate) room: RoomId,
+    /// The message that began the thread.
+    pub(crate) thread: Seq,
+}
+
+/// A row of `thread_markers`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Marker {
+    pub(crate) seq: Seq,
+    pub(crate) following: bool,
+}
+
+impl ThreadId {
+    /// The thread by whose marker a message is read; `None` if it is read by the room's, or deleted.
+    pub(crate) fn of_reply(
+        connection: &Connection,
+        room: RoomId,
+        reply: Seq,
+    ) -> rusqlite::Result<Option<Self>> {
+        let thread = connection.find_row(
+            "SELECT thread FROM thread_replies WHERE room = ?1 AND seq = ?2",
+            params![room, reply],
+            seq_of,
+        )?;
+        Ok(thread.map(|thread| Self { room, thread }))
+    }
+
+    /// The thread of a reply that was posted under [`Rule::THREAD_MARKERS`].
+    pub(crate) fn of_event(event: &RoomEvent) -> Option<Self> {
+        let Some(room_event::Kind::Message(message)) = &event.kind else {
+            return None;
+        };
+        (message.thread_only || message.also_in_room).then_some(Self {
+            room: RoomId(event.room),
+            thread: Seq(message.reply_to),
+        })
+    }
+
+    /// The latest reply, or else the first message.
+    pub(crate) fn last_seq(self, connection: &Connection) -> rusqlite::Result<Seq> {
+        let last = connection.find_row(
+            "SELECT ifnull(last_reply, seq) FROM message_states WHERE room = ?1 AND seq = ?2",
+            params![self.room, self.thread],
+            seq_of,
+        )?;
+        Ok(last.unwrap_or(self.thread))
+    }
+
+    /// Whether `thread_markers` has all followers, which it does from the first reply under
+    /// [`Rule::THREAD_MARKERS`] on.
+    pub(crate) fn has_stored_followers(
+        self,
+        connection: &Connection,
+    ) -> Result<bool, StorageError> {
+        let last = self.last_seq(connection)?;
+        if last == self.thread {
+            return Ok(false);
+        }
+        let reply = lookup::event_at(connection, self.room, last)?;
+        Ok(reply.as_ref().and_then(Self::of_event).is_some())
+    }
+
+    pub(crate) fn stored_marker(
+        self,
+        connection: &Connection,
+        user: UserId,
+    ) -> rusqlite::Result<Option<Marker>> {
+        connection.find_row(
+            "SELECT seq, following FROM thread_markers WHERE user = ?1 AND room = ?2 AND thread = ?3",
+            params![user, self.room, self.thread],
+            |row| {
+                let (seq, following) = (seq_of(row)?, row.get(1)?);
+                Ok(Marker { seq, following })
+            },
+        )
+    }
+
+    /// `user` is a member of the room.
+    pub(crate) fn is_followed_by(
+        self,
+        connection: &Connection,
+        user: UserId,
+    ) -> Result<bool, StorageError> {
+        if let Some(marker) = self.stored_marker(connection, user)? {
+            return Ok(marker.following);
+        }
+        let takes_part: bool = connection.value(
+            "SELECT e.author = ?1
+               OR EXISTS (SELECT 1 FROM events r
+                          WHERE r.room = ?2 AND r.reply_to = ?3 AND r.author = ?1 AND r.kind = 1)
+               OR EXISTS (SELECT 1 FROM mentions m
+                          WHERE m.user = ?1 AND m.room = ?2 AND m.thread = ?3)
+             FROM events e WHERE e.room = ?2 AND e.seq = ?3",
+            params![user, self.room, self.thread],
+        )?;
+        Ok((takes_part || self.is_in_direct_room(connection)?)
+            && !self.has_stored_followers(connection)?)
+    }
+
+    /// Whether the user follows the thread and has not read it up to this reply.
+    pub(crate) fn is_news_for(
+        self,
+        connection: &Connection,
+        user: UserId,
+        reply: Seq,
+    ) -> rusqlite::Result<bool> {
+        let marker = self.stored_marker(connection, user)?;
+        Ok(marker.is_some_and(|marker| marker.following && marker.seq < reply))
+    }
+
+    /// The users for whom [`Self::is_news_for`] holds, ascending.
+    pub(crate) fn followers_behind(
+        self,
+        connection: &Connection,
+        reply: Seq,
+    ) -> rusqlite::Result<Vec<u64>> {
+        connection.rows(
+            "SELECT user FROM thread_markers INDEXED BY followers_by_thread
+             WHERE room = ?1 AND thread = ?2 AND following = 1 AND seq < ?3 ORDER BY user",
+            params![self.room, self.thread, reply],
+            |row| row.get(0).map(from_sql),
+        )
+    }
+
+    pub(crate) fn is_in_direct_room(self, connection: &Connection) -> rusqlite::Result<bool> {
+        connection.exists(
+            "SELECT 1 FROM rooms WHERE id = ?1 AND kind = ?2",
+            params![self.room, room_kind::DIRECT],
+        )
+    }
+
+    /// `None` before [`Rule::THREAD_MARKERS`], when no command can change it.
+    pub(crate) fn state(
+        self,
+        connection: &Connection,
+        user: UserId,
+    ) -> Result<Option<ThreadState>, StorageError> {
+        if !rules::stored(connection)?.has(Rule::THREAD_MARKERS) {
+            return Ok(None);
+        }
+        let marker = match self.stored_marker(connection, user)? {
+            Some(marker) => marker,
+            None => Marker {
+                seq: self.last_seq(connection)?,
+                following: self.is_followed_by(connection, user)?,
+            },
+        };
+        let head = rooms::queries::head(connection, self.room)?.unwrap_or(self.thread);
+        Ok(Some(self.count(connection, user, marker, head)?))
+    }
+
+    /// Counts what is unread after the user's marker. `head`: of the room.
+    pub(crate) fn count(
+        self,
+        connection: &Connection,
+        user: UserId,
+        marker: Marker,
+        head: Seq,
+    ) -> rusqlite::Result<ThreadState> {
+        let Self { room, thread } = self;
+        let mut state = ThreadState {
+            room: room.0,
+            thread: thread.0,
+            read_seq: marker.seq.0,
+            following: marker.following,
+            head: head.0,
+            ..ThreadState::default()
+        };
+        if !marker.following {
+            return Ok(state);
+        }
+        let (counted_max, scanned_max) = (limits::UNREAD_MAX, limits::UNREAD_MESSAGES_MAX);
+        state.unread = connection.value(
+            "SELECT count(*) FROM (SELECT 1 FROM (
+               SELECT author FROM thread_replies INDEXED BY replies_by_thread
+               WHERE room = ?2 AND thread = ?3 AND seq > ?4 ORDER BY seq LIMIT ?6)
+             WHERE author <> ?1 LIMIT ?5)",
+            params![user, room, thread, marker.seq, counted_max, scanned_max],
+        )?;
+        state.mentions = if self.is_in_direct_room(connection)? {
+            state.unread
+        } else {
+            connection.value(
+                "SELECT count(*) FROM (
+                   SELECT 1 FROM mentions m INDEXED BY mentions_by_thread
+                   CROSS JOIN thread_replies r ON r.room = m.room AND r.seq = m.seq
+                   WHERE m.user = ?1 AND m.room = ?2 AND m.thread = ?3 AND m.seq > ?4
+                     AND r.author <> ?1 LIMIT ?5)",
+                params![user, room, thread, marker.seq, counted_max],
+            )?
+        };
+        Ok(state)
+    }
+}
+
+fn seq_of(row: &Row<'_>) -> rusqlite::Result<Seq> {
+    Ok(Seq(from_sql(row.get(0)?)))
+}
+
+/// The user's threads of a room that have unread replies, the one that began last first. There are
+/// more than [`limits::UNREAD_THREADS_MAX`] if the list has one more.
+pub(crate) fn with_news(
+    connection: &Connection,
+    user: UserId,
+    room: RoomId,
+) -> rusqlite::Result<Vec<(ThreadId, Marker)>> {
+    connection.rows(
+        "SELECT thread, seq FROM thread_markers INDEXED BY threads_with_news
+         WHERE user = ?1 AND room = ?2 AND has_news = 1 ORDER BY thread DESC LIMIT ?3",
+        params![user, room, limits::UNREAD_THREADS_MAX as i64 + 1],
+        |row| {
+            let (thread, seq) = (seq_of(row)?, Seq(from_sql(row.get(1)?)));
+            let following = true;
+            Ok((ThreadId { room, thread }, Marker { seq, following }))
+        },
+    )
+}
+
+/// Adds the threads with unread replies to a room in the list of the user's rooms.
+pub(crate) fn add_news(
+    connection: &Connection,
+    user: UserId,
+    room: &mut JoinedRoom,
+) -> rusqlite::Result<()> {
+    let threads = with_news(connection, user, RoomId(room.room))?;
+    room.threads_more = threads.len() > limits::UNREAD_THREADS_MAX;
+    for (id, marker) in threads.into_iter().take(limits::UNREAD_THREADS_MAX) {
+        let state = id.count(connection, user, marker, Seq(room.head))?;
+        room.threads.push(state);
+    }
+    Ok(())
+}
+
+/// Adds the present followers to the effect of a reply. They are not stored with the event.
+pub(crate) fn add_followers(
+    connection: &Connection,
+    event: &mut RoomEvent,
+) -> rusqlite::Result<()> {
+    if let Some(id) = ThreadId::of_event(event)
+        && let Some(room_event::Kind::Message(message)) = &mut event.kind
+        && !message.imported
+    {
+        message.followers = id.followers_behind(connection, Seq(event.seq))?;
+    }
+    Ok(())
+}
+
+/// Marks the replies among these events that are news in a thread that the caller follows.
+pub(crate) fn add_following(
+    connection: &Connection,
+    caller: Caller,
+    events: &mut [RoomEvent],
+) -> rusqlite::Result<()> {
+    let Caller::User(user) = caller else {
+        return Ok(());
+    };
+    for event in events {
+        if let Some(id) = ThreadId::of_event(event)
+            && let Some(room_event::Kind::Message(message)) = &mut event.kind
+            && !message.imported
+        {
+            message.following = id.is_news_for(connection, user, Seq(event.seq))?;
+        }
+    }
+    Ok(())
+}
+
+/// Adds the caller's view of the thread to a page of its replies.
+pub(crate) fn add_to_replies(
+    connection: &Connection,
+    caller: Caller,
+    room: RoomId,
+    which: Related,
+    page: Option<&mut ListMessagesResponse>,
+) -> Result<(), StorageError> {
+    if let (Caller::User(user), Related::Replies(thread, _), Some(page)) = (caller, which, page) {
+        page.thread = ThreadId { room, thread }.state(connection, user)?;
+        add_following(connection, caller, &mut page.events)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,6 @@
+//! Incoming and outgoing webhooks, including those behind slash commands.
+
+mod incoming;
+mod incoming_queries;
+pub(crate) mod outgoing;
+mod outgoing_queries;

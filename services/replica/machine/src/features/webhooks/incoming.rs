@@ -1,0 +1,104 @@
+//! Webhooks: addresses at which programs post messages into a room, each as a bot of its own. Tests:
+//! tests/suite/features/webhooks/incoming.rs.
+
+use proto::v1::{
+    AccountCreated, AddedEvent, AuditAction, AuditRecord, CreateHook, DeleteHook, SetActive,
+    outcome, room_event,
+};
+use rusqlite::params;
+
+use crate::features::audit;
+use crate::features::sessions::commands::require_token_hash;
+use crate::model::error::CommandError;
+use crate::model::ids::{UserId, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::roles::Role;
+use crate::model::rules::Rule;
+use crate::shared::context::{Answer, Context};
+use crate::storage::sql::Sql as _;
+use crate::{limits, names};
+
+impl Context<'_> {
+    pub(crate) fn create_hook(
+        &mut self,
+        author: UserId,
+        command: &CreateHook,
+    ) -> Result<Answer, CommandError> {
+        require_token_hash(&command.secret_hash)?;
+        let name = names::person(&command.name, self.rules)?;
+        self.require_role(author, None)?;
+        let room = self.permitted_room(author, command.room)?;
+        self.require_new_name(&name)?;
+        let known = self.connection.exists(
+            "SELECT 1 FROM hooks WHERE secret_hash = ?1",
+            [&command.secret_hash],
+        )?;
+        if known {
+            return Err(CommandRefusal::TokenHashUsed.into());
+        }
+        let hooks: i64 = self.connection.value("SELECT count(*) FROM hooks", [])?;
+        if hooks >= limits::HOOKS_MAX {
+            return Err(CommandRefusal::TooManyHooks.into());
+        }
+        let user = self.insert_account(&name, Role::Bot)?;
+        let added = AddedEvent { by: author.0 };
+        self.insert_membership(room, user, Some(room_event::Kind::Added(added)))?;
+        self.connection.run(
+            "INSERT INTO hooks (user, secret_hash, room, calls_room, created_by, created_ms)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+            params![
+                user,
+                command.secret_hash,
+                room,
+                command.calls_room,
+                author,
+                to_sql(self.timestamp.0)
+            ],
+        )?;
+        let posts = AuditRecord {
+            room: room.0,
+            ..audit::about(user)
+        };
+        self.record(author, AuditAction::HookCreated, posts)?;
+        let created = AccountCreated {
+            user: user.0,
+            name: name.text,
+        };
+        Ok(outcome::Result::AccountCreated(created).into())
+    }
+
+    /// Deleting a webhook that does not exist succeeds, too.
+    pub(crate) fn delete_hook(
+        &mut self,
+        author: UserId,
+        command: DeleteHook,
+    ) -> Result<Answer, CommandError> {
+        self.require_role(author, None)?;
+        let (user, active) = (command.hook, false);
+        let exists = self.connection.exists(
+            "SELECT 1 FROM hooks WHERE user = ?1
+             UNION ALL SELECT 1 FROM outgoing_hooks WHERE user = ?1",
+            [to_sql(user)],
+        )?;
+        if !exists {
+            return Ok(Answer::done());
+        }
+        // The deactivation is refused if older rules let the bot become an admin or an owner, and
+        // a refused command must not have deleted anything.
+        let deactivates_first = self.rules.has(Rule::ATOMIC_HOOK_DELETION);
+        if deactivates_first {
+            self.set_active(author, &SetActive { user, active })?;
+        }
+        for query in [
+            "DELETE FROM hooks WHERE user = ?1",
+            "DELETE FROM outgoing_hooks WHERE user = ?1",
+        ] {
+            self.connection.run(query, [to_sql(user)])?;
+        }
+        if !deactivates_first {
+            self.set_active(author, &SetActive { user, active })?;
+        }
+        self.record(author, AuditAction::HookDeleted, audit::about(UserId(user)))?;
+        Ok(Answer::done())
+    }
+}

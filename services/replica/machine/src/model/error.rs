@@ -1,0 +1,337 @@
+//! Errors, worded for the operator who has to act on them.
+//!
+//! `state.db` can always be rebuilt, so unlike `log.db` it may be moved away: the replica creates a
+//! new one from its log or from another replica.
+
+use std::fs::File;
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+
+use paxos::entry::Chain;
+use paxos::ids::{Epoch, Slot};
+
+use crate::limits;
+use crate::model::failure::{Failure, Step};
+use crate::model::refusal::CommandRefusal;
+
+/// Why the state machine cannot be used, or cannot continue.
+///
+/// An error of [`crate::Machine`] stops the replica, unless it is [`Error::Failed`]; a command that
+/// is merely invalid gets a `Refusal` instead. An error of [`crate::snapshot`] ends the operation
+/// and leaves the state as it was.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum Error {
+    #[error(
+        "this binary includes SQLite {found}, but state.db needs 3.51.3 or later (earlier versions \
+         may corrupt a WAL): rebuild with rusqlite's `bundled` feature"
+    )]
+    SqliteTooOld { found: &'static str },
+    /// The file belongs to another program.
+    #[error(
+        "{path} is not a Chatterbox state file ({found}): check that the right directory is \
+         mounted; it was not changed"
+    )]
+    NotOurs { path: PathBuf, found: String },
+    /// The file was written by a later program.
+    #[error(
+        "{path} has format {found}, but this version supports formats up to {known}: start the \
+         version that wrote it, or a later one"
+    )]
+    NewerFormat {
+        path: PathBuf,
+        found: i32,
+        /// The highest format that this program can read.
+        known: i32,
+    },
+    /// The file is older than the first release. There is no migration, because it can be rebuilt.
+    #[error(
+        "{path} has format {found}, but this version needs format {needed} or later: move \
+         state.db, state.db-wal and state.db-shm aside (not log.db) and restart the replica; it \
+         will rebuild its state from its log or from another replica"
+    )]
+    OlderFormat {
+        path: PathBuf,
+        found: i32,
+        /// The oldest format that this program can read.
+        needed: i32,
+    },
+    /// A build between two releases has written the file. It is not replaced unasked, because the
+    /// other replicas have the same format, and the log may not suffice to rebuild it.
+    #[error(
+        "{path} has the unreleased format {found}, which this version cannot migrate: keep using \
+         the build that wrote it, or restore a backup made by a released version"
+    )]
+    UnreleasedFormat { path: PathBuf, found: i32 },
+    /// SQLite finds the file malformed, or two rows contradict each other.
+    #[error(
+        "{path} is damaged ({found}): move state.db, state.db-wal and state.db-shm aside for \
+         analysis (not log.db) and start the replica again: it rebuilds its state"
+    )]
+    Damaged { path: PathBuf, found: String },
+    /// A step of an entry fails, because of a bug or because this file is damaged. Only other replicas
+    /// can tell which.
+    #[error("{0}")]
+    Failed(Failure),
+    /// Another process wrote to the file while this one had it open.
+    #[error(
+        "{path} is at slot {found}, but this process left it at slot {expected}: another process \
+         is writing to it; stop that process, because two replicas must never share a directory"
+    )]
+    ForeignWriter {
+        path: PathBuf,
+        expected: Slot,
+        found: Slot,
+    },
+    /// The entries do not continue the applied prefix: a bug of the caller.
+    #[error("cannot apply the entry of slot {found}: the next slot is {expected}")]
+    Gap { expected: Slot, found: Slot },
+    /// The entry belongs to another log than the applied prefix.
+    #[error(
+        "divergence at slot {slot}: the entry's chain {found} does not follow the applied prefix \
+         {applied}; keep all files of this replica and compare with the others; if a backup of \
+         log.db or state.db was restored, that is the cause"
+    )]
+    Diverged {
+        slot: Slot,
+        /// The chain in the entry.
+        found: Chain,
+        /// The chain of the applied prefix.
+        applied: Chain,
+    },
+    #[error(
+        "the seal at slot {slot} cannot be read: start a version that supports it; entries cannot \
+         be skipped"
+    )]
+    UnreadableSeal { slot: Slot },
+    /// A `Seal` must begin the epoch after the active one. This one belongs to another history.
+    #[error(
+        "the seal at slot {slot} begins epoch {found}, but the applied prefix ends in epoch \
+         {active}: two histories; keep all files of this replica and compare with the others; \
+         if a backup of log.db or state.db was restored, that is the cause"
+    )]
+    EpochOutOfOrder {
+        slot: Slot,
+        /// The epoch in which the applied prefix ends.
+        active: Epoch,
+        /// The epoch that the `Seal` begins.
+        found: Epoch,
+    },
+    #[error("the entry at slot {slot} cannot be decoded ({source}); entries cannot be skipped")]
+    Unreadable {
+        slot: Slot,
+        source: prost::DecodeError,
+    },
+    #[error(
+        "the entry at slot {slot} has version {found}, but this binary supports only versions 1 to \
+         {known} (except 8 to 10): start a version that supports it; entries cannot be skipped"
+    )]
+    UnknownVersion { slot: Slot, found: u32, known: u32 },
+    #[error(
+        "the kind of the entry at slot {slot} is unknown: start a version that supports it; \
+         entries cannot be skipped"
+    )]
+    UnknownKind { slot: Slot },
+    #[error(
+        "command {index} of the batch at slot {slot} is unknown: start a version that supports it; \
+         entries cannot be skipped"
+    )]
+    UnknownCommand {
+        slot: Slot,
+        /// The position in the batch, from 0.
+        index: usize,
+    },
+    /// The slot, or the number of its effects, exceeds the range of event ids.
+    #[error("the effects of slot {slot} cannot be numbered: too many, or the slot is too high")]
+    Unnumberable { slot: Slot },
+    /// The search index cannot be used. The state is not affected.
+    #[error("{path}: the search index cannot be used ({found}); it will be rebuilt automatically")]
+    SearchIndex { path: PathBuf, found: String },
+    #[error(
+        "{path}: no space left; nothing is lost; free some space (not log.db*), or enlarge the \
+         volume, and start the replica again"
+    )]
+    NoSpace { path: PathBuf },
+    /// No correct replica of this version sent this manifest.
+    #[error("invalid snapshot manifest ({found}): request a snapshot from another replica")]
+    BadManifest { found: String },
+    #[error("cannot append the chunk at offset {offset} ({found}): request it again")]
+    BadChunk { offset: u64, found: &'static str },
+    #[error(
+        "{path} does not match the manifest of its snapshot ({found}): request a snapshot from \
+         another replica"
+    )]
+    BadSnapshot { path: PathBuf, found: String },
+    /// The file system failed.
+    #[error("cannot {doing} {path}: {source}")]
+    Io {
+        /// A verb, followed by the file in the message.
+        doing: &'static str,
+        path: PathBuf,
+        source: io::Error,
+    },
+    /// SQLite failed for a reason without a variant of its own.
+    #[error("cannot {doing} {path}: {source}")]
+    Sqlite {
+        /// A verb, followed by the file in the message.
+        doing: &'static str,
+        path: PathBuf,
+        source: rusqlite::Error,
+    },
+}
+
+impl Error {
+    /// Whether the file may be moved aside and rebuilt from the log or from a snapshot. Not if the
+    /// directory may be the wrong one, the file is of a later program, or the log itself is in
+    /// doubt.
+    #[must_use]
+    pub const fn is_replaceable(&self) -> bool {
+        matches!(self, Self::Damaged { .. } | Self::OlderFormat { .. })
+    }
+
+    pub(crate) fn io(doing: &'static str, path: &Path, source: io::Error) -> Self {
+        let path = path.to_path_buf();
+        match source.kind() {
+            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Self::NoSpace { path },
+            _ => Self::Io {
+                doing,
+                path,
+                source,
+            },
+        }
+    }
+
+    pub(crate) fn sqlite(doing: &'static str, path: &Path, source: rusqlite::Error) -> Self {
+        use rusqlite::ErrorCode;
+        let path = path.to_path_buf();
+        match source.sqlite_error_code() {
+            Some(ErrorCode::DiskFull) => Self::NoSpace { path },
+            Some(ErrorCode::DatabaseCorrupt) => Self::Damaged {
+                path,
+                found: source.to_string(),
+            },
+            // SQLite cannot read the first page, but our mark may still be there.
+            Some(ErrorCode::NotADatabase) if has_mark(&path) => Self::Damaged {
+                path,
+                found: source.to_string(),
+            },
+            Some(ErrorCode::NotADatabase) => Self::NotOurs {
+                path,
+                found: source.to_string(),
+            },
+            // A value or a row that this program never writes.
+            None if is_contradiction(&source) => Self::Damaged {
+                path,
+                found: source.to_string(),
+            },
+            Some(ErrorCode::ConstraintViolation) => Self::Damaged {
+                path,
+                found: source.to_string(),
+            },
+            _ => Self::Sqlite {
+                doing,
+                path,
+                source,
+            },
+        }
+    }
+}
+
+/// Whether the file has our `application_id`, which SQLite stores in bytes 68 to 71, big-endian.
+fn has_mark(path: &Path) -> bool {
+    let mut header = [0; 72];
+    let read = File::open(path).and_then(|mut file| file.read_exact(&mut header));
+    let mark = &header[68..];
+    read.is_ok() && mark == limits::APPLICATION_ID.to_be_bytes()
+}
+
+const fn is_contradiction(error: &rusqlite::Error) -> bool {
+    use rusqlite::Error as E;
+    matches!(
+        error,
+        E::QueryReturnedNoRows
+            | E::FromSqlConversionFailure(..)
+            | E::IntegralValueOutOfRange(..)
+            | E::InvalidColumnType(..)
+    )
+}
+
+/// An error inside a transaction, which does not know its file. [`StorageError::at`] adds the path
+/// where the error leaves the crate.
+#[derive(Debug)]
+pub(crate) enum StorageError {
+    Sqlite(rusqlite::Error),
+    /// Two rows contradict each other.
+    Damaged(String),
+    /// Complete as it is.
+    Other(Error),
+}
+
+impl StorageError {
+    /// As [`StorageError::at`], for an error in this step. What a bug can cause becomes a [`Failure`].
+    pub(crate) fn in_step(self, step: Step, path: &Path) -> Error {
+        use rusqlite::ErrorCode as Code;
+        let what = match &self {
+            Self::Damaged(found) => found.clone(),
+            Self::Other(error @ Error::Unnumberable { .. }) => error.to_string(),
+            Self::Sqlite(source) => match source.sqlite_error_code() {
+                // `Unknown` is SQLite's code for a wrong statement.
+                None
+                | Some(
+                    Code::ConstraintViolation
+                    | Code::TooBig
+                    | Code::TypeMismatch
+                    | Code::ParameterOutOfRange
+                    | Code::Unknown,
+                ) => source.to_string(),
+                Some(_) => return self.at("write", path),
+            },
+            Self::Other(_) => return self.at("write", path),
+        };
+        Error::Failed(Failure::new(step, &what))
+    }
+
+    pub(crate) fn at(self, doing: &'static str, path: &Path) -> Error {
+        match self {
+            Self::Sqlite(source) => Error::sqlite(doing, path, source),
+            Self::Damaged(found) => Error::Damaged {
+                path: path.to_path_buf(),
+                found,
+            },
+            Self::Other(error) => error,
+        }
+    }
+}
+
+impl From<rusqlite::Error> for StorageError {
+    fn from(source: rusqlite::Error) -> Self {
+        Self::Sqlite(source)
+    }
+}
+
+impl From<Error> for StorageError {
+    fn from(error: Error) -> Self {
+        Self::Other(error)
+    }
+}
+
+/// Why a command has no [`Answer`](crate::shared::context::Answer).
+#[derive(Debug)]
+pub(crate) enum CommandError {
+    /// The result that the client gets.
+    Refused(CommandRefusal),
+    /// Stops the replica.
+    Storage(StorageError),
+}
+
+impl From<CommandRefusal> for CommandError {
+    fn from(refusal: CommandRefusal) -> Self {
+        Self::Refused(refusal)
+    }
+}
+
+impl<E: Into<StorageError>> From<E> for CommandError {
+    fn from(cause: E) -> Self {
+        Self::Storage(cause.into())
+    }
+}

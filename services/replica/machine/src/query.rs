@@ -1,0 +1,268 @@
+//! Answers `Chat.Query`: validates a request, reads the state, and builds the response.
+//!
+//! A new read is one arm of [`Reader::query`]. The replica has waited for `min_slot` and confirmed
+//! `linearizable` before, so the fields of these names inside a request mean nothing here.
+//! Tests: `services/replica/tests/suite/queries.rs`.
+
+use proto::v1 as pb;
+use proto::v1::query_request::Kind as Request;
+use proto::v1::query_response::Kind as Response;
+
+use crate::features::accounts::requests;
+use crate::features::{activity, messages};
+use crate::model::error::Error;
+use crate::model::ids::{FileId, RoomId, Seq, UserId};
+use crate::model::refusal::ReadRefusal;
+use crate::shared::reader::{Caller, Reader};
+use crate::shared::selection::select;
+use QueryError::{NotFound, RoleTooLow};
+
+/// Why a query has no response.
+#[derive(Debug, thiserror::Error)]
+pub enum QueryError {
+    /// The text names the field and its valid values.
+    #[error("{0}")]
+    Invalid(String),
+    /// Also for something whose existence the caller must not learn.
+    #[error("no such {0}")]
+    NotFound(&'static str),
+    #[error("not a member of the room")]
+    NotMember,
+    #[error("your role does not allow this")]
+    RoleTooLow,
+    /// The only error that the request has not caused. Another replica may be able to answer.
+    #[error(transparent)]
+    State(#[from] Error),
+}
+
+impl From<ReadRefusal> for QueryError {
+    fn from(refusal: ReadRefusal) -> Self {
+        match refusal {
+            ReadRefusal::NoSuchRoom => Self::NotFound("room"),
+            ReadRefusal::NotMember => Self::NotMember,
+        }
+    }
+}
+
+impl Reader {
+    /// Returns the kind of response that has the name of the request's kind.
+    pub fn query(&mut self, request: Request) -> Result<Response, QueryError> {
+        Ok(match request {
+            // Accounts and the team.
+            Request::GetSession(request) => {
+                let session = self.session(&request.token_hash)?.value;
+                Response::GetSession(session.ok_or(NotFound("session"))?)
+            }
+            Request::GetUserState(request) => {
+                Response::GetUserState(requests::user_state(self, &request)?)
+            }
+            Request::GetCredentials(request) => {
+                Response::GetCredentials(requests::credentials(self, request)?)
+            }
+            Request::ListSessions(request) => {
+                let sessions = self.sessions(UserId(request.user))?.value;
+                Response::ListSessions(pb::ListSessionsResponse { sessions })
+            }
+            Request::ListPeople(request) => Response::ListPeople(
+                self.select_people(UserId(request.user), request.selection.as_ref())?,
+            ),
+            Request::GetSettings(request) => {
+                let mut settings = self.settings()?.value;
+                if request.with_providers {
+                    settings.providers = self.providers()?.value;
+                }
+                Response::GetSettings(settings)
+            }
+            Request::ListInvitations(request) => {
+                let invitations = self
+                    .invitations_at(UserId(request.user), request.now_ms)?
+                    .value;
+                let invitations = invitations.ok_or(RoleTooLow)?;
+                Response::ListInvitations(pb::ListInvitationsResponse { invitations })
+            }
+            Request::CheckInvitation(request) => {
+                let found = self.check_invitation(&request.secret_hash, request.now_ms)?;
+                Response::CheckInvitation(found.value)
+            }
+            Request::GetPeople(request) => Response::GetPeople(requests::people(self, &request)?),
+            Request::ListGroups(request) => {
+                let groups = self.groups(UserId(request.user))?.value;
+                Response::ListGroups(pb::ListGroupsResponse { groups })
+            }
+            // The state does not record these changes. A replica remembers the recent ones, and answers itself.
+            Request::GetTeamChanges(_) => Response::GetTeamChanges(pb::TeamChanges::EVERYTHING),
+            Request::GetTeam(request) => Response::GetTeam(self.team(UserId(request.user))?.value),
+            Request::ListAudit(request) => {
+                let (user, limit) = (UserId(request.user), request.limit as usize);
+                let entries = self.audit(user, request.before, limit)?.value;
+                let entries = entries.ok_or(RoleTooLow)?;
+                Response::ListAudit(pb::ListAuditResponse { entries })
+            }
+
+            // Sign-in.
+            Request::CheckPasswordLink(request) => {
+                let link = self.check_password_link(&request.secret_hash, request.now_ms)?;
+                Response::CheckPasswordLink(link.value.ok_or(NotFound("link"))?)
+            }
+            Request::ListIdentities(request) => {
+                let mut found = pb::ListIdentitiesResponse::default();
+                if request.count_only {
+                    found.unchecked = self.unchecked_accounts(request.provider)?.value;
+                } else {
+                    found.accounts = self
+                        .linked_accounts(request.provider, &request.after)?
+                        .value;
+                }
+                Response::ListIdentities(found)
+            }
+            Request::ListSignIns(request) => {
+                let limit = page_limit(request.limit, crate::limits::SIGN_INS_LISTED_MAX)?;
+                let people =
+                    self.sign_ins(Caller::from_wire(request.user), request.after, limit)?;
+                let people = people.value.ok_or(RoleTooLow)?;
+                Response::ListSignIns(pb::ListSignInsResponse { people })
+            }
+
+            // Moving in and out.
+            Request::Transfer(request) => Response::Transfer(self.transfer(request)?),
+            Request::GetRetention(request) => {
+                Response::GetRetention(self.retention(&request)?.value.ok_or(RoleTooLow)?)
+            }
+
+            // Rooms and their messages.
+            Request::ListRooms(request) => {
+                let rooms = self.rooms(UserId(request.user))?.value;
+                let (rooms, has_more) = select(rooms, request.selection.as_ref(), |one| {
+                    (one.room, &one.name)
+                });
+                Response::ListRooms(pb::ListRoomsResponse { rooms, has_more })
+            }
+            Request::ListMembers(request) => {
+                let caller = Caller::from_wire(request.user);
+                let members = self.members(caller, RoomId(request.room))?.value?;
+                let (members, has_more) = select(members, request.selection.as_ref(), |one| {
+                    (one.user, &one.name)
+                });
+                Response::ListMembers(pb::ListMembersResponse { members, has_more })
+            }
+            Request::GetHistory(request) => {
+                Response::GetHistory(messages::queries::history(self, &request)?)
+            }
+            Request::ListMessages(request) => {
+                Response::ListMessages(messages::queries::related(self, &request)?)
+            }
+            Request::Search(request) => Response::Search(activity::queries::search(self, request)?),
+            Request::ListMentions(request) => {
+                Response::ListMentions(activity::queries::mentions(self, &request)?)
+            }
+            Request::ListThreads(request) => {
+                Response::ListThreads(activity::queries::threads(self, &request)?)
+            }
+
+            // Files.
+            Request::GetFile(request) => {
+                let stored = self.file(UserId(request.user), FileId(request.file))?.value;
+                Response::GetFile(stored.ok_or(NotFound("file"))?)
+            }
+            Request::GetStorage(request) => {
+                let storage = self.storage(UserId(request.user))?.value;
+                Response::GetStorage(storage.ok_or(RoleTooLow)?)
+            }
+
+            // Custom emoji, and previews of links.
+            Request::ListEmoji(request) => {
+                let emoji = self.emoji(UserId(request.user))?.value;
+                Response::ListEmoji(pb::ListEmojiResponse { emoji })
+            }
+            Request::ListLinkPreviews(request) => {
+                let (room, seq) = (RoomId(request.room), Seq(request.seq));
+                let previews = self.link_previews(UserId(request.user), room, seq)?.value?;
+                Response::ListLinkPreviews(pb::ListLinkPreviewsResponse { previews })
+            }
+            Request::ListLinkPreviewJobs(request) => {
+                let (room, seq) = (RoomId(request.room), Seq(request.seq));
+                let jobs = self.link_preview_jobs(room, seq)?.value;
+                Response::ListLinkPreviewJobs(pb::ListLinkPreviewJobsResponse { jobs })
+            }
+
+            // Integrations.
+            Request::GetHook(request) => {
+                let hook = self.hook(&request.secret_hash)?.value;
+                Response::GetHook(hook.ok_or(NotFound("webhook"))?)
+            }
+            Request::ListHooks(request) => {
+                let hooks = self.hooks(UserId(request.user))?.value.ok_or(RoleTooLow)?;
+                Response::ListHooks(pb::ListHooksResponse { hooks })
+            }
+            Request::ListOutgoingHooks(request) => {
+                let hooks = self.outgoing_hooks(Caller::from_wire(request.user))?.value;
+                let hooks = hooks.ok_or(RoleTooLow)?;
+                Response::ListOutgoingHooks(pb::ListOutgoingHooksResponse { hooks })
+            }
+
+            // Bots and assistants.
+            Request::ListNews(request) => Response::ListNews(self.news(&request)?),
+            Request::ReadMessages(request) => Response::ReadMessages(self.messages(&request)?),
+            Request::ListBots(request) => {
+                let bots = self.bots(Caller::from_wire(request.user))?.value;
+                let bots = bots.ok_or(RoleTooLow)?;
+                Response::ListBots(pb::ListBotsResponse { bots })
+            }
+            Request::FindPerson(request) => {
+                let people = self.person_by_address(UserId(request.user), &request.address)?;
+                let people = people.value.ok_or(RoleTooLow)?;
+                Response::FindPerson(pb::ListPeopleResponse {
+                    people,
+                    has_more: false,
+                })
+            }
+
+            // Notifications, and the jobs that send them.
+            Request::GetNotificationPreferences(request) => {
+                let stored = self.notification_preferences(UserId(request.user))?.value;
+                Response::GetNotificationPreferences(stored)
+            }
+            Request::ListNotifications(request) => {
+                let page = match Caller::from_wire(request.user) {
+                    Caller::Gateway => self.notifications(request.after)?,
+                    Caller::User(user) => self.notification_of(user, request.after)?,
+                };
+                Response::ListNotifications(page.value.ok_or(NotFound("subscription"))?)
+            }
+            Request::ListMailAddresses(request) => {
+                let addresses = self.mail_addresses(&request)?.value;
+                Response::ListMailAddresses(pb::ListMailAddressesResponse { addresses })
+            }
+            Request::ListReminders(request) => {
+                let reminders = match Caller::from_wire(request.user) {
+                    Caller::Gateway => self.due_reminders(request.until_ms)?.value,
+                    Caller::User(user) => self.reminders_of(user)?.value,
+                };
+                Response::ListReminders(pb::ListRemindersResponse { reminders })
+            }
+            Request::GetLater(request) => {
+                Response::GetLater(self.later(UserId(request.user), request.with_messages)?)
+            }
+            Request::ListDueMessages(request) => {
+                let due = self.due_messages(request.until_ms)?.value;
+                Response::ListDueMessages(pb::ListDueMessagesResponse { due })
+            }
+            Request::GetJobs(request) => {
+                let jobs = self.jobs(Caller::from_wire(request.user))?.value;
+                Response::GetJobs(jobs.ok_or(RoleTooLow)?)
+            }
+        })
+    }
+}
+
+/// Validates the field `limit` of a request.
+pub(crate) fn page_limit(limit: u32, max: usize) -> Result<usize, QueryError> {
+    let valid = usize::try_from(limit).ok();
+    let valid = valid.filter(|limit| (1..=max).contains(limit));
+    valid.ok_or_else(|| QueryError::Invalid(format!("limit is {limit}, but must be 1 to {max}")))
+}
+
+/// On the wire, 0 stands for an absent number.
+pub(crate) fn optional(number: u64) -> Option<u64> {
+    (number > 0).then_some(number)
+}

@@ -1,0 +1,123 @@
+//! Numbers, stores and emits the durable events: those of each room, and each user's own.
+//!
+//! Must hold: `seq`, `msg_no` and `user_seq` count by one without a gap (claim C1), because they
+//! are assigned only here, when a command is applied. Every emitted event can be read back
+//! unchanged (replay.rs), except for user events that a later one replaced. Tests:
+//! tests/suite/apply/properties.rs.
+
+use proto::v1::{Effect, RoomEvent, UserEvent, effect, room_event, user_event};
+
+use crate::model::error::{Error, StorageError};
+use crate::model::ids::{EventId, RoomId, Seq, UserId, next, to_sql};
+use crate::model::rules::Rule;
+use crate::shared::context::Context;
+use crate::storage::sql::Sql as _;
+use crate::storage::{event_kind, event_rows};
+
+impl Context<'_> {
+    /// Stores an event under the next `seq` of its room.
+    pub(crate) fn emit_room_event(
+        &mut self,
+        room: RoomId,
+        author: UserId,
+        kind: room_event::Kind,
+    ) -> Result<Seq, StorageError> {
+        self.emit_room_event_at(room, author, self.timestamp.0, kind)
+    }
+
+    /// As [`Self::emit_room_event`], for history that has its own time.
+    pub(crate) fn emit_room_event_at(
+        &mut self,
+        room: RoomId,
+        author: UserId,
+        timestamp_ms: u64,
+        kind: room_event::Kind,
+    ) -> Result<Seq, StorageError> {
+        let event = self.next_event_id()?;
+        let state = self.cache.room_mut(self.connection, room)?;
+        state.head = next(state.head)?;
+        let seq = state.head;
+        let author_name = match author {
+            // Cluster events have no author.
+            UserId(0) => String::new(),
+            author => self.author_name(author)?,
+        };
+        let mut emitted = RoomEvent {
+            room: room.0,
+            seq,
+            slot: self.slot.0,
+            timestamp_ms,
+            author: author.0,
+            author_name,
+            kind: Some(kind),
+        };
+        let insert = self
+            .statements
+            .room_event
+            .prepared(self.connection, event_rows::INSERT_ROOM_EVENT)?;
+        event_rows::write_room_event(insert, event, &mut emitted)?;
+        self.effects.push(Effect {
+            kind: Some(effect::Kind::Room(emitted)),
+        });
+        Ok(Seq(seq))
+    }
+
+    /// Stores an event of a user's own stream under the next `user_seq`.
+    pub(crate) fn emit_user_event(
+        &mut self,
+        user: UserId,
+        kind: user_event::Kind,
+    ) -> Result<(), StorageError> {
+        let event = self.next_event_id()?;
+        let user_seq = self.cache.next_user_seq(self.connection, user)?;
+        let latest_only = event_kind::latest_only(&kind);
+        let emitted = UserEvent {
+            user: user.0,
+            useq: user_seq,
+            slot: self.slot.0,
+            kind: Some(kind),
+        };
+        let mut insert = self
+            .connection
+            .prepare_cached(event_rows::INSERT_USER_EVENT)?;
+        event_rows::write_user_event(&mut insert, event, &emitted)?;
+        if let Some((kind, room)) = latest_only
+            && self.rules.has(Rule::BOUNDED_HISTORY)
+        {
+            self.replace_user_event(user, kind, room, event)?;
+        }
+        self.effects.push(Effect {
+            kind: Some(effect::Kind::User(emitted)),
+        });
+        Ok(())
+    }
+
+    /// Deletes the previous event of the same kind and room. Only the latest one describes the
+    /// present state, and the others would accumulate.
+    fn replace_user_event(
+        &self,
+        user: UserId,
+        kind: i64,
+        room: u64,
+        event: EventId,
+    ) -> rusqlite::Result<()> {
+        let key = [to_sql(user.0), kind, to_sql(room)];
+        self.connection.run(
+            "DELETE FROM user_events WHERE eid =
+               (SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = ?3)",
+            key,
+        )?;
+        let [user, kind, room] = key;
+        self.connection.run(
+            "INSERT INTO latest_user_events (user, kind, room, eid) VALUES (?1, ?2, ?3, ?4)
+             ON CONFLICT (user, kind, room) DO UPDATE SET eid = excluded.eid",
+            [user, kind, room, event.to_sql()],
+        )
+    }
+
+    /// The id of the next effect in this slot.
+    pub(crate) fn next_event_id(&self) -> Result<EventId, Error> {
+        EventId::new(self.slot, self.effects.len() as u64)
+            .ok_or(Error::Unnumberable { slot: self.slot })
+    }
+}

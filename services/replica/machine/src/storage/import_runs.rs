@@ -1,0 +1,158 @@
+//! Where in a room the imported events are.
+//!
+//! Must hold: no imported message is unread. No marker moves for that, because an import has too many
+//! messages and a room too many members. Readers skip the runs instead.
+
+use rusqlite::{Connection, params};
+
+use crate::model::ids::{RoomId, Seq, from_sql, to_sql};
+use crate::storage::sql::Sql as _;
+
+/// Consecutive imported events whose messages are in the order of their times.
+#[derive(Clone, Copy, Debug)]
+struct Run {
+    first: Seq,
+    last: Seq,
+    /// The time of its last message.
+    last_ms: u64,
+}
+
+/// The runs that end above `seq`, in order. `limit`: -1 for all.
+fn after(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+    limit: i64,
+) -> rusqlite::Result<Vec<Run>> {
+    connection.rows(
+        "SELECT first_seq, last_seq, last_ms FROM imported_runs
+         WHERE room = ?1 AND last_seq > ?2 AND first_seq >= ifnull(
+           (SELECT max(first_seq) FROM imported_runs WHERE room = ?1 AND first_seq <= ?2), 0)
+         ORDER BY first_seq LIMIT ?3",
+        params![room, seq, limit],
+        |row| {
+            Ok(Run {
+                first: Seq(from_sql(row.get(0)?)),
+                last: Seq(from_sql(row.get(1)?)),
+                last_ms: from_sql(row.get(2)?),
+            })
+        },
+    )
+}
+
+/// The run with this event, or else the next one.
+fn from(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<Option<Run>> {
+    Ok(after(connection, room, Seq(seq.0.saturating_sub(1)), 1)?.pop())
+}
+
+/// Whether the event is imported.
+pub(crate) fn contain(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<bool> {
+    Ok(from(connection, room, seq)?.is_some_and(|run| run.first <= seq))
+}
+
+/// The `seq` up to which no message after this one is older; `None`: none at all is.
+pub(crate) fn ordered_until(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> rusqlite::Result<Option<Seq>> {
+    Ok(
+        from(connection, room, seq)?.map(|run| match run.first <= seq {
+            true => run.last,
+            false => Seq(run.first.0 - 1),
+        }),
+    )
+}
+
+/// The `seq` from which no message before this one is newer.
+pub(crate) fn ordered_from(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> rusqlite::Result<Seq> {
+    let run: Option<(u64, u64)> = connection.find_row(
+        "SELECT first_seq, last_seq FROM imported_runs WHERE room = ?1 AND first_seq <= ?2
+         ORDER BY first_seq DESC LIMIT 1",
+        params![room, seq],
+        |row| Ok((from_sql(row.get(0)?), from_sql(row.get(1)?))),
+    )?;
+    Ok(Seq(match run {
+        Some((first, last)) if seq.0 <= last => first,
+        Some((_, last)) => last + 1,
+        None => 1,
+    }))
+}
+
+/// Above every `seq`.
+const END: Seq = Seq(i64::MAX as u64);
+
+/// The stretches above `seq` that are not imported, each between two excluded bounds.
+pub(crate) fn gaps(
+    connection: &Connection,
+    room: RoomId,
+    mut seq: Seq,
+) -> rusqlite::Result<Vec<(Seq, Seq)>> {
+    let mut gaps = Vec::new();
+    for run in after(connection, room, seq, -1)? {
+        if run.first.0 - 1 > seq.0 {
+            gaps.push((seq, run.first));
+        }
+        seq = run.last;
+    }
+    gaps.push((seq, END));
+    Ok(gaps)
+}
+
+/// The marker, moved past the imported events that come before the first other message.
+pub(crate) fn skipped(
+    connection: &Connection,
+    room: RoomId,
+    mut read: Seq,
+) -> rusqlite::Result<Seq> {
+    for run in after(connection, room, read, -1)? {
+        let has_unread = run.first.0 - 1 > read.0
+            && connection.exists(
+                "SELECT 1 FROM events INDEXED BY messages_by_room
+             WHERE room = ?1 AND seq > ?2 AND seq < ?3 AND kind = 1 AND deleted = 0",
+                params![room, read, run.first],
+            )?;
+        if has_unread {
+            break;
+        }
+        read = run.last;
+    }
+    Ok(read)
+}
+
+/// The runs that one command writes or extends.
+pub(crate) struct Growing(Vec<Run>);
+
+impl Growing {
+    pub(crate) fn at(connection: &Connection, room: RoomId, head: Seq) -> rusqlite::Result<Self> {
+        Ok(Self(from(connection, room, head)?.into_iter().collect()))
+    }
+
+    /// `message_ms`: the time of the event, if it is a message.
+    pub(crate) fn add(&mut self, seq: Seq, message_ms: Option<u64>) {
+        match self.0.last_mut() {
+            Some(run) if message_ms.is_none_or(|at_ms| at_ms >= run.last_ms) => {
+                (run.last, run.last_ms) = (seq, message_ms.unwrap_or(run.last_ms));
+            }
+            _ => self.0.push(Run {
+                first: seq,
+                last: seq,
+                last_ms: message_ms.unwrap_or_default(),
+            }),
+        }
+    }
+
+    pub(crate) fn store(&self, connection: &Connection, room: RoomId) -> rusqlite::Result<()> {
+        for run in &self.0 {
+            connection.run(
+                "INSERT OR REPLACE INTO imported_runs (room, first_seq, last_seq, last_ms) VALUES (?1, ?2, ?3, ?4)",
+                params![room, run.first, run.last, to_sql(run.last_ms)],
+            )?;
+        }
+        Ok(())
+    }
+}
