@@ -16,18 +16,19 @@ use crate::features::cluster::nodes;
 use crate::features::producers::SequencePosition;
 use crate::features::sessions::revocation;
 use crate::features::{jobs, sign_in};
-use crate::model::applied::AppliedEntry;
+use crate::model::applied::{Answer, AppliedEntry};
 use crate::model::error::{CommandError, Error, StorageError};
-use crate::model::failure::{Part, Steps};
+use crate::model::failure::Part;
 use crate::model::ids::{EventId, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::{Rule, Rules};
-use crate::model::{failure, rules};
 use crate::permissions::Permission;
-use crate::shared::context::{Answer, Context, command_outcome};
+use crate::shared::context::{Context, command_outcome};
 use crate::storage::cache::Cache;
-use crate::storage::dedupe::{self, Retention};
+use crate::storage::dedupe::Retention;
 use crate::storage::statements::HotStatements;
+use crate::storage::steps::Steps;
+use crate::storage::{active_rules, dedupe, steps};
 use crate::{limits, names, permissions, team_changes};
 
 /// Whether this program knows the command. A leader checks this before it proposes: an unknown
@@ -72,7 +73,7 @@ pub(crate) fn apply_entry(
         EntryKind::Batch => {
             let batch = decode_batch(entry, rules)?;
             let before = rules;
-            rules = rules::advance(connection, before, batch.version)?;
+            rules = active_rules::advance(connection, before, batch.version)?;
             let starts = |rule| rules.has(rule) && !before.has(rule);
             let converting = [
                 Rule::UNICODE_FOLDING,
@@ -142,7 +143,7 @@ pub(crate) fn apply_entry(
         }
         reach = Some(context.reach()?);
     }
-    failure::end_step();
+    steps::end_step();
     let jobs_changed = context.jobs_changed;
     let (effects, file_changes) = (context.effects, context.file_changes);
     Ok(AppliedEntry {

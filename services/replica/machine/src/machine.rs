@@ -18,13 +18,14 @@ use crate::apply::apply_entry;
 use crate::features::cluster::{self, epochs};
 use crate::model::applied::{Applied, AppliedEntry};
 use crate::model::error::{Error, StorageError};
-use crate::model::failure::{self, Step, Steps};
+use crate::model::failure::Step;
 use crate::model::ids::EventId;
 use crate::shared::reader::Reader;
 use crate::storage::cache::Cache;
 use crate::storage::flusher::Flusher;
 use crate::storage::hash::StateHash;
-use crate::storage::{checkpoint, condemned, hash, open, schema};
+use crate::storage::steps::Steps;
+use crate::storage::{checkpoint, condemned, hash, open, schema, steps};
 
 /// The state machine of one replica.
 #[derive(Debug)]
@@ -245,7 +246,7 @@ impl Machine {
         self.failed = true;
         let done = work(self).map_err(|error| {
             self.roll_back();
-            let error = match failure::end_step() {
+            let error = match steps::end_step() {
                 Some(step) => error.in_step(step, &self.path),
                 None => error.at("write", &self.path),
             };

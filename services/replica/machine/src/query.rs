@@ -8,41 +8,14 @@ use proto::v1 as pb;
 use proto::v1::query_request::Kind as Request;
 use proto::v1::query_response::Kind as Response;
 
-use crate::features::accounts::requests;
-use crate::features::{activity, messages};
-use crate::model::error::Error;
+use crate::features::sync::user_state;
+use crate::features::{accounts, activity, messages, sign_in};
+use crate::model::error::QueryError;
 use crate::model::ids::{FileId, RoomId, Seq, UserId};
-use crate::model::refusal::ReadRefusal;
 use crate::shared::reader::{Caller, Reader};
 use crate::shared::selection::select;
+use crate::shared::validation::page_limit;
 use QueryError::{NotFound, RoleTooLow};
-
-/// Why a query has no response.
-#[derive(Debug, thiserror::Error)]
-pub enum QueryError {
-    /// The text names the field and its valid values.
-    #[error("{0}")]
-    Invalid(String),
-    /// Also for something whose existence the caller must not learn.
-    #[error("no such {0}")]
-    NotFound(&'static str),
-    #[error("not a member of the room")]
-    NotMember,
-    #[error("your role does not allow this")]
-    RoleTooLow,
-    /// The only error that the request has not caused. Another replica may be able to answer.
-    #[error(transparent)]
-    State(#[from] Error),
-}
-
-impl From<ReadRefusal> for QueryError {
-    fn from(refusal: ReadRefusal) -> Self {
-        match refusal {
-            ReadRefusal::NoSuchRoom => Self::NotFound("room"),
-            ReadRefusal::NotMember => Self::NotMember,
-        }
-    }
-}
 
 impl Reader {
     /// Returns the kind of response that has the name of the request's kind.
@@ -54,10 +27,10 @@ impl Reader {
                 Response::GetSession(session.ok_or(NotFound("session"))?)
             }
             Request::GetUserState(request) => {
-                Response::GetUserState(requests::user_state(self, &request)?)
+                Response::GetUserState(user_state::user_state(self, &request)?)
             }
             Request::GetCredentials(request) => {
-                Response::GetCredentials(requests::credentials(self, request)?)
+                Response::GetCredentials(sign_in::queries::credentials(self, request)?)
             }
             Request::ListSessions(request) => {
                 let sessions = self.sessions(UserId(request.user))?.value;
@@ -84,7 +57,9 @@ impl Reader {
                 let found = self.check_invitation(&request.secret_hash, request.now_ms)?;
                 Response::CheckInvitation(found.value)
             }
-            Request::GetPeople(request) => Response::GetPeople(requests::people(self, &request)?),
+            Request::GetPeople(request) => {
+                Response::GetPeople(accounts::queries::people(self, &request)?)
+            }
             Request::ListGroups(request) => {
                 let groups = self.groups(UserId(request.user))?.value;
                 Response::ListGroups(pb::ListGroupsResponse { groups })
@@ -253,16 +228,4 @@ impl Reader {
             }
         })
     }
-}
-
-/// Validates the field `limit` of a request.
-pub(crate) fn page_limit(limit: u32, max: usize) -> Result<usize, QueryError> {
-    let valid = usize::try_from(limit).ok();
-    let valid = valid.filter(|limit| (1..=max).contains(limit));
-    valid.ok_or_else(|| QueryError::Invalid(format!("limit is {limit}, but must be 1 to {max}")))
-}
-
-/// On the wire, 0 stands for an absent number.
-pub(crate) fn optional(number: u64) -> Option<u64> {
-    (number > 0).then_some(number)
 }

@@ -90,7 +90,7 @@ const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
     ("replay.rs", "{}", &[ROOM_EVENT_COLUMNS, USER_EVENT_COLUMNS]),
     ("", "{}", &[ROOM_EVENT_COLUMNS]),
     (
-        "accounts/queries.rs",
+        "sign_in/queries.rs",
         "{columns}",
         &["SELECT a.id FROM accounts a
          WHERE a.deactivated_slot = 0"],

@@ -1,8 +1,16 @@
 //! What several features need: the state of a running command or query, permission checks and
 //! events.
+//!
+//! `job_lease`, `scheduled_rows` and `suspended_hooks` access the rows of one feature. They are
+//! here because features that it depends on also use those rows. For example, deactivating an
+//! account stops its scheduled messages.
 
 pub(crate) mod authorization;
 pub(crate) mod context;
 pub(crate) mod events;
+pub(crate) mod job_lease;
 pub(crate) mod reader;
+pub(crate) mod scheduled_rows;
 pub(crate) mod selection;
+pub(crate) mod suspended_hooks;
+pub(crate) mod validation;

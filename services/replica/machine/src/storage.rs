@@ -26,6 +26,9 @@ pub(crate) mod checkpoint;
 pub(crate) mod durable;
 pub(crate) mod flusher;
 
+pub(crate) mod active_rules;
 pub(crate) mod hash;
+pub(crate) mod import_keys;
 pub(crate) mod import_runs;
 pub(crate) mod interrupt;
+pub(crate) mod steps;

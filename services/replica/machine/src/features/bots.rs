@@ -5,4 +5,6 @@ mod linked;
 mod messages;
 mod news;
 mod queries;
+mod rows;
+pub(crate) mod slash_commands;
 mod times;

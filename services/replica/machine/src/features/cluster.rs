@@ -3,4 +3,5 @@
 pub(crate) mod epochs;
 pub(crate) mod events;
 pub(crate) mod nodes;
-pub(crate) mod skipped;
+mod queries;
+mod skipped;

@@ -1,3 +1,4 @@
 //! Custom emoji.
 
 mod commands;
+mod queries;

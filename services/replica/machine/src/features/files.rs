@@ -2,4 +2,5 @@
 
 pub(crate) mod commands;
 pub(crate) mod queries;
+pub(crate) mod rows;
 mod usage;

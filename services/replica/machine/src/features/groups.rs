@@ -1,4 +1,5 @@
 //! User groups that can be mentioned, such as `@design`.
 
-pub(crate) mod commands;
+mod commands;
 mod queries;
+pub(crate) mod rows;

@@ -1,4 +1,4 @@
 //! Integrity checks and state hashes of a database that may be in use.
 
-mod checks;
+pub(crate) mod checks;
 pub(crate) mod pinned_state;

@@ -1,3 +1,5 @@
 //! Invitations to sign up.
 
-pub(crate) mod commands;
+mod commands;
+mod queries;
+mod rows;

@@ -2,7 +2,6 @@
 
 mod lists;
 pub(crate) mod queries;
-mod reminder_queries;
 mod reminders;
 mod saved;
 mod scheduled;

@@ -2,3 +2,4 @@
 
 pub(crate) mod commands;
 mod queries;
+pub(crate) mod rows;

@@ -2,3 +2,4 @@
 
 pub(crate) mod audience;
 pub(crate) mod parse;
+pub(crate) mod rows;

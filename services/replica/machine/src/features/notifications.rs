@@ -1,6 +1,6 @@
 //! Push and email notifications.
 
-pub(crate) mod commands;
+mod commands;
 mod mail;
 mod mail_queries;
 mod queries;

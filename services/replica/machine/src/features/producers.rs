@@ -34,10 +34,11 @@ use proto::v1::{CloseSenderSession, Refusal, SenderSessionOpened, outcome};
 use rusqlite::params;
 
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, Error, StorageError};
 use crate::model::ids::{EventId, ProducerSessionId, UserId, from_sql, next};
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::dedupe::Retention;
 use crate::storage::sql::Sql as _;
 

@@ -11,10 +11,11 @@ use proto::v1::{JoinedRoom, MarkRead, ReadMarker, RoomKind, UnreadCounts, user_e
 use rusqlite::{Connection, params};
 
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::import_runs;
 use crate::storage::sql::Sql as _;
 

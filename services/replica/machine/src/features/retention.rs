@@ -1,6 +1,7 @@
 //! Retention policies and account erasure. One background job carries out both.
 
-pub(crate) mod commands;
-pub(crate) mod erased_accounts;
+mod commands;
+mod erased_accounts;
 mod queries;
+pub(crate) mod rows;
 mod traces;

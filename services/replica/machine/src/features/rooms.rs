@@ -3,5 +3,5 @@
 mod commands;
 mod direct;
 mod management;
-pub(crate) mod queries;
+mod queries;
 pub(crate) mod room_settings;

@@ -1,3 +1,5 @@
 //! Team settings, including the sign-in policy.
 
-pub(crate) mod commands;
+mod commands;
+mod queries;
+pub(crate) mod rows;

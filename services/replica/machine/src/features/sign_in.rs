@@ -4,11 +4,12 @@
 //! of the log, so that it counts once in the whole cluster. docs/adr/0027 has the reasons. Tests:
 //! tests/suite/features/sign_in.
 
-pub(crate) mod factors;
-pub(crate) mod identities;
+mod factors;
+mod identities;
 mod identity_profiles;
 mod offboarding;
-pub(crate) mod password_links;
+mod password_links;
+mod passwords;
 mod proofs;
 pub(crate) mod providers;
 pub(crate) mod queries;
@@ -16,21 +17,10 @@ mod recovery;
 mod syncs;
 mod tickets;
 
-use proto::v1::{AuditRecord, SignInPolicy};
+use proto::v1::AuditRecord;
 use rusqlite::Connection;
 
-use crate::features::settings;
-use crate::model::error::StorageError;
 use crate::model::ids::UserId;
-
-/// The author of what a visitor, a provider or an operator causes. No account has this id.
-pub(super) const NO_ONE: UserId = UserId(0);
-
-pub(crate) fn policy(connection: &Connection) -> Result<SignInPolicy, StorageError> {
-    Ok(settings::commands::read(connection)?
-        .sign_in
-        .unwrap_or_default())
-}
 
 /// Gives the sessions and addresses of an earlier release their rows, at the slot from which
 /// [`crate::model::rules::Rule::SIGN_IN`] applies.
@@ -52,9 +42,4 @@ fn at_provider(user: UserId, provider: &str) -> AuditRecord {
         provider: provider.to_owned(),
         ..AuditRecord::default()
     }
-}
-
-/// Whether the text is one line of at most `chars_max` characters.
-pub(super) fn is_line(text: &str, chars_max: usize) -> bool {
-    text.chars().nth(chars_max).is_none() && !text.chars().any(char::is_control)
 }

@@ -1,4 +1,4 @@
 //! What clients and gateways read to catch up when they connect.
 
 pub(crate) mod replay;
-mod user_state;
+pub(crate) mod user_state;

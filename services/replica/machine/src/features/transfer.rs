@@ -1,7 +1,7 @@
 //! Import and export.
 
 mod access;
-pub(crate) mod commands;
+mod commands;
 mod entries;
 mod local_changes;
 mod messages;

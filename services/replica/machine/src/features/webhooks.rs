@@ -2,5 +2,5 @@
 
 mod incoming;
 mod incoming_queries;
-pub(crate) mod outgoing;
+mod outgoing;
 mod outgoing_queries;

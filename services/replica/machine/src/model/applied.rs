@@ -1,12 +1,13 @@
 //! How far the log is applied, and what applying an entry did.
 
+use bytes::Bytes;
 use paxos::config::Configuration;
 use paxos::entry::Chain;
-use paxos::ids::{Slot, Timestamp};
-use proto::v1::{Effect, Outcome, Reach, TeamChanges};
+use paxos::ids::{NodeId, Slot, Timestamp};
+use proto::v1::{Done, Effect, Outcome, Reach, RoomChanged, TeamChanges, outcome};
 
-use crate::features::cluster::nodes::Registration;
-use crate::model::ids::FileId;
+use crate::model::ids::{EventId, FileId, RoomId};
+use crate::model::refusal::RegistrationRefusal;
 
 /// The prefix of the log that a state contains.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -65,3 +66,46 @@ pub enum FileChange {
 
 /// SHA-256 of a chunk.
 pub type ChunkHash = [u8; 32];
+
+/// The result of a `RegisterNode` entry, the same on every replica.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Registration {
+    /// As in the entry: 16 bytes, unless that is why it was refused.
+    pub disk_id: Bytes,
+    pub result: Result<Registered, RegistrationRefusal>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Registered {
+    /// The slot of the disk's first registration.
+    pub node: NodeId,
+    /// Whether this entry is the first registration.
+    pub is_new: bool,
+}
+
+/// The successful result of a command.
+#[derive(Debug)]
+pub(crate) struct Answer {
+    pub(crate) result: outcome::Result,
+    /// The event of a posted message. The answer to a retry is read from it.
+    pub(crate) event: Option<EventId>,
+}
+
+impl Answer {
+    pub(crate) fn done() -> Self {
+        outcome::Result::Done(Done {}).into()
+    }
+
+    pub(crate) fn room_changed(room: RoomId) -> Self {
+        outcome::Result::RoomChanged(RoomChanged { room: room.0 }).into()
+    }
+}
+
+impl From<outcome::Result> for Answer {
+    fn from(result: outcome::Result) -> Self {
+        Self {
+            result,
+            event: None,
+        }
+    }
+}

@@ -12,7 +12,7 @@ use paxos::ids::{Epoch, Slot};
 
 use crate::limits;
 use crate::model::failure::{Failure, Step};
-use crate::model::refusal::CommandRefusal;
+use crate::model::refusal::{CommandRefusal, ReadRefusal};
 
 /// Why the state machine cannot be used, or cannot continue.
 ///
@@ -315,7 +315,7 @@ impl From<Error> for StorageError {
     }
 }
 
-/// Why a command has no [`Answer`](crate::shared::context::Answer).
+/// Why a command has no [`Answer`](crate::model::applied::Answer).
 #[derive(Debug)]
 pub(crate) enum CommandError {
     /// The result that the client gets.
@@ -333,5 +333,43 @@ impl From<CommandRefusal> for CommandError {
 impl<E: Into<StorageError>> From<E> for CommandError {
     fn from(cause: E) -> Self {
         Self::Storage(cause.into())
+    }
+}
+
+/// Why a query has no response.
+#[derive(Debug, thiserror::Error)]
+pub enum QueryError {
+    /// The text names the field and its valid values.
+    #[error("{0}")]
+    Invalid(String),
+    /// Also for something whose existence the caller must not learn.
+    #[error("no such {0}")]
+    NotFound(&'static str),
+    #[error("not a member of the room")]
+    NotMember,
+    #[error("your role does not allow this")]
+    RoleTooLow,
+    /// The only error that the request has not caused. Another replica may be able to answer.
+    #[error(transparent)]
+    State(#[from] Error),
+}
+
+impl From<ReadRefusal> for QueryError {
+    fn from(refusal: ReadRefusal) -> Self {
+        match refusal {
+            ReadRefusal::NoSuchRoom => Self::NotFound("room"),
+            ReadRefusal::NotMember => Self::NotMember,
+        }
+    }
+}
+
+impl Error {
+    /// What a check has found, without the advice for a replica that cannot start.
+    #[must_use]
+    pub fn finding(&self) -> String {
+        match self {
+            Self::Damaged { found, .. } => found.clone(),
+            other => other.to_string(),
+        }
     }
 }

@@ -179,6 +179,9 @@ const _: () = assert!(
     "the effects of the largest batch can be numbered"
 );
 
+/// The author of what a visitor, a provider or an operator causes. No account has this id.
+pub(crate) const NO_ONE: UserId = UserId(0);
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -3,10 +3,6 @@
 //! Must hold: at least one active owner remains, or no account could grant rights.
 
 use proto::v1;
-use rusqlite::Connection;
-
-use crate::model::ids::UserId;
-use crate::storage::sql::Sql as _;
 
 /// The numbers are stored in `accounts.role` and sent on the wire.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -71,15 +67,6 @@ impl Role {
             _ => false,
         }
     }
-}
-
-/// Whether an owner other than this user can sign in.
-pub(crate) fn has_other_owner(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
-    connection.exists(
-        "SELECT 1 FROM accounts a WHERE a.role = 1 AND a.deactivated_slot = 0 AND a.id <> ?1
-           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = a.id AND rejected = 1)",
-        [user],
-    )
 }
 
 #[cfg(test)]

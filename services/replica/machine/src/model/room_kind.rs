@@ -18,6 +18,10 @@ pub(crate) const DIRECT: i64 = 3;
 /// The cluster room: every account is in it, and none can write there.
 pub(crate) const SYSTEM: i64 = 4;
 
+/// The name of the cluster room. No other room can have its folded name.
+pub(crate) const CLUSTER_NAME: &str = "cluster";
+pub(crate) const CLUSTER_NAME_FOLDED: &str = "#cluster";
+
 pub(crate) fn to_wire(kind: i64) -> Result<RoomKind, StorageError> {
     match kind {
         // Clients see the cluster room as a public one, marked `system`.

@@ -10,10 +10,7 @@
 //! [`Rules::has`] in the command. A new field of a command needs one, too: replicas of a release skip
 //! the field, so all must ignore it until its rule applies.
 
-use rusqlite::Connection;
-
 use crate::limits;
-use crate::storage::sql::Sql as _;
 
 /// A change of behaviour, with the batch version that introduced it.
 #[derive(Clone, Copy, Debug)]
@@ -102,6 +99,10 @@ impl Rules {
 
     pub(crate) const CURRENT: Self = Self(limits::BATCH_VERSION);
 
+    pub(crate) const fn of_version(version: u32) -> Self {
+        Self(version)
+    }
+
     pub(crate) const fn has(self, rule: Rule) -> bool {
         self.0 >= rule.0
     }
@@ -109,28 +110,4 @@ impl Rules {
     pub(crate) const fn version(self) -> u32 {
         self.0
     }
-}
-
-/// The rules after all applied batches.
-pub(crate) fn stored(connection: &Connection) -> rusqlite::Result<Rules> {
-    let version: Option<u32> =
-        connection.find_value("SELECT version FROM rules WHERE id = 1", [])?;
-    Ok(version.map_or(Rules::RELEASED, Rules))
-}
-
-/// Stores the rules that apply from a batch of this version on. `before`: the rules of the
-/// previous batch.
-pub(crate) fn advance(
-    connection: &Connection,
-    before: Rules,
-    batch_version: u32,
-) -> rusqlite::Result<Rules> {
-    if batch_version <= before.0 {
-        return Ok(before);
-    }
-    connection.run(
-        "INSERT OR REPLACE INTO rules (id, version) VALUES (1, ?1)",
-        [batch_version],
-    )?;
-    Ok(Rules(batch_version))
 }

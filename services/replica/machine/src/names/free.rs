@@ -2,11 +2,11 @@
 
 use rusqlite::Connection;
 
-use crate::features::cluster;
 use crate::model::error::CommandError;
 use crate::model::fold::{composed, is_letter, is_mark};
 use crate::model::ids::from_sql;
 use crate::model::refusal::CommandRefusal;
+use crate::model::room_kind;
 use crate::model::rules::Rules;
 use crate::names::{Name, is_formatting, is_taken};
 use crate::storage::sql::Sql as _;
@@ -66,7 +66,7 @@ pub(crate) fn room(
         connection.value("SELECT max(id) FROM rooms WHERE id < 4294967295", [])?;
     for text in numbered(&base, '-', limits::ROOM_NAME_CHARS_MAX, highest) {
         if let Ok(name) = names::room(&text, rules)
-            && name.folded != cluster::events::ROOM_NAME
+            && name.folded != room_kind::CLUSTER_NAME
             && !is_planned(&name.folded)
             && !connection.exists("SELECT 1 FROM rooms WHERE name_folded = ?1", [&name.folded])?
         {

@@ -8,7 +8,6 @@ use proto::v1::SearchHit;
 use rusqlite::types::Value;
 use rusqlite::{Connection, OpenFlags, Row, params_from_iter};
 
-use crate::features::threads::thread_states::ThreadId;
 use crate::model::error::{Error, StorageError};
 use crate::model::fold::fold_for_search;
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
@@ -221,7 +220,7 @@ fn hit(
         author_name: row.get(6)?,
         snippet: snippet(&text, phrases),
         reply_to: from_sql(row.get(7)?),
-        thread_only: ThreadId::of_reply(connection, room, seq)?.is_some(),
+        thread_only: lookup::thread_of_reply(connection, room, seq)?.is_some(),
         unread: false,
     })
 }

@@ -1,13 +1,19 @@
-//! The checks that commands run before they change anything. The table is in permissions.rs.
+//! The permission checks that commands and queries share. permissions.rs defines the permissions.
+
+use rusqlite::{Connection, params};
 
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, UserId};
-use crate::model::refusal::CommandRefusal;
+use crate::model::ids::{RoomId, Seq, UserId, from_sql};
+use crate::model::refusal::{CommandRefusal, ReadRefusal};
 use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::permissions::programs::is_program;
-use crate::permissions::{Allowed, Exclusion, can_see_room, share_a_room};
+use crate::permissions::{
+    Allowed, Exclusion, Read, can_see_room, may_read_room, reader_role, share_a_room,
+};
 use crate::shared::context::Context;
+use crate::shared::reader::Caller;
+use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
     /// Refuses an author without an active account, if the command needs one.
@@ -161,4 +167,52 @@ impl Context<'_> {
         }
         Ok(share_a_room(self.connection, caller, user)?)
     }
+}
+
+/// Gateways send these commands themselves, for no user.
+pub(crate) fn require_gateway(author: UserId) -> Result<(), CommandRefusal> {
+    match author {
+        UserId(0) => Ok(()),
+        _ => Err(CommandRefusal::PushInvalid),
+    }
+}
+
+/// The highest `seq` in the room, if the room exists.
+pub(crate) fn head(connection: &Connection, room: RoomId) -> rusqlite::Result<Option<Seq>> {
+    connection.find_row("SELECT head FROM rooms WHERE id = ?1", [room], |row| {
+        Ok(Seq(from_sql(row.get(0)?)))
+    })
+}
+
+/// The same, if the caller may read the room.
+pub(crate) fn readable_head(
+    connection: &Connection,
+    caller: Caller,
+    room: RoomId,
+) -> Result<Result<Seq, ReadRefusal>, StorageError> {
+    let role = match caller {
+        Caller::Gateway => None,
+        Caller::User(user) => match reader_role(connection, user, Read::Room)? {
+            Some(role) => Some((user, role)),
+            None => return Ok(Err(ReadRefusal::NoSuchRoom)),
+        },
+    };
+    let head = head(connection, room)?;
+    if room == RoomId::CLUSTER {
+        // It exists for all accounts, even before its first event.
+        return Ok(Ok(head.unwrap_or_default()));
+    }
+    let Some(head) = head else {
+        return Ok(Err(ReadRefusal::NoSuchRoom));
+    };
+    let Some((user, role)) = role else {
+        return Ok(Ok(head));
+    };
+    let (kind, is_member) = connection.row(
+        "SELECT kind, EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = ?2)
+         FROM rooms WHERE id = ?1",
+        params![room, user],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
+    Ok(may_read_room(role, kind, is_member).map(|()| head))
 }

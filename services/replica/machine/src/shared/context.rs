@@ -1,14 +1,17 @@
 //! The entry that is being applied. Every command is a method of [`Context`].
 
 use paxos::ids::{Slot, Timestamp};
-use proto::v1::{Done, Effect, Outcome, RoomChanged, TeamChanges, outcome};
+use proto::v1::{Effect, Outcome, TeamChanges, outcome};
 use rusqlite::Connection;
 
 use crate::model::applied::FileChange;
-use crate::model::ids::{EventId, RoomId, UserId};
+use crate::model::error::{CommandError, StorageError};
+use crate::model::ids::{UserId, from_sql, next};
+use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rules;
 use crate::permissions::Permission;
-use crate::storage::cache::Cache;
+use crate::storage::cache::{Account, Cache};
+use crate::storage::sql::Sql as _;
 use crate::storage::statements::HotStatements;
 
 /// What the commands of an entry share. It lives as long as the entry is applied.
@@ -35,33 +38,6 @@ pub(crate) struct Context<'a> {
     pub(crate) team_changes: TeamChanges,
 }
 
-/// The successful result of a command.
-#[derive(Debug)]
-pub(crate) struct Answer {
-    pub(crate) result: outcome::Result,
-    /// The event of a posted message. The answer to a retry is read from it.
-    pub(crate) event: Option<EventId>,
-}
-
-impl Answer {
-    pub(crate) fn done() -> Self {
-        outcome::Result::Done(Done {}).into()
-    }
-
-    pub(crate) fn room_changed(room: RoomId) -> Self {
-        outcome::Result::RoomChanged(RoomChanged { room: room.0 }).into()
-    }
-}
-
-impl From<outcome::Result> for Answer {
-    fn from(result: outcome::Result) -> Self {
-        Self {
-            result,
-            event: None,
-        }
-    }
-}
-
 /// `duplicate`: the command was applied before, at `slot`.
 pub(crate) fn command_outcome(
     cid: &[u8],
@@ -76,5 +52,32 @@ pub(crate) fn command_outcome(
         slot: slot.0,
         duplicate,
         result: Some(result),
+    }
+}
+
+impl Context<'_> {
+    /// The highest id plus one. Rows are never deleted, so no id is assigned twice.
+    pub(crate) fn next_id(&self, query: &'static str) -> Result<u64, StorageError> {
+        let highest: Option<i64> = self.connection.value(query, [])?;
+        next(highest.map_or(0, from_sql))
+    }
+
+    /// The name in an event. The author's account has been checked.
+    pub(crate) fn author_name(&mut self, user: UserId) -> Result<String, StorageError> {
+        self.known_account(user).map(|account| account.name.clone())
+    }
+
+    /// An account that must exist, because a check or another row says so.
+    pub(crate) fn known_account(&mut self, user: UserId) -> Result<&mut Account, StorageError> {
+        self.cache
+            .account(self.connection, user)?
+            .ok_or_else(|| StorageError::Damaged(format!("{user} has no row but is referred to")))
+    }
+
+    /// An account that a command names.
+    pub(crate) fn other_account(&mut self, user: UserId) -> Result<&mut Account, CommandError> {
+        self.cache
+            .account(self.connection, user)?
+            .ok_or(CommandError::Refused(CommandRefusal::NoSuchPerson))
     }
 }

@@ -1,11 +1,8 @@
 //! Searches and pages the lists of people, members and rooms.
 
-use proto::v1::{ListPeopleResponse, Selection};
+use proto::v1::Selection;
 
-use crate::model::error::Error;
 use crate::model::fold::fold_for_search;
-use crate::model::ids::{RoomId, UserId};
-use crate::shared::reader::{Caller, Reader};
 
 /// Returns the selected entries, and whether more match. `key` gives the id and the name of an entry.
 pub(crate) fn select<T>(
@@ -42,39 +39,4 @@ fn rank(name: &str, text: &str) -> Option<u8> {
         _ => 2 + u8::from(name[..at].ends_with(char::is_alphanumeric)),
     });
     ranks.min()
-}
-
-impl Reader {
-    /// Only a search by name reads all accounts, and it skips the profiles of those that it does not return.
-    pub(crate) fn select_people(
-        &mut self,
-        user: UserId,
-        selection: Option<&Selection>,
-    ) -> Result<ListPeopleResponse, Error> {
-        let caller = Caller::User(user);
-        let candidates = match selection {
-            None => self.people(user)?,
-            Some(selection) if !selection.ids.is_empty() => {
-                self.some_people(caller, &selection.ids)?
-            }
-            Some(selection) if selection.text.is_empty() => self.first_people(
-                user,
-                i64::from(selection.offset) + i64::from(selection.limit) + 1,
-            )?,
-            Some(_) => {
-                // Every account is a member of the cluster room.
-                let names = self
-                    .members(caller, RoomId::CLUSTER)?
-                    .value
-                    .unwrap_or_default();
-                let (found, has_more) = select(names, selection, |one| (one.user, &one.name));
-                let ids: Vec<u64> = found.iter().map(|one| one.user).collect();
-                let mut people = self.some_people(caller, &ids)?.value;
-                people.sort_by_cached_key(|one| ids.iter().position(|id| *id == one.user));
-                return Ok(ListPeopleResponse { people, has_more });
-            }
-        };
-        let (people, has_more) = select(candidates.value, selection, |one| (one.user, &one.name));
-        Ok(ListPeopleResponse { people, has_more })
-    }
 }

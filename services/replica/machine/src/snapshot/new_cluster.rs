@@ -15,12 +15,14 @@ use std::path::Path;
 
 use rusqlite::{Connection, OpenFlags};
 
-use crate::features::sign_in::{factors, providers};
-use crate::features::{jobs, sign_in};
+use crate::features::credentials::factors;
+use crate::features::settings::rows::policy;
+use crate::features::sign_in::providers;
 use crate::limits;
 use crate::model::applied::Applied;
 use crate::model::error::{Error, StorageError};
 use crate::model::ids::{UserId, from_sql};
+use crate::shared::job_lease;
 use crate::snapshot::make::describe;
 use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::{Verified, verify};
@@ -119,7 +121,7 @@ fn sign_in_condition(connection: &Connection) -> Result<String, StorageError> {
         }
     }
     let (enabled, with_passkey) = (enabled.join(","), with_passkey.join(","));
-    let passwords_off = u8::from(sign_in::policy(connection)?.passwords_off);
+    let passwords_off = u8::from(policy(connection)?.passwords_off);
     Ok(format!(
         "id IN (SELECT user FROM identities WHERE provider IN ({enabled}))
          OR (password <> '' OR id IN ({with_passkey})) AND (role = 1 OR NOT {passwords_off})
@@ -169,7 +171,7 @@ fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(),
     };
     schema::write_applied(&transaction, &applied)?;
     transaction.execute("DELETE FROM nodes", [])?;
-    jobs::commands::free_lease(&transaction)?;
+    job_lease::free_lease(&transaction)?;
     if end_sessions {
         transaction.execute_batch(&format!(
             "DELETE FROM sessions WHERE token_hash NOT IN ({BOT_TOKENS} AND {HAS_NO_PARENT});

@@ -11,9 +11,10 @@ use std::path::Path;
 
 use paxos::ids::Slot;
 
+use crate::features::integrity::checks;
 use crate::model::error::Error;
 use crate::snapshot::install;
-use crate::storage::{condemned, damage, durable, open, schema};
+use crate::storage::{condemned, durable, open, schema};
 
 /// Replaces `state` by the file that was moved aside, if that release did so for this reason, if it
 /// contains the slot `at_least`, and if it passes every check. Returns whether it did. No process
@@ -50,6 +51,6 @@ fn is_whole(aside: &Path, at_least: Slot) -> Result<bool, Error> {
     }
     drop(reader);
     let writer = open::open_writer(aside)?;
-    damage::check_deeply(&writer, aside)?;
+    checks::check_deeply(&writer, aside)?;
     Ok(true)
 }

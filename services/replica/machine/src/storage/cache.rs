@@ -13,7 +13,8 @@ use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{ProducerSessionId, RoomId, UserId, from_sql, next, to_sql};
 use crate::model::roles::Role;
-use crate::model::rules::{self, Rules};
+use crate::model::rules::Rules;
+use crate::storage::active_rules;
 use crate::storage::sql::Sql as _;
 
 #[derive(Debug)]
@@ -79,7 +80,7 @@ impl Cache {
     pub(crate) fn rules(&mut self, connection: &Connection) -> rusqlite::Result<Rules> {
         let rules = match self.rules {
             Some(known) => known,
-            None => rules::stored(connection)?,
+            None => active_rules::stored(connection)?,
         };
         self.rules = Some(rules);
         Ok(rules)

@@ -8,8 +8,8 @@
 use std::path::{Path, PathBuf};
 
 use crate::model::error::Error;
-use crate::model::failure;
-use crate::storage::durable::{self, with_suffix};
+use crate::storage::durable::with_suffix;
+use crate::storage::{durable, steps};
 
 /// The files that SQLite keeps next to a database.
 pub(crate) const SIDE_FILES: [&str; 3] = ["-wal", "-shm", "-journal"];
@@ -76,7 +76,7 @@ pub fn set_aside(state: &Path) -> Result<PathBuf, Error> {
     }
     durable::remove(&with_suffix(state, CONDEMNED))?;
     // The damage may have caused them.
-    durable::remove(&failure::panics_file(state))?;
+    durable::remove(&steps::panics_file(state))?;
     durable::sync_directory(durable::directory(state))?;
     Ok(aside)
 }

@@ -39,7 +39,6 @@ use proto::v1::room_event;
 use rusqlite::{Connection, OpenFlags, OptionalExtension as _, Row, params};
 use sha2::{Digest as _, Sha256};
 
-use crate::features::threads;
 use crate::model::error::{Error, StorageError};
 use crate::model::ids::EventId;
 use crate::storage::durable::with_suffix;
@@ -212,26 +211,6 @@ pub(crate) fn failing_events(connection: &Connection) -> Result<FailingEvents, S
 
 pub(crate) fn check_structure(connection: &Connection, path: &Path) -> Result<(), Error> {
     schema::check(connection, path, "PRAGMA integrity_check(1)")
-}
-
-/// The checks of a start, and the full check.
-pub(crate) fn check_as_at_start(connection: &Connection, path: &Path) -> Result<(), Error> {
-    // The file without its WAL can be read only before any connection is open.
-    check_at_open(connection, path, None)?;
-    check_all(connection, path)?;
-    threads::commands::require_true_news(connection).map_err(|error| error.at("check", path))
-}
-
-/// Every check: [`check_as_at_start`], and a whole pass of the background check.
-pub(crate) fn check_deeply(connection: &Connection, path: &Path) -> Result<(), Error> {
-    check_as_at_start(connection, path)?;
-    let mut from = CheckCursor::default();
-    loop {
-        from = check_rows(connection, from, u32::MAX).map_err(|error| error.at("check", path))?;
-        if from == CheckCursor::default() {
-            return Ok(());
-        }
-    }
 }
 
 fn require_events_intact(connection: &Connection) -> Result<(), StorageError> {

@@ -29,11 +29,11 @@ use proto::v1::{
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::StorageError;
 use crate::model::ids::{EventId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::{Rule, Rules};
-use crate::shared::context::Answer;
 use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
 use crate::storage::statements::HotStatements;

@@ -9,7 +9,7 @@
 //! programs would drop it when they erase a text (rules.rs).
 
 use prost::Message;
-use proto::v1::{RoomEvent, UserEvent, room_event};
+use proto::v1::{NotificationLevel, RoomEvent, UserEvent, room_event};
 use rusqlite::types::ValueRef;
 use rusqlite::{Row, Statement, params_from_iter};
 
@@ -183,4 +183,10 @@ fn decode<T: Message + Default>(column: ValueRef<'_>) -> Result<T, StorageError>
 
 fn unknown_kind(id: EventId) -> StorageError {
     StorageError::Damaged(format!("{id:?} has an unknown kind"))
+}
+
+/// Only known levels are stored.
+pub(crate) fn level_of(number: u64) -> NotificationLevel {
+    let level = i32::try_from(number).ok().map(NotificationLevel::try_from);
+    level.and_then(Result::ok).unwrap_or_default()
 }

@@ -24,6 +24,19 @@ pub(crate) fn event_at(
     Ok(event.map(|(_, event)| event))
 }
 
+/// The first message of the thread, if the reply is shown only in that thread and is not deleted.
+pub(crate) fn thread_of_reply(
+    connection: &Connection,
+    room: RoomId,
+    reply: Seq,
+) -> rusqlite::Result<Option<Seq>> {
+    connection.find_row(
+        "SELECT thread FROM thread_replies WHERE room = ?1 AND seq = ?2",
+        params![room, reply],
+        |row| Ok(Seq(from_sql(row.get(0)?))),
+    )
+}
+
 /// What an edit replaces.
 pub(crate) struct Content {
     pub(crate) body: String,

@@ -1,79 +1,32 @@
-//! Commands on an account: password, name, profile, role, deactivation.
+//! Commands on an account: name, profile, profile photo, role and deactivation.
 //!
-//! Must hold: no command contains a password, only the hash that a gateway computed. A gateway
-//! verifies against a state that may be older than the log. So the command names the slot at which
-//! the verified password was set (`password_slot`), and takes effect only if that password is still
-//! the current one. Tests: tests/suite/features/accounts.rs.
+//! Must hold: the file of a photo is deleted exactly when the profile stops naming it. Tests:
+//! tests/suite/features/accounts.rs, tests/suite/features/emoji_and_photos.rs.
 
 use prost::Message as _;
 use proto::v1::{
-    AuditAction, AuditRecord, ChangeProfile, ProfileChanged, ProfileDetails, ResetPassword,
-    SetActive, SetPassword, SetRole, Status, TeamChanges, user_event,
+    AuditAction, AuditRecord, ChangeProfile, ProfileChanged, ProfileDetails, SetActive, SetPicture,
+    SetRole, Status, TeamChanges, user_event,
 };
 use rusqlite::{Connection, params};
 
-use crate::features::messages::commands::require_emoji;
-use crate::features::sessions::commands::require_token_hash;
-use crate::features::{audit, sign_in};
+use crate::features::audit;
+use crate::features::files::rows::Place;
+use crate::features::settings::rows::policy;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, to_sql};
+use crate::model::ids::{FileId, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::model::roles::{Role, has_other_owner};
+use crate::model::roles::Role;
 use crate::model::rules::{Rule, Rules};
 use crate::permissions::programs::{is_program, joined_at_sign_up};
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
+use crate::shared::validation::{is_line, require_emoji};
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 impl Context<'_> {
-    /// Sets the author's password, and ends the author's other sessions.
-    pub(crate) fn set_password(
-        &mut self,
-        author: UserId,
-        command: &SetPassword,
-    ) -> Result<Answer, CommandError> {
-        require_token_hash(&command.kept_token_hash)?;
-        require_new_password(&command.password)?;
-        self.require_changeable_password(author)?;
-        if self.known_account(author)?.password_slot != command.password_slot {
-            return Err(CommandRefusal::PasswordChanged.into());
-        }
-        self.store_password(author, &command.password)?;
-        self.end_sessions(author, author, &command.kept_token_hash)?;
-        self.profile_changed(author)?;
-        self.record(author, AuditAction::PasswordChanged, AuditRecord::default())?;
-        Ok(Answer::done())
-    }
-
-    /// Sets a forgotten password of another account, and ends its sessions and its mails.
-    pub(crate) fn reset_password(
-        &mut self,
-        author: UserId,
-        command: &ResetPassword,
-    ) -> Result<Answer, CommandError> {
-        require_new_password(&command.password)?;
-        let user = UserId(command.user);
-        self.require_role(author, None)?;
-        let actor = self.known_account(author)?.role;
-        // The author's own password can be changed only with the old one (`SetPassword`).
-        if user == author || !actor.may_manage(self.other_account(user)?.role) {
-            return Err(CommandRefusal::RoleTooLow.into());
-        }
-        self.require_not_erased(user)?;
-        self.require_changeable_password(user)?;
-        if self.rules.has(Rule::MAIL_ADDRESS_REVOCATION) {
-            // The address may be that of an intruder who knew the old password.
-            self.delete_mail_address(user)?;
-            self.store_address(user, "", "")?;
-        }
-        self.store_password(user, &command.password)?;
-        self.end_sessions(author, user, &[])?;
-        self.profile_changed(user)?;
-        self.record(author, AuditAction::PasswordReset, audit::about(user))?;
-        Ok(Answer::done())
-    }
-
     pub(crate) fn change_profile(
         &mut self,
         author: UserId,
@@ -159,7 +112,7 @@ impl Context<'_> {
             params![user, role.number()],
         )?;
         let before = std::mem::replace(&mut self.known_account(user)?.role, role);
-        let policy = sign_in::policy(self.connection)?;
+        let policy = policy(self.connection)?;
         self.team_changes.sessions |= policy.requires_second_factor(role.to_wire())
             && !policy.requires_second_factor(before.to_wire());
         self.revoke_disallowed(Some(user))?;
@@ -209,22 +162,6 @@ impl Context<'_> {
         self.jobs_changed = true;
     }
 
-    /// `password`: a valid hash.
-    pub(crate) fn store_password(
-        &mut self,
-        user: UserId,
-        password: &str,
-    ) -> Result<(), StorageError> {
-        self.connection.run(
-            "UPDATE accounts SET password = ?2, password_slot = ?3 WHERE id = ?1",
-            params![user, password, to_sql(self.slot.0)],
-        )?;
-        let slot = self.slot.0;
-        self.known_account(user)?.password_slot = slot;
-        self.delete_password_links(user)?;
-        Ok(())
-    }
-
     pub(crate) fn rename_account(&mut self, user: UserId, name: &str) -> Result<(), CommandError> {
         let name = names::person(name, self.rules)?;
         self.require_own_or_new_name(user, &name)?;
@@ -241,20 +178,6 @@ impl Context<'_> {
         )?;
         names::store_searched_name(self.connection, user, &name, self.rules)?;
         Ok(())
-    }
-
-    /// Refuses a password for a program, and one by which a user would be taken for a program.
-    pub(crate) fn require_changeable_password(&mut self, user: UserId) -> Result<(), CommandError> {
-        self.require_no_program(user)?;
-        // Older rules could make a bot of a guest who signed up without a room. Only its first password
-        // tells that account from a program, so it would never sign in with a second one.
-        let locks_out = self.rules.has(Rule::PROGRAM_ACCOUNTS)
-            && self.known_account(user)?.role == Role::Bot
-            && !joined_at_sign_up(self.connection, user)?;
-        match locks_out {
-            true => Err(CommandRefusal::PasswordOfBot.into()),
-            false => Ok(()),
-        }
     }
 
     /// Refuses a role by which a program would become a user, or a user a program.
@@ -289,6 +212,40 @@ impl Context<'_> {
             user_event::Kind::ProfileChanged(ProfileChanged::default()),
         )
     }
+
+    pub(crate) fn set_picture(
+        &mut self,
+        author: UserId,
+        command: SetPicture,
+    ) -> Result<Answer, CommandError> {
+        let user = UserId(command.user);
+        if user != author {
+            self.require_role(author, None)?;
+            let actor = self.known_account(author)?.role;
+            if !actor.may_manage(self.other_account(user)?.role) || command.file != 0 {
+                return Err(CommandRefusal::RoleTooLow.into());
+            }
+        }
+        let mut details = details(self.connection, user)?;
+        if details.picture == command.file {
+            return Ok(Answer::done());
+        }
+        if command.file != 0 {
+            self.files_to_send(author, &[command.file])?;
+            self.place_file(FileId(command.file), Place::Profile)?;
+        }
+        let previous = std::mem::replace(&mut details.picture, command.file);
+        self.delete_placed_file(FileId(previous))?;
+        self.connection.run(
+            "UPDATE accounts SET profile = ?2 WHERE id = ?1",
+            params![user, details.encode_to_vec()],
+        )?;
+        self.profile_changed(user)?;
+        if user != author {
+            self.record(author, AuditAction::PictureRemoved, audit::about(user))?;
+        }
+        Ok(Answer::done())
+    }
 }
 
 pub(crate) fn details(
@@ -297,23 +254,6 @@ pub(crate) fn details(
 ) -> Result<ProfileDetails, StorageError> {
     let query = "SELECT profile FROM accounts WHERE id = ?1";
     Ok(encoded::read(connection, query, [user])?.unwrap_or_default())
-}
-
-/// Accepts a hash as gateways compute it, or none. The state machine cannot verify more.
-pub(crate) fn require_password(password: &str) -> Result<(), CommandError> {
-    let is_phc = password.starts_with("$argon2id$") && password.is_ascii();
-    if password.is_empty() || is_phc && password.len() <= limits::PASSWORD_BYTES_MAX {
-        return Ok(());
-    }
-    Err(CommandRefusal::PasswordInvalid.into())
-}
-
-/// Accepts a hash that may replace a password. Only a sign-up can do without one.
-pub(crate) fn require_new_password(password: &str) -> Result<(), CommandError> {
-    if password.is_empty() {
-        return Err(CommandRefusal::PasswordInvalid.into());
-    }
-    require_password(password)
 }
 
 /// Checks each field that the command has, and puts it into the profile.
@@ -353,7 +293,7 @@ fn changed_details(
 
 /// A text of a profile, if it is one line of at most `chars_max` characters.
 fn line(text: &str, chars_max: usize, refusal: CommandRefusal) -> Result<String, CommandError> {
-    match sign_in::is_line(text, chars_max) {
+    match is_line(text, chars_max) {
         true => Ok(text.to_owned()),
         false => Err(refusal.into()),
     }
@@ -369,4 +309,13 @@ fn require_status(status: &Status) -> Result<(), CommandError> {
         CommandRefusal::StatusInvalid,
     )
     .map(drop)
+}
+
+/// Whether an owner other than this user can sign in.
+pub(crate) fn has_other_owner(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM accounts a WHERE a.role = 1 AND a.deactivated_slot = 0 AND a.id <> ?1
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = a.id AND rejected = 1)",
+        [user],
+    )
 }

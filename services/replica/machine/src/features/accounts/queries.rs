@@ -1,52 +1,26 @@
-//! Accounts: their profiles, credentials and sessions, and the settings and invitations of the
-//! workspace.
+//! Finds accounts and their profiles, by id, email address or session.
 
 use std::collections::BTreeSet;
 
+use proto::v1 as pb;
 use proto::v1::{
-    AccountSignIn, CheckInvitationResponse, GetSessionResponse, GetSettingsResponse,
-    GetTeamResponse, InvitationInfo, InvitationState, PersonInfo, Profile, ProfileDetails,
-    SessionInfo, SignUpMode,
+    GetSessionResponse, ListPeopleResponse, PersonInfo, Profile, ProfileDetails, Selection,
 };
 use rusqlite::{Connection, Row, params};
 
-use crate::features::accounts::sign_up;
+use crate::features::accounts::erased::Erased;
 use crate::features::credentials::addresses;
-use crate::features::retention::erased_accounts::Erased;
 use crate::features::sessions::terms;
-use crate::features::{invitations, settings, sign_in};
-use crate::model::error::{Error, StorageError};
-use crate::model::ids::{UserId, from_sql, to_sql};
+use crate::limits::{self, PEOPLE_REQUESTED_MAX};
+use crate::model::error::{Error, QueryError, StorageError};
+use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::roles::Role;
-use crate::permissions::programs::{is_program, is_valid_session};
+use crate::permissions::programs::is_valid_session;
 use crate::permissions::{Read, known_accounts, reader_role, share_a_room};
 use crate::shared::reader::{Caller, Reader, View};
+use crate::shared::selection;
 use crate::storage::encoded;
-use crate::storage::sql::Sql as _;
-use crate::{limits, names};
-
-/// How a sign-in names an account.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum AccountKey {
-    /// As the user typed it: a name, or a confirmed address.
-    Name(String),
-    User(UserId),
-}
-
-/// What a sign-in is verified against. Not `Debug`, because it contains the password's hash.
-#[derive(Clone, PartialEq)]
-pub struct Credentials {
-    pub user: UserId,
-    pub name: String,
-    /// A PHC string; empty if no password is set.
-    pub password: String,
-    /// The slot at which the password was set; 0 if none is set.
-    pub password_slot: u64,
-    pub sign_in: AccountSignIn,
-}
-
-/// Sessions and access tokens of a user.
-const LISTED_MAX: i64 = limits::SESSIONS_MAX + limits::TOKENS_PER_PERSON_MAX;
+use QueryError::Invalid;
 
 /// The columns that [`profile_of`] reads, from the table `accounts a`.
 pub(crate) const PROFILE_COLUMNS: &str = "a.role, a.password <> '', a.profile";
@@ -114,13 +88,6 @@ fn some_people(
     Ok(people)
 }
 
-/// The time at which invitations are judged: the caller's, unless the log is ahead of it.
-pub(crate) fn latest_time(connection: &Connection, now_ms: u64) -> rusqlite::Result<u64> {
-    let applied: Option<i64> =
-        connection.find_value("SELECT timestamp FROM applied WHERE id = 1", [])?;
-    Ok(now_ms.max(applied.map_or(0, from_sql)))
-}
-
 impl Reader {
     /// Finds a session by the SHA-256 of its token. `None` if it does not exist or was revoked.
     pub fn session(
@@ -153,95 +120,13 @@ impl Reader {
         })
     }
 
-    /// `None` if the account does not exist, is deactivated, or was made for a program.
-    pub fn credentials(&mut self, key: &AccountKey) -> Result<View<Option<Credentials>>, Error> {
-        let columns = "SELECT a.id, a.name, a.password, a.password_slot
-             FROM accounts a
-             WHERE a.deactivated_slot = 0";
-        let credentials = |row: &Row<'_>| {
-            Ok(Credentials {
-                user: UserId(from_sql(row.get(0)?)),
-                name: row.get(1)?,
-                password: row.get(2)?,
-                password_slot: from_sql(row.get(3)?),
-                sign_in: AccountSignIn::default(),
-            })
-        };
-        self.read(|connection| {
-            // An address comes first, or anyone could take it as a name and lock its owner out.
-            let by_address = match key {
-                AccountKey::Name(typed) => {
-                    match addresses::holders(connection, typed.trim(), true)?[..] {
-                        [user] => Some(AccountKey::User(user)),
-                        _ => None,
-                    }
-                }
-                AccountKey::User(_) => None,
-            };
-            let found: Option<Credentials> = match by_address.as_ref().unwrap_or(key) {
-                AccountKey::Name(name) => connection.find_row(
-                    &format!(
-                        "{columns} AND a.name_folded IN (?1, ?2) ORDER BY a.name_folded = ?1 DESC"
-                    ),
-                    names::keys(name),
-                    credentials,
-                )?,
-                AccountKey::User(user) => {
-                    connection.find_row(&format!("{columns} AND a.id = ?1"), [user], credentials)?
-                }
-            };
-            match found {
-                Some(found) if is_program(connection, found.user)? => Ok(None),
-                Some(found) => Ok(Some(Credentials {
-                    sign_in: sign_in::queries::of(connection, found.user)?,
-                    ..found
-                })),
-                None => Ok(None),
-            }
-        })
-    }
-
-    /// A user's sessions, the newest first.
-    pub fn sessions(&mut self, user: UserId) -> Result<View<Vec<SessionInfo>>, Error> {
-        self.read(|connection| {
-            if reader_role(connection, user, Read::Own)?.is_none() {
-                return Ok(Vec::new());
-            }
-            let stored: Vec<SessionInfo> = connection.rows(
-                "SELECT s.token_hash, s.created_ms, s.device, ifnull(t.scope, 0),
-                        ifnull(t.until_ms, 0), ifnull(u.used_ms, 0)
-                 FROM sessions s LEFT JOIN tokens t ON t.token_hash = s.token_hash
-                 LEFT JOIN token_uses u ON u.token_hash = s.token_hash
-                 WHERE s.user = ?1 ORDER BY s.created_slot DESC, s.token_hash LIMIT ?2",
-                params![user, LISTED_MAX],
-                |row| {
-                    Ok(SessionInfo {
-                        token_hash: row.get(0)?,
-                        created_ms: from_sql(row.get(1)?),
-                        device: row.get(2)?,
-                        scope: row.get(3)?,
-                        until_ms: from_sql(row.get(4)?),
-                        used_ms: from_sql(row.get(5)?),
-                    })
-                },
-            )?;
-            let mut sessions = Vec::new();
-            for session in stored {
-                if is_valid_session(connection, user, &session.token_hash)? {
-                    sessions.push(session);
-                }
-            }
-            Ok(sessions)
-        })
-    }
-
     /// The accounts that `caller` can see, by id; at most [`limits::MEMBERS_LISTED_MAX`]. Guests
     /// and bots see those with whom they share a room.
     pub fn people(&mut self, caller: UserId) -> Result<View<Vec<PersonInfo>>, Error> {
         self.first_people(caller, limits::MEMBERS_LISTED_MAX as i64)
     }
 
-    pub(crate) fn first_people(
+    pub(super) fn first_people(
         &mut self,
         caller: UserId,
         limit: i64,
@@ -291,128 +176,58 @@ impl Reader {
         })
     }
 
-    /// The settings that need an account. Public rooms do not exist for guests and bots.
-    pub fn team(&mut self, caller: UserId) -> Result<View<GetTeamResponse>, Error> {
-        self.read(|connection| {
-            let Some(role) = reader_role(connection, caller, Read::Own)? else {
-                return Ok(GetTeamResponse::default());
-            };
-            let stored = settings::commands::read(connection)?;
-            let mut default_rooms = Vec::new();
-            for room in stored.default_rooms {
-                if role.is_insider() && settings::commands::is_open_to_newcomers(connection, room)?
-                {
-                    default_rooms.push(room);
-                }
-            }
-            Ok(GetTeamResponse {
-                default_rooms,
-                call_url: stored.call_url,
-            })
-        })
-    }
-
-    /// What a sign-up with this invitation would find at the time `now_ms`.
-    pub fn check_invitation(
+    /// Only a search by name reads all accounts, and it skips the profiles of those that it does not return.
+    pub(crate) fn select_people(
         &mut self,
-        secret_hash: &[u8],
-        now_ms: u64,
-    ) -> Result<View<CheckInvitationResponse>, Error> {
-        self.read(|connection| {
-            let mut response = CheckInvitationResponse::default();
-            let now_ms = latest_time(connection, now_ms)?;
-            let Some(invitation) = invitations::commands::find(connection, secret_hash, now_ms)? else {
-                return Ok(response);
-            };
-            // The same conditions as in `Context::may_still_invite`.
-            let may_invite = connection.exists(
-                "SELECT 1 FROM accounts a
-                 WHERE a.id = ?1 AND a.role <= 2 AND a.deactivated_slot = 0
-                   AND (?2 IS NULL OR EXISTS (SELECT 1 FROM members WHERE room = ?2 AND user = ?1))",
-                params![invitation.inviter, invitation.room],
-            )?;
-            let settings = settings::commands::read(connection)?;
-            let is_closed = settings.sign_up() == SignUpMode::Closed
-                || settings.sign_in.as_ref().is_some_and(|one| one.passwords_off);
-            response.set_state(match invitation.state {
-                InvitationState::Valid if !may_invite => InvitationState::Revoked,
-                InvitationState::Valid if is_closed => InvitationState::Closed,
-                state => state,
-            });
-            if response.state() == InvitationState::Valid {
-                response.set_role(invitation.role.to_wire());
-                response.team = settings.team;
+        user: UserId,
+        selection: Option<&Selection>,
+    ) -> Result<ListPeopleResponse, Error> {
+        let caller = Caller::User(user);
+        let candidates = match selection {
+            None => self.people(user)?,
+            Some(selection) if !selection.ids.is_empty() => {
+                self.some_people(caller, &selection.ids)?
             }
-            Ok(response)
-        })
-    }
-
-    pub fn settings(&mut self) -> Result<View<GetSettingsResponse>, Error> {
-        self.read(|connection| {
-            let stored = settings::commands::read(connection)?;
-            Ok(GetSettingsResponse {
-                sign_up: stored.sign_up,
-                team: stored.team.clone(),
-                settings: Some(stored),
-                providers: Vec::new(),
-                has_accounts: connection.exists("SELECT 1 FROM accounts LIMIT 1", [])?
-                    && !sign_up::awaits_owner(connection)?,
-            })
-        })
-    }
-
-    /// The valid invitations, the newest first. `None` if `caller` has no permission to see them.
-    /// An invitation to a private room is listed without the room if `caller` is not in it.
-    pub fn invitations(
-        &mut self,
-        caller: UserId,
-    ) -> Result<View<Option<Vec<InvitationInfo>>>, Error> {
-        self.invitations_at(caller, 0)
-    }
-
-    /// As [`Self::invitations`], without those that have expired at the time `now_ms`.
-    pub fn invitations_at(
-        &mut self,
-        caller: UserId,
-        now_ms: u64,
-    ) -> Result<View<Option<Vec<InvitationInfo>>>, Error> {
-        self.read(|connection| {
-            if reader_role(connection, caller, Read::Invitations)?.is_none() {
-                return Ok(None);
+            Some(selection) if selection.text.is_empty() => self.first_people(
+                user,
+                i64::from(selection.offset) + i64::from(selection.limit) + 1,
+            )?,
+            Some(_) => {
+                // Every account is a member of the cluster room.
+                let names = self
+                    .members(caller, RoomId::CLUSTER)?
+                    .value
+                    .unwrap_or_default();
+                let (found, has_more) =
+                    selection::select(names, selection, |one| (one.user, &one.name));
+                let ids: Vec<u64> = found.iter().map(|one| one.user).collect();
+                let mut people = self.some_people(caller, &ids)?.value;
+                people.sort_by_cached_key(|one| ids.iter().position(|id| *id == one.user));
+                return Ok(ListPeopleResponse { people, has_more });
             }
-            let now_ms = i64::try_from(latest_time(connection, now_ms)?).unwrap_or(i64::MAX);
-            let invitations = connection.rows(
-                // The same conditions as in `Context::may_still_invite`.
-                "SELECT i.id, a.name, i.created_ms, i.uses_left, i.role,
-                        iif(r.kind = 1 OR EXISTS (SELECT 1 FROM members m
-                                                  WHERE m.room = i.room AND m.user = ?2),
-                            i.room, 0),
-                        ifnull(t.until_ms, 0), ifnull(t.unlimited, 0), ifnull(e.address, '')
-                 FROM invitations i CROSS JOIN accounts a ON a.id = i.created_by
-                 LEFT JOIN rooms r ON r.id = i.room
-                 LEFT JOIN invitation_terms t ON t.invitation = i.id
-                 LEFT JOIN invitation_addresses e ON e.invitation = i.id
-                 WHERE i.uses_left > 0 AND a.role <= 2 AND a.deactivated_slot = 0
-                   AND ifnull(t.until_ms, 0) NOT BETWEEN 1 AND ?3
-                   AND (i.room = 0 OR EXISTS (SELECT 1 FROM members m
-                                              WHERE m.room = i.room AND m.user = a.id))
-                 ORDER BY i.id DESC LIMIT ?1",
-                params![limits::INVITATIONS_LISTED_MAX as i64, caller, now_ms],
-                |row| {
-                    Ok(InvitationInfo {
-                        invitation: from_sql(row.get(0)?),
-                        created_by: row.get(1)?,
-                        created_ms: from_sql(row.get(2)?),
-                        uses_left: row.get(3)?,
-                        role: row.get(4)?,
-                        room: from_sql(row.get(5)?),
-                        until_ms: from_sql(row.get(6)?),
-                        unlimited: row.get(7)?,
-                        address: row.get(8)?,
-                    })
-                },
-            )?;
-            Ok(Some(invitations))
-        })
+        };
+        let (people, has_more) =
+            selection::select(candidates.value, selection, |one| (one.user, &one.name));
+        Ok(ListPeopleResponse { people, has_more })
     }
+}
+
+pub(crate) fn people(
+    reader: &mut Reader,
+    request: &pb::GetPeopleRequest,
+) -> Result<pb::ListPeopleResponse, QueryError> {
+    if request.people.len() > PEOPLE_REQUESTED_MAX {
+        return Err(Invalid(format!("people: at most {PEOPLE_REQUESTED_MAX}")));
+    }
+    let caller = Caller::from_wire(request.user);
+    let mut people = reader.some_people(caller, &request.people)?.value;
+    if request.authors {
+        let mut others = request.people.clone();
+        others.retain(|user| people.iter().all(|person| person.user != *user));
+        people.extend(reader.authors(UserId(request.user), &others)?.value);
+    }
+    Ok(pb::ListPeopleResponse {
+        people,
+        has_more: false,
+    })
 }

@@ -1,32 +1,22 @@
-//! The sign-up, and what other commands need to know about an account.
+//! Sign-up, and creating accounts for other features.
 
 use proto::v1::{AccountCreated, AuditAction, AuditRecord, CreateAccount, TeamChanges, outcome};
-use rusqlite::{Connection, params};
+use rusqlite::params;
 
-use crate::features::accounts::profiles::require_password;
+use crate::features::credentials::passwords::require_password;
 use crate::features::sessions::commands::{require_device, require_token_hash};
 use crate::features::sessions::terms::Strength;
 use crate::features::settings;
+use crate::features::settings::rows::awaits_owner;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, UserId, from_sql, next, to_sql};
+use crate::model::ids::{RoomId, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::names::{self, Name};
-use crate::shared::context::{Answer, Context};
-use crate::storage::cache::Account;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
-
-/// Whether an import into an empty cluster has made all accounts. The next sign-up then is the first one.
-pub(crate) fn awaits_owner(connection: &Connection) -> rusqlite::Result<bool> {
-    Ok(
-        connection.exists("SELECT 1 FROM imported_names LIMIT 1", [])?
-            && !connection.exists(
-                "SELECT 1 FROM accounts INDEXED BY owners WHERE role = 1",
-                [],
-            )?,
-    )
-}
 
 impl Context<'_> {
     /// Creates an account with its first session. It joins the default rooms; a guest joins only the
@@ -150,7 +140,7 @@ impl Context<'_> {
     ) -> Result<(), CommandError> {
         if role != Role::Guest {
             self.add_joining_member(RoomId::GENERAL, user)?;
-            for room in settings::commands::read(self.connection)?.default_rooms {
+            for room in settings::rows::read(self.connection)?.default_rooms {
                 self.join_unless_archived(user, RoomId(room))?;
             }
         }
@@ -163,30 +153,5 @@ impl Context<'_> {
             self.add_joining_member(room, user)?;
         }
         Ok(())
-    }
-
-    /// The highest id plus one. Rows are never deleted, so no id is assigned twice.
-    pub(crate) fn next_id(&self, query: &'static str) -> Result<u64, StorageError> {
-        let highest: Option<i64> = self.connection.value(query, [])?;
-        next(highest.map_or(0, from_sql))
-    }
-
-    /// The name in an event. The author's account has been checked.
-    pub(crate) fn author_name(&mut self, user: UserId) -> Result<String, StorageError> {
-        self.known_account(user).map(|account| account.name.clone())
-    }
-
-    /// An account that must exist, because a check or another row says so.
-    pub(crate) fn known_account(&mut self, user: UserId) -> Result<&mut Account, StorageError> {
-        self.cache
-            .account(self.connection, user)?
-            .ok_or_else(|| StorageError::Damaged(format!("{user} has no row but is referred to")))
-    }
-
-    /// An account that a command names.
-    pub(crate) fn other_account(&mut self, user: UserId) -> Result<&mut Account, CommandError> {
-        self.cache
-            .account(self.connection, user)?
-            .ok_or(CommandError::Refused(CommandRefusal::NoSuchPerson))
     }
 }

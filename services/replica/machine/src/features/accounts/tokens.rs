@@ -8,15 +8,17 @@ use proto::v1::{
 };
 use rusqlite::params;
 
-use crate::features::notifications::commands::require_gateway;
+use crate::features::audit;
 use crate::features::sessions::commands::{require_device, require_token_hash};
 use crate::features::sessions::token_parents::Parent;
-use crate::features::{audit, sign_in};
+use crate::features::settings::rows::policy;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
@@ -76,7 +78,7 @@ impl Context<'_> {
         command: &ReportTokenUse,
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
-        let policy = sign_in::policy(self.connection)?;
+        let policy = policy(self.connection)?;
         for token_hash in &command.token_hashes {
             self.note_activity(&policy, token_hash)?;
             self.connection.run(

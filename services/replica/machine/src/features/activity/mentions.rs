@@ -4,7 +4,8 @@ use proto::v1::{ListMentionsResponse, SearchHit, SnippetPiece, room_event};
 use rusqlite::{Connection, params};
 
 use crate::features::activity::newest::{Entry, List, Newest, rooms_of};
-use crate::features::mentions::parse::{WHOLE_ROOM, name_ends, starts};
+use crate::features::mentions::parse::{name_ends, starts};
+use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::read_markers;
 use crate::features::threads::thread_states::ThreadId;
 use crate::limits;

@@ -3,10 +3,11 @@
 use proto::v1 as pb;
 
 use crate::limits::SEARCH_HITS_MAX;
+use crate::model::error::QueryError;
 use crate::model::ids::UserId;
-use crate::query::{QueryError, optional, page_limit};
 use crate::search::Search;
 use crate::shared::reader::Reader;
+use crate::shared::validation::{optional, page_limit};
 
 pub(crate) fn search(
     reader: &mut Reader,

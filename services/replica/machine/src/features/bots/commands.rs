@@ -3,49 +3,23 @@
 //! Must hold: a bot's position never moves back, and never passes an event that does not exist yet. No
 //! two usable slash commands have the same name. Tests: tests/suite/features/bots.rs.
 
-use prost::Message as _;
 use proto::v1::record_bot::Step;
 use proto::v1::{
     AuditAction, BotCommand, BotEventKind, BotProgress, BotState, BotTicket, BotTrouble,
     ConfigureBot, OpenBotSocket, RecordBot, bot_trouble,
 };
-use rusqlite::{Connection, params};
 
 use crate::features::audit;
-use crate::features::webhooks::outgoing::require_slash_command;
+use crate::features::bots::rows::{self, newest_position};
+use crate::features::bots::slash_commands::require_slash_command;
 use crate::limits;
-use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, from_sql};
+use crate::model::applied::Answer;
+use crate::model::error::CommandError;
+use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::{Rule, Rules};
 use crate::permissions::programs::is_bot_with_token;
-use crate::shared::context::{Answer, Context};
-use crate::storage::encoded;
-use crate::storage::sql::Sql as _;
-
-/// The defaults for an account without a row.
-pub(crate) fn state(connection: &Connection, bot: UserId) -> Result<BotState, StorageError> {
-    let query = "SELECT state FROM bots WHERE user = ?1";
-    Ok(encoded::read(connection, query, [bot])?.unwrap_or_default())
-}
-
-/// All rows by id, also those of bots that cannot connect any more.
-pub(crate) fn all(connection: &Connection) -> Result<Vec<(UserId, BotState)>, StorageError> {
-    let mut statement = connection.prepare_cached("SELECT user, state FROM bots ORDER BY user")?;
-    let (mut found, mut bots) = (statement.query([])?, Vec::new());
-    while let Some(row) = found.next()? {
-        let bot = UserId(from_sql(row.get(0)?));
-        bots.push((bot, encoded::decode(row.get_ref(1)?)?));
-    }
-    Ok(bots)
-}
-
-/// The `eid` of the newest event of all rooms, but never 0, which stands for no position. It is not the
-/// end of the newest slot, or each record of a position would make a new one.
-pub(crate) fn newest_position(connection: &Connection) -> rusqlite::Result<u64> {
-    let newest = connection.value("SELECT ifnull(max(eid), 1) FROM events", [])?;
-    Ok(from_sql(newest))
-}
+use crate::shared::context::Context;
 
 impl Context<'_> {
     pub(crate) fn configure_bot(
@@ -65,7 +39,7 @@ impl Context<'_> {
         let mut state = BotState {
             commands,
             without_events,
-            ..state(self.connection, bot)?
+            ..rows::state(self.connection, bot)?
         };
         if command.clear_reports {
             state.unknown_methods.clear();
@@ -76,37 +50,6 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    /// Refuses names that a slash command or a bot other than `owner` uses. Those who cannot use them any
-    /// more lose them, because they could return. So this is the last check of a command.
-    pub(crate) fn claim_command_names(
-        &self,
-        names: &[&str],
-        owner: Option<UserId>,
-    ) -> Result<(), CommandError> {
-        let is_claimed = |command: &BotCommand| names.contains(&command.name.as_str());
-        let mut holders = all(self.connection)?;
-        holders.retain(|(bot, state)| Some(*bot) != owner && state.commands.iter().any(is_claimed));
-        for (bot, _) in &holders {
-            if is_bot_with_token(self.connection, *bot, self.timestamp.0)? {
-                return Err(CommandRefusal::SlashCommandTaken.into());
-            }
-        }
-        for name in names {
-            if self.hook_holds_command(name)? {
-                return Err(CommandRefusal::SlashCommandTaken.into());
-            }
-        }
-        for (bot, mut state) in holders {
-            state.commands.retain(|command| !is_claimed(command));
-            self.store_bot(bot, &state)?;
-        }
-        for name in names {
-            self.connection
-                .run("DELETE FROM outgoing_hooks WHERE command = ?1", [name])?;
-        }
-        Ok(())
-    }
-
     pub(crate) fn record_bot(
         &mut self,
         author: UserId,
@@ -115,7 +58,7 @@ impl Context<'_> {
         let step = command.step.filter(|step| is_valid_step(step, self.rules));
         let step = step.ok_or(CommandRefusal::BotStepInvalid)?;
         self.require_role(author, None)?;
-        let before = state(self.connection, author)?;
+        let before = rows::state(self.connection, author)?;
         let (mut state, now_ms) = (before.clone(), self.timestamp.0);
         state.tickets.retain(|ticket| ticket.until_ms > now_ms);
         match step {
@@ -170,13 +113,6 @@ impl Context<'_> {
             state.holder = 0;
         }
         Ok(())
-    }
-
-    fn store_bot(&self, bot: UserId, state: &BotState) -> rusqlite::Result<()> {
-        self.connection.run(
-            "INSERT OR REPLACE INTO bots (user, state) VALUES (?1, ?2)",
-            params![bot, state.encode_to_vec()],
-        )
     }
 }
 

@@ -11,13 +11,13 @@ use rusqlite::{Connection, params};
 use crate::features::bots::times::{Bound, Period, Place};
 use crate::features::bots::{linked, times};
 use crate::features::messages::streams;
-use crate::features::rooms;
 use crate::limits;
-use crate::model::error::StorageError;
+use crate::model::error::{QueryError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
 use crate::model::room_kind;
-use crate::query::{QueryError, page_limit};
+use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader};
+use crate::shared::validation::page_limit;
 use crate::storage::sql::Sql as _;
 use crate::storage::{event_rows, import_runs};
 
@@ -30,7 +30,7 @@ impl Reader {
         let (which, limit) = validate(request)?;
         let (user, room) = (UserId(request.user), RoomId(request.room));
         let view = self.read(|connection| {
-            let head = match rooms::queries::readable_head(connection, Caller::User(user), room)? {
+            let head = match readable_head(connection, Caller::User(user), room)? {
                 Ok(head) => head,
                 Err(refusal) => return Ok(Err(refusal.into())),
             };

@@ -16,16 +16,16 @@ use proto::v1::{
 use rusqlite::{Connection, params};
 
 use crate::features::bots::linked::{hide_unseen_mentions, known_event, link};
-use crate::features::bots::{commands, queries};
+use crate::features::bots::{queries, rows};
 use crate::features::messages::message_states;
 use crate::limits;
-use crate::model::error::StorageError;
+use crate::model::error::{QueryError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
 use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::permissions::{Read, reader_role};
-use crate::query::{QueryError, page_limit};
 use crate::shared::reader::Reader;
+use crate::shared::validation::page_limit;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::import_runs;
 use crate::storage::sql::Sql as _;
@@ -61,11 +61,11 @@ impl Reader {
             }
             if !page.more {
                 let after = request.after.unwrap_or_default();
-                page.through = commands::newest_position(connection)?.max(after);
+                page.through = rows::newest_position(connection)?.max(after);
             }
             page.rooms = joined.keys().map(|room| room.0).collect();
             if role == Role::Bot {
-                page.bot = Some(queries::without_tickets(commands::state(connection, user)?));
+                page.bot = Some(queries::without_tickets(rows::state(connection, user)?));
             }
             Ok(Some(page))
         })?;

@@ -3,7 +3,7 @@
 
 use proto::v1::{BotInfo, BotState};
 
-use crate::features::bots::commands;
+use crate::features::bots::rows;
 use crate::model::error::Error;
 use crate::permissions::programs::is_bot_with_token;
 use crate::permissions::{Read, reader_role};
@@ -22,7 +22,7 @@ impl Reader {
             }
             let now_ms = schema::read_applied(connection)?.timestamp.0;
             let mut listed = Vec::new();
-            for (bot, state) in commands::all(connection)? {
+            for (bot, state) in rows::all(connection)? {
                 if is_bot_with_token(connection, bot, now_ms)? {
                     listed.push(BotInfo {
                         bot: bot.0,

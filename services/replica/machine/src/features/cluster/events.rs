@@ -31,17 +31,14 @@ use rusqlite::{Connection, params};
 use sha2::{Digest as _, Sha256};
 
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::model::room_kind;
+use crate::model::room_kind::{self, CLUSTER_NAME, CLUSTER_NAME_FOLDED};
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
-
-/// The folded name is one that no other room can have.
-pub(crate) const ROOM_NAME: &str = "cluster";
-const ROOM_NAME_FOLDED: &str = "#cluster";
 
 /// The command with which a leader reports an event.
 #[must_use]
@@ -154,8 +151,8 @@ impl Context<'_> {
              VALUES (?1, ?2, ?3, ?4, '', 0, 0, ?5, ?6, 0, 0, 0)",
             params![
                 RoomId::CLUSTER,
-                ROOM_NAME,
-                ROOM_NAME_FOLDED,
+                CLUSTER_NAME,
+                CLUSTER_NAME_FOLDED,
                 room_kind::SYSTEM,
                 to_sql(self.slot.0),
                 to_sql(self.timestamp.0)

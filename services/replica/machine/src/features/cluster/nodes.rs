@@ -15,6 +15,7 @@ use rusqlite::{Connection, Row, params};
 use uuid::Uuid;
 
 use crate::limits;
+use crate::model::applied::{Registered, Registration};
 use crate::model::error::{Error, StorageError};
 use crate::model::ids::{from_sql, to_sql};
 use crate::model::refusal::RegistrationRefusal;
@@ -30,22 +31,6 @@ pub struct Node {
     pub address: String,
     /// The slot of the latest registration.
     pub updated: Slot,
-}
-
-/// The result of a `RegisterNode` entry, the same on every replica.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Registration {
-    /// As in the entry: 16 bytes, unless that is why it was refused.
-    pub disk_id: Bytes,
-    pub result: Result<Registered, RegistrationRefusal>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Registered {
-    /// The slot of the disk's first registration.
-    pub node: NodeId,
-    /// Whether this entry is the first registration.
-    pub is_new: bool,
 }
 
 /// The payload of a `RegisterNode` entry. Needs no check: invalid values are refused when the entry

@@ -5,7 +5,7 @@
 
 use rusqlite::{Connection, params};
 
-use crate::features::sign_in::password_links::Origin;
+use crate::features::credentials::password_links::Origin;
 use crate::limits;
 use crate::model::ids::{UserId, from_sql};
 use crate::model::refusal::CommandRefusal;

@@ -1,59 +1,24 @@
-//! Profile pictures and custom emoji: files that belong to no message.
+//! Adds and deletes custom emoji, and validates their use.
 //!
-//! Must hold: such a file is deleted exactly when its profile or its emoji stops naming it. Tests:
+//! Must hold: the file of an emoji is deleted exactly when the emoji is. Tests:
 //! tests/suite/features/emoji_and_photos.rs.
 
-use prost::Message as _;
-use proto::v1::{AddEmoji, AuditAction, AuditRecord, DeleteEmoji, SetPicture};
+use proto::v1::{AddEmoji, AuditAction, AuditRecord, DeleteEmoji};
 use rusqlite::params;
 
-use crate::features::accounts::profiles;
 use crate::features::audit;
-use crate::features::files::commands::Place;
-use crate::features::messages::commands::require_emoji;
+use crate::features::files::rows::Place;
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{FileId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
+use crate::shared::validation::require_emoji;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
-    pub(crate) fn set_picture(
-        &mut self,
-        author: UserId,
-        command: SetPicture,
-    ) -> Result<Answer, CommandError> {
-        let user = UserId(command.user);
-        if user != author {
-            self.require_role(author, None)?;
-            let actor = self.known_account(author)?.role;
-            if !actor.may_manage(self.other_account(user)?.role) || command.file != 0 {
-                return Err(CommandRefusal::RoleTooLow.into());
-            }
-        }
-        let mut details = profiles::details(self.connection, user)?;
-        if details.picture == command.file {
-            return Ok(Answer::done());
-        }
-        if command.file != 0 {
-            self.files_to_send(author, &[command.file])?;
-            self.place_file(FileId(command.file), Place::Profile)?;
-        }
-        let previous = std::mem::replace(&mut details.picture, command.file);
-        self.delete_placed_file(FileId(previous))?;
-        self.connection.run(
-            "UPDATE accounts SET profile = ?2 WHERE id = ?1",
-            params![user, details.encode_to_vec()],
-        )?;
-        self.profile_changed(user)?;
-        if user != author {
-            self.record(author, AuditAction::PictureRemoved, audit::about(user))?;
-        }
-        Ok(Answer::done())
-    }
-
     pub(crate) fn add_emoji(
         &mut self,
         author: UserId,

@@ -10,57 +10,20 @@
 use proto::v1::{AppendFile, CreateFile, DeleteFile, File, FileChunk, FileCreated, outcome};
 use rusqlite::{Row, params};
 
-use crate::features::files::queries::from_row;
+use crate::features::files::rows::{Place, from_row};
 use crate::limits;
-use crate::model::applied::{ChunkHash, FileChange};
+use crate::model::applied::{Answer, ChunkHash, FileChange};
 use crate::model::error::{CommandError, Error, StorageError};
 use crate::model::ids::{EventId, FileId, RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 /// The type of a file that a browser must only save.
 const UNKNOWN_TYPE: &str = "application/octet-stream";
 /// The owner of the sum of all files.
 const EVERYONE: UserId = UserId(0);
-
-/// What a file belongs to, which determines its readers. Only uploads expire, and only they count
-/// against [`limits::UPLOADS_MAX`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Place {
-    Upload,
-    Message(RoomId),
-    /// The picture of its owner.
-    Profile,
-    Emoji,
-    /// The picture in the preview of a link. The list of the room's files leaves it out.
-    LinkPreview(RoomId),
-}
-
-impl Place {
-    /// From the columns `room` and `seq` of `files`.
-    pub(crate) fn from_columns(room: i64, seq: i64) -> Self {
-        match room {
-            0 => Self::Upload,
-            -1 => Self::Profile,
-            -2 => Self::Emoji,
-            -3 => Self::LinkPreview(RoomId(from_sql(seq))),
-            room => Self::Message(RoomId(from_sql(room))),
-        }
-    }
-
-    /// The columns `room` and `seq`. [`Context::attach_files`] adds the `seq` of a message.
-    fn columns(self) -> (i64, i64) {
-        match self {
-            Self::Upload => (0, 0),
-            Self::Message(room) => (to_sql(room.0), 0),
-            Self::Profile => (-1, 0),
-            Self::Emoji => (-2, 0),
-            Self::LinkPreview(room) => (-3, to_sql(room.0)),
-        }
-    }
-}
 
 /// A file that no message contains yet.
 struct Upload {

@@ -6,16 +6,16 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use proto::v1::{File, FileChunk, GetFileResponse};
-use rusqlite::{Connection, Row, params};
+use proto::v1::GetFileResponse;
+use rusqlite::{Connection, params};
 
-use crate::features::files::commands::Place;
-use crate::features::rooms;
+use crate::features::files::rows::{self, Place, chunks_of};
 use crate::limits;
 use crate::model::applied::ChunkHash;
 use crate::model::error::{Error, StorageError};
 use crate::model::ids::{FileId, UserId, from_sql, to_sql};
 use crate::permissions::{Read, reader_role, share_a_room};
+use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
 use crate::storage::sql::Sql as _;
 use crate::storage::{open, schema};
@@ -126,19 +126,6 @@ fn final_content(connection: &Connection, file: FileId) -> rusqlite::Result<Opti
     }
 }
 
-/// Reads the columns `name, size, media_type, width, height, blurhash`.
-pub(crate) fn from_row(id: FileId, row: &Row<'_>) -> rusqlite::Result<File> {
-    Ok(File {
-        file: id.0,
-        name: row.get(0)?,
-        size: from_sql(row.get(1)?),
-        media_type: row.get(2)?,
-        width: row.get(3)?,
-        height: row.get(4)?,
-        blurhash: row.get(5)?,
-    })
-}
-
 fn readable_file(
     connection: &Connection,
     user: UserId,
@@ -150,7 +137,7 @@ fn readable_file(
          WHERE id = ?1",
         [id],
         |row| {
-            let file = from_row(id, row)?;
+            let file = rows::from_row(id, row)?;
             let created_ms = from_sql(row.get(6)?);
             let place = Place::from_columns(row.get(8)?, row.get(9)?);
             Ok((
@@ -168,7 +155,7 @@ fn readable_file(
     let may_read = match place {
         Place::Upload => owner == user,
         Place::Message(room) | Place::LinkPreview(room) => {
-            rooms::queries::readable_head(connection, Caller::User(user), room)?.is_ok()
+            readable_head(connection, Caller::User(user), room)?.is_ok()
         }
         Place::Profile => match reader_role(connection, user, Read::People)? {
             Some(role) => {
@@ -194,18 +181,4 @@ fn readable_file(
         cacheable: matches!(place, Place::Profile | Place::Emoji),
         created_ms,
     }))
-}
-
-pub(crate) fn chunks_of(connection: &Connection, id: FileId) -> rusqlite::Result<Vec<FileChunk>> {
-    connection.rows(
-        "SELECT sha256, size FROM file_chunks WHERE file = ?1 ORDER BY start",
-        [id],
-        |row| {
-            Ok(FileChunk {
-                sha256: row.get(0)?,
-                size: row.get(1)?,
-                holders: Vec::new(),
-            })
-        },
-    )
 }

@@ -8,31 +8,17 @@ use std::collections::BTreeSet;
 use proto::v1::{
     AuditAction, AuditRecord, ChangeGroup, CreateGroup, DeleteGroup, GroupCreated, outcome,
 };
-use rusqlite::{Connection, params};
+use rusqlite::params;
 
+use crate::features::groups::rows::members_of;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::names::Name;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
-
-/// Ascending.
-pub(crate) fn members_of(connection: &Connection, group: u64) -> rusqlite::Result<Vec<u64>> {
-    connection.rows(
-        "SELECT user FROM group_members WHERE user_group = ?1 ORDER BY user",
-        [to_sql(group)],
-        |row| row.get(0).map(from_sql),
-    )
-}
-
-pub(crate) fn exists(connection: &Connection, group: u64) -> rusqlite::Result<bool> {
-    connection.exists(
-        "SELECT 1 FROM user_groups WHERE id = ?1 AND name_folded IS NOT NULL",
-        [to_sql(group)],
-    )
-}
 
 struct Group {
     id: u64,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use proto::v1::GroupInfo;
 
-use crate::features::groups::commands::members_of;
+use crate::features::groups::rows::members_of;
 use crate::model::error::Error;
 use crate::model::ids::{UserId, from_sql};
 use crate::permissions::{ACCOUNTS_OF_SHARED_ROOMS, Read, reader_role};

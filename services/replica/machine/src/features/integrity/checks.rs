@@ -6,23 +6,25 @@ use std::path::Path;
 
 use rusqlite::Connection;
 
+use crate::features::threads;
 use crate::limits;
 use crate::model::error::Error;
-use crate::shared::reader::Reader;
-use crate::storage::damage::FailingEvents;
-use crate::storage::{damage, schema};
+use crate::shared::reader::{Reader, View};
+use crate::storage::damage::{CheckCursor, FailingEvents, check_all, check_at_open, check_rows};
+use crate::storage::hash::StateHash;
+use crate::storage::{damage, hash, schema};
 
 impl Reader {
     /// Runs the checks of [`crate::Machine::open`] and of [`Reader::check`] on one version of the
     /// state. The file must have the [current format](Reader::has_current_format).
     pub fn check_as_at_start(&mut self) -> Result<(), Error> {
-        self.check_one_version(damage::check_as_at_start)
+        self.check_one_version(check_as_at_start)
     }
 
     /// [`Reader::check_as_at_start`], and [`Reader::check_events`] for all events. A caller that has
     /// to stop in between calls those two itself.
     pub fn check_deeply(&mut self) -> Result<(), Error> {
-        self.check_one_version(damage::check_deeply)
+        self.check_one_version(check_deeply)
     }
 
     /// Reads all events, and identifies those that do not match their checksums.
@@ -44,15 +46,48 @@ impl Reader {
         let format = self.read(|connection| Ok(schema::format(connection, &path)))?;
         Ok(format.value? == limits::FORMAT_VERSION)
     }
+
+    /// A hash of the whole state, equal on all replicas at the same slot. Reads everything.
+    pub fn state_hash(&mut self) -> Result<View<StateHash>, Error> {
+        self.read(hash::state_hash)
+    }
+
+    /// Checks the next events, at most `rows`: the checksum of each, its entry in the index, and
+    /// the stored answer to its command. Costs about 5 µs per row. Returns where to continue; after
+    /// the last event that is [`CheckCursor::default`].
+    pub fn check_events(&mut self, from: CheckCursor, rows: u32) -> Result<CheckCursor, Error> {
+        let view = self.read(|connection| damage::check_rows(connection, from, rows))?;
+        Ok(view.value)
+    }
+
+    /// Checks the whole file: the structure, every index against its table, and every event against
+    /// its checksum. Takes about 1.5 s per million messages.
+    pub fn check(&mut self) -> Result<(), Error> {
+        damage::check_all(&self.connection, &self.path)
+    }
+
+    /// Checks only what SQLite itself guarantees, so no bug in a rule of ours can make it fail.
+    pub fn check_structure(&mut self) -> Result<(), Error> {
+        damage::check_structure(&self.connection, &self.path)
+    }
 }
 
-impl Error {
-    /// What a check has found, without the advice for a replica that cannot start.
-    #[must_use]
-    pub fn finding(&self) -> String {
-        match self {
-            Self::Damaged { found, .. } => found.clone(),
-            other => other.to_string(),
+/// The checks of a start, and the full check.
+pub(crate) fn check_as_at_start(connection: &Connection, path: &Path) -> Result<(), Error> {
+    // The file without its WAL can be read only before any connection is open.
+    check_at_open(connection, path, None)?;
+    check_all(connection, path)?;
+    threads::commands::require_true_news(connection).map_err(|error| error.at("check", path))
+}
+
+/// Every check: [`check_as_at_start`], and a whole pass of the background check.
+pub(crate) fn check_deeply(connection: &Connection, path: &Path) -> Result<(), Error> {
+    check_as_at_start(connection, path)?;
+    let mut from = CheckCursor::default();
+    loop {
+        from = check_rows(connection, from, u32::MAX).map_err(|error| error.at("check", path))?;
+        if from == CheckCursor::default() {
+            return Ok(());
         }
     }
 }

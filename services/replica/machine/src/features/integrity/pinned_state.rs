@@ -6,6 +6,7 @@ use rusqlite::Connection;
 
 use crate::model::applied::Applied;
 use crate::model::error::Error;
+use crate::shared::reader::Reader;
 use crate::storage::hash::StateHash;
 use crate::storage::{hash, schema};
 
@@ -41,5 +42,12 @@ impl PinnedState {
     /// million messages.
     pub fn state_hash(&self) -> Result<StateHash, Error> {
         hash::state_hash(&self.connection).map_err(|error| error.at("read", &self.path))
+    }
+}
+
+impl Reader {
+    /// Keeps the present state readable while the machine keeps running.
+    pub fn pin(self) -> Result<PinnedState, Error> {
+        PinnedState::new(self.connection, self.path)
     }
 }

@@ -8,72 +8,23 @@ use proto::v1::{
     AuditAction, AuditRecord, CreateInvitation, CreateInvitationWithTerms, InvitationCreated,
     InvitationState, RevokeInvitation, SignUpMode, outcome,
 };
-use rusqlite::{Connection, params};
+use rusqlite::params;
 
 use crate::features::credentials::addresses;
+use crate::features::invitations::rows::{self, Invitation};
 use crate::features::sessions::commands::require_token_hash;
 use crate::features::sessions::revocation;
 use crate::features::settings;
-use crate::features::sign_in::policy;
+use crate::features::settings::rows::policy;
 use crate::limits;
-use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::model::applied::Answer;
+use crate::model::error::CommandError;
+use crate::model::ids::{UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
-
-/// A stored invitation.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Invitation {
-    id: i64,
-    pub(crate) role: Role,
-    pub(crate) room: Option<RoomId>,
-    pub(crate) inviter: UserId,
-    is_unlimited: bool,
-    /// Without regard to the rights of the inviter and to the settings.
-    pub(crate) state: InvitationState,
-}
-
-/// The invitation with this secret, as it is at the time `now_ms`.
-pub(crate) fn find(
-    connection: &Connection,
-    secret_hash: &[u8],
-    now_ms: u64,
-) -> Result<Option<Invitation>, StorageError> {
-    let mut statement = connection.prepare_cached(
-        "SELECT i.id, i.role, i.room, i.created_by, ifnull(t.unlimited, 0), ifnull(t.revoked, 0),
-                i.uses_left, ifnull(t.until_ms, 0)
-         FROM invitations i LEFT JOIN invitation_terms t ON t.invitation = i.id
-         WHERE i.secret_hash = ?1",
-    )?;
-    let mut found = statement.query([secret_hash])?;
-    let Some(row) = found.next()? else {
-        return Ok(None);
-    };
-    let role = row.get(1)?;
-    let role = Role::from_number(role)
-        .ok_or_else(|| StorageError::Damaged(format!("unknown role {role} of an invitation")))?;
-    let (is_revoked, uses_left): (bool, i64) = (row.get(5)?, row.get(6)?);
-    let state = if is_revoked {
-        InvitationState::Revoked
-    } else if uses_left <= 0 {
-        InvitationState::UsedUp
-    } else if (1..=now_ms).contains(&from_sql(row.get(7)?)) {
-        InvitationState::Expired
-    } else {
-        InvitationState::Valid
-    };
-    Ok(Some(Invitation {
-        id: row.get(0)?,
-        role,
-        room: Some(RoomId(from_sql(row.get(2)?))).filter(|room| room.0 != 0),
-        inviter: UserId(from_sql(row.get(3)?)),
-        is_unlimited: row.get(4)?,
-        state,
-    }))
-}
 
 impl Context<'_> {
     pub(crate) fn create_invitation(
@@ -188,7 +139,7 @@ impl Context<'_> {
         &mut self,
         secret_hash: &[u8],
     ) -> Result<Option<Invitation>, CommandError> {
-        let mode = settings::commands::read(self.connection)?.sign_up();
+        let mode = settings::rows::read(self.connection)?.sign_up();
         if mode == SignUpMode::Closed {
             return Err(CommandRefusal::SignUpClosed.into());
         }
@@ -201,7 +152,7 @@ impl Context<'_> {
                 _ => Err(CommandRefusal::InvitationNeeded.into()),
             };
         }
-        let refusal = match find(self.connection, secret_hash, self.timestamp.0)? {
+        let refusal = match rows::find(self.connection, secret_hash, self.timestamp.0)? {
             None => CommandRefusal::InvitationUnknown,
             Some(invitation) => match invitation.state {
                 InvitationState::Valid

@@ -4,20 +4,18 @@
 //! and never skips work that does not exist yet. So a renewal can be repeated, and its answer is not
 //! stored. Tests: tests/suite/features/jobs.rs.
 
-use prost::Message as _;
 use proto::v1::command::Body;
 use proto::v1::job_progress::Kind;
-use proto::v1::{AuditAction, AuditRecord, JobResult, JobStatus, Jobs, RenewLease};
-use rusqlite::Connection;
+use proto::v1::{AuditAction, AuditRecord, JobResult, JobStatus, RenewLease};
 
-use crate::features::notifications::commands::require_gateway;
 use crate::limits;
-use crate::model::error::{CommandError, StorageError};
+use crate::model::applied::Answer;
+use crate::model::error::CommandError;
 use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
-use crate::storage::encoded;
-use crate::storage::sql::Sql as _;
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
+use crate::shared::job_lease;
 
 /// Whether the command can change the work of the job runner in a way that no message shows. A
 /// command that is listed in vain costs the gateways one read; one that is missing delays a job.
@@ -60,28 +58,6 @@ pub(crate) const fn concerns_jobs(body: &Body) -> bool {
     )
 }
 
-pub(crate) fn read(connection: &Connection) -> Result<Jobs, StorageError> {
-    let jobs = encoded::read(connection, "SELECT jobs FROM jobs WHERE id = 1", [])?;
-    Ok(jobs.unwrap_or_default())
-}
-
-fn write(connection: &Connection, jobs: &Jobs) -> Result<(), StorageError> {
-    connection.run(
-        "INSERT OR REPLACE INTO jobs (id, jobs) VALUES (1, ?1)",
-        [jobs.encode_to_vec()],
-    )?;
-    Ok(())
-}
-
-/// Frees the lease in the state for a new cluster, to which its holder does not belong.
-pub(crate) fn free_lease(connection: &Connection) -> Result<(), StorageError> {
-    let mut jobs = read(connection)?;
-    match std::mem::take(&mut jobs.lease_until_ms) {
-        0 => Ok(()),
-        _ => write(connection, &jobs),
-    }
-}
-
 impl Context<'_> {
     pub(crate) fn renew_lease(
         &mut self,
@@ -91,7 +67,7 @@ impl Context<'_> {
         require_gateway(author)?;
         require_valid(&command)?;
         let now_ms = self.timestamp.0;
-        let mut jobs = read(self.connection)?;
+        let mut jobs = job_lease::read(self.connection)?;
         let is_running = jobs.lease_until_ms > now_ms;
         if is_running && jobs.holder != command.holder {
             return Err(CommandRefusal::LeaseHeld.into());
@@ -112,17 +88,9 @@ impl Context<'_> {
             0 => 0,
             for_ms => now_ms.saturating_add(for_ms.into()),
         };
-        write(self.connection, &jobs)?;
+        job_lease::write(self.connection, &jobs)?;
         self.jobs_changed |= is_running && command.for_ms == 0;
         Ok(Answer::done())
-    }
-
-    /// Refuses the claim of a gateway of a release, which would send what the lease holder sends.
-    pub(crate) fn require_no_lease(&self) -> Result<(), CommandError> {
-        if read(self.connection)?.lease_until_ms > self.timestamp.0 {
-            return Err(CommandRefusal::LeaseHeld.into());
-        }
-        Ok(())
     }
 
     pub(crate) fn record_test_mail(&mut self, author: UserId) -> Result<Answer, CommandError> {

@@ -3,12 +3,12 @@
 
 use proto::v1::GetJobsResponse;
 
-use crate::features::jobs::commands;
 use crate::features::later;
 use crate::features::sessions::terms;
 use crate::model::error::Error;
 use crate::model::ids::from_sql;
 use crate::permissions::{Read, reader_role};
+use crate::shared::job_lease;
 use crate::shared::reader::{Caller, Reader, View};
 
 impl Reader {
@@ -22,7 +22,7 @@ impl Reader {
             }
             let next_ms = later::queries::next_due_ms(connection)?;
             Ok(Some(GetJobsResponse {
-                jobs: Some(commands::read(connection)?),
+                jobs: Some(job_lease::read(connection)?),
                 // A reminder for the time 0 must not read as none.
                 next_reminder_ms: next_ms.map_or(0, |at_ms| from_sql(at_ms).max(1)),
                 next_session_end_ms: terms::next_end_ms(connection)?,

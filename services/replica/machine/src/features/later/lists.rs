@@ -1,5 +1,4 @@
-//! "Later": what saved messages, scheduled messages and reminders have in common. Reminders
-//! themselves are in notifications/reminders.rs.
+//! What saved messages, scheduled messages and reminders have in common.
 //!
 //! Must hold: each change to one of a user's three lists emits `LaterChanged`. Tests:
 //! tests/suite/features/later.rs.

@@ -4,20 +4,19 @@
 use std::cmp::Reverse;
 
 use prost::Message as _;
-use proto::v1::{
-    GetLaterResponse, MessageReference, ScheduledMessage, SendScheduled, WaitingReminder,
-};
+use proto::v1::{GetLaterResponse, MessageReference, Reminder, SendScheduled, WaitingReminder};
 use rusqlite::{Connection, params};
 
 use crate::features::messages::message_states::add_current_state;
-use crate::features::rooms::queries::readable_head;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::{Read, reader_role};
+use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
+use crate::shared::scheduled_rows::scheduled_by;
+use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
-use crate::storage::{encoded, lookup};
 
 impl Reader {
     /// `with_messages`: adds the messages that the lists refer to, up to [`limits::PAGE_BYTES_MAX`].
@@ -71,6 +70,37 @@ impl Reader {
                 },
             )?;
             Ok(due)
+        })
+    }
+
+    /// The reminders of a user, the next one first.
+    pub fn reminders_of(&mut self, user: UserId) -> Result<View<Vec<Reminder>>, Error> {
+        self.reminders(
+            "SELECT id, at_ms, text FROM reminders WHERE user = ?1 ORDER BY at_ms LIMIT ?2",
+            to_sql(user.0),
+        )
+    }
+
+    /// The reminders of all users that are due at this time. Before batch version 12, a time of 2^63
+    /// or more was stored as a negative number; such a reminder is never due.
+    pub fn due_reminders(&mut self, now_ms: u64) -> Result<View<Vec<Reminder>>, Error> {
+        self.reminders(
+            "SELECT id, at_ms, text FROM reminders WHERE at_ms BETWEEN 0 AND ?1
+             ORDER BY at_ms LIMIT ?2",
+            to_sql_saturating(now_ms),
+        )
+    }
+
+    fn reminders(&mut self, query: &str, of: i64) -> Result<View<Vec<Reminder>>, Error> {
+        self.read(|connection| {
+            let found = connection.rows(query, [of, limits::REMINDERS_PER_PERSON_MAX], |row| {
+                Ok(Reminder {
+                    reminder: from_sql(row.get(0)?),
+                    at_ms: from_sql(row.get(1)?),
+                    text: row.get(2)?,
+                })
+            })?;
+            Ok(found)
         })
     }
 }
@@ -176,21 +206,6 @@ pub(crate) fn saved_by(
         .into_iter()
         .map(|(_, room, seq)| (room, seq))
         .collect())
-}
-
-/// In the order of their times.
-pub(crate) fn scheduled_by(
-    connection: &Connection,
-    user: UserId,
-) -> Result<Vec<ScheduledMessage>, StorageError> {
-    let rows = connection.rows(
-        "SELECT message FROM scheduled_messages WHERE user = ?1 ORDER BY cid",
-        [user],
-        |row| Ok(encoded::decode(row.get_ref(0)?)),
-    )?;
-    let mut scheduled: Vec<ScheduledMessage> = rows.into_iter().collect::<Result<_, _>>()?;
-    scheduled.sort_by_key(|message| message.at_ms);
-    Ok(scheduled)
 }
 
 /// When the next reminder or scheduled message of any user is due.

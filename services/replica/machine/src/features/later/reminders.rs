@@ -12,13 +12,14 @@ use rusqlite::params;
 
 use crate::features::later::queries::subject_of;
 use crate::features::messages::commands::require_text;
-use crate::features::notifications::commands::require_gateway;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names, permissions};
 

@@ -8,10 +8,11 @@ use rusqlite::params;
 
 use crate::features::later::queries::{is_readable, saved_by};
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{RoomId, Seq, UserId};
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {

@@ -10,13 +10,15 @@ use proto::v1::{
 };
 use rusqlite::params;
 
-use crate::features::later::queries::{has_message, scheduled_by};
+use crate::features::later::queries::has_message;
 use crate::features::messages::commands::require_text;
-use crate::features::notifications::commands::require_gateway;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{Seq, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
+use crate::shared::scheduled_rows::scheduled_by;
 use crate::storage::sql::Sql as _;
 use crate::storage::{dedupe, encoded};
 use crate::{limits, permissions};
@@ -160,18 +162,6 @@ impl Context<'_> {
         Ok(answer)
     }
 
-    /// Marks the waiting messages of an account that is being deactivated as failed, so that none is
-    /// posted after a later activation.
-    pub(crate) fn stop_scheduled(&self, user: UserId) -> Result<(), StorageError> {
-        for mut message in scheduled_by(self.connection, user)? {
-            if message.failure() == SendFailure::Unspecified {
-                message.set_failure(SendFailure::Deactivated);
-                self.store_scheduled(user, &message)?;
-            }
-        }
-        Ok(())
-    }
-
     /// Makes the checks of a `PostMessage` of this user. A refusal has changed nothing.
     fn post_scheduled(
         &mut self,
@@ -270,15 +260,6 @@ impl Context<'_> {
         }
         let until_ms = self.end_of_token(user, hash)?;
         Ok(until_ms.is_none_or(|until_ms| until_ms != 0 && until_ms <= self.timestamp.0))
-    }
-
-    fn store_scheduled(&self, user: UserId, message: &ScheduledMessage) -> rusqlite::Result<()> {
-        let waits = message.failure() == SendFailure::Unspecified;
-        let due_ms = waits.then_some(to_sql(message.at_ms));
-        self.connection.run(
-            "UPDATE scheduled_messages SET due_ms = ?3, message = ?4 WHERE user = ?1 AND cid = ?2",
-            params![user, message.id, due_ms, message.encode_to_vec()],
-        )
     }
 
     fn remove_scheduled(

@@ -12,28 +12,21 @@ use proto::v1::{
     AuditAction, AuditRecord, DeleteFile, EnableLinkPreviews, LinkPreview, LinkPreviews,
     ReactionEvent, RemoveLinkPreview, StoreLinkPreviews, room_event,
 };
-use rusqlite::{Connection, params};
+use rusqlite::params;
 
-use crate::features::files::commands::Place;
-use crate::features::notifications::commands::require_gateway;
+use crate::features::files::rows::Place;
+use crate::features::link_previews::rows;
 use crate::features::settings;
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{FileId, RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
+use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
-use crate::storage::{encoded, lookup};
-
-pub(crate) fn read(
-    connection: &Connection,
-    room: RoomId,
-    seq: Seq,
-) -> Result<LinkPreviews, StorageError> {
-    let query = "SELECT previews FROM link_previews WHERE room = ?1 AND seq = ?2";
-    Ok(encoded::read(connection, query, params![room, seq])?.unwrap_or_default())
-}
 
 /// Whether a gateway should look for links in the text.
 pub(crate) fn may_have_links(text: &str) -> bool {
@@ -55,7 +48,7 @@ impl Context<'_> {
         command: EnableLinkPreviews,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
-        let mut settings = settings::commands::read(self.connection)?;
+        let mut settings = settings::rows::read(self.connection)?;
         if settings.link_previews == command.enabled {
             return Ok(Answer::done());
         }
@@ -82,7 +75,7 @@ impl Context<'_> {
         seq: Seq,
         version: Seq,
     ) -> Result<(), StorageError> {
-        if !settings::commands::read(self.connection)?.link_previews
+        if !settings::rows::read(self.connection)?.link_previews
             || self.known_account(author)?.role == Role::Bot
         {
             return Ok(());
@@ -116,7 +109,7 @@ impl Context<'_> {
         version: Seq,
     ) -> Result<(), StorageError> {
         let text = lookup::newest_text(self.connection, room, seq)?.unwrap_or_default();
-        let before = read(self.connection, room, seq)?;
+        let before = rows::read(self.connection, room, seq)?;
         let mut after = before.clone();
         after.shown.retain(|one| has_link(&text, &one.url));
         self.replace_link_previews(Message { room, seq, author }, &before, &after)?;
@@ -164,7 +157,7 @@ impl Context<'_> {
         message: Message,
         command: &StoreLinkPreviews,
     ) -> Result<(), StorageError> {
-        let before = read(self.connection, message.room, message.seq)?;
+        let before = rows::read(self.connection, message.room, message.seq)?;
         let takes_new = before.removed.len() < limits::LINK_PREVIEWS_REMOVED_MAX;
         let mut after = LinkPreviews {
             shown: Vec::new(),
@@ -202,7 +195,7 @@ impl Context<'_> {
         if event.ok_or(CommandRefusal::NoSuchMessage)?.author != author.0 {
             return Err(CommandRefusal::ForeignMessage.into());
         }
-        let before = read(self.connection, room, seq)?;
+        let before = rows::read(self.connection, room, seq)?;
         let mut after = before.clone();
         after.shown.retain(|one| one.url != command.url);
         if after != before {
@@ -218,7 +211,7 @@ impl Context<'_> {
         room: RoomId,
         seq: Seq,
     ) -> Result<(), StorageError> {
-        for preview in read(self.connection, room, seq)?.shown {
+        for preview in rows::read(self.connection, room, seq)?.shown {
             self.delete_placed_file(FileId(preview.picture))?;
         }
         self.connection.run(

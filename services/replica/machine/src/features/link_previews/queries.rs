@@ -1,43 +1,22 @@
-//! Custom emoji and previews of links, as users and the job runner read them. Tests:
-//! tests/suite/features/emoji_and_photos.rs, tests/suite/features/link_previews.rs.
+//! Link previews, as users and the job runner read them. Tests:
+//! tests/suite/features/link_previews.rs.
 
 use std::collections::BTreeMap;
 
-use proto::v1::{CustomEmoji, LinkPreview, LinkPreviewJob};
+use proto::v1::{LinkPreview, LinkPreviewJob};
 use rusqlite::Connection;
 
-use crate::features::link_previews::commands;
-use crate::features::rooms;
+use crate::features::link_previews::rows;
 use crate::limits;
 use crate::model::error::Error;
 use crate::model::ids::{RoomId, Seq, UserId, from_sql};
 use crate::model::refusal::ReadRefusal;
-use crate::permissions::{Read, reader_role};
+use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
 use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
 
 impl Reader {
-    /// All custom emoji, ordered by name; none for an account that is not active.
-    pub fn emoji(&mut self, user: UserId) -> Result<View<Vec<CustomEmoji>>, Error> {
-        self.read(|connection| {
-            let Some(role) = reader_role(connection, user, Read::Emoji)? else {
-                return Ok(Vec::new());
-            };
-            // A guest must not learn that other accounts exist.
-            let is_shown = |creator: &u64| role.is_insider() || *creator == user.0;
-            let query = "SELECT name, file, created_by, created_ms FROM emoji ORDER BY name";
-            Ok(connection.rows(query, [], |row| {
-                Ok(CustomEmoji {
-                    name: row.get(0)?,
-                    file: from_sql(row.get(1)?),
-                    created_by: Some(from_sql(row.get(2)?)).filter(is_shown).unwrap_or(0),
-                    created_ms: from_sql(row.get(3)?),
-                })
-            })?)
-        })
-    }
-
     /// The previews of a message, in the order of its links.
     pub fn link_previews(
         &mut self,
@@ -46,12 +25,10 @@ impl Reader {
         seq: Seq,
     ) -> Result<View<Result<Vec<LinkPreview>, ReadRefusal>>, Error> {
         self.read(|connection| {
-            if let Err(refusal) =
-                rooms::queries::readable_head(connection, Caller::User(user), room)?
-            {
+            if let Err(refusal) = readable_head(connection, Caller::User(user), room)? {
                 return Ok(Err(refusal));
             }
-            Ok(Ok(commands::read(connection, room, seq)?.shown))
+            Ok(Ok(rows::read(connection, room, seq)?.shown))
         })
     }
 
@@ -76,7 +53,7 @@ impl Reader {
             jobs.retain(|job| (job.room, job.seq) == (room.0, seq.0));
             for job in &mut jobs {
                 job.text = lookup::newest_text(connection, room, seq)?.unwrap_or_default();
-                let stored = commands::read(connection, room, seq)?;
+                let stored = rows::read(connection, room, seq)?;
                 let shown = stored.shown.into_iter().map(|preview| preview.url);
                 job.settled = shown.chain(stored.removed).collect();
             }

@@ -13,7 +13,8 @@ use prost::Message as _;
 use proto::v1::{Ids, StoredCalls};
 use rusqlite::{Connection, params};
 
-use crate::features::mentions::parse::{self, Mention, Mentionable, WHOLE_ROOM};
+use crate::features::mentions::parse::{Mention, Mentionable};
+use crate::features::mentions::rows::{self, WHOLE_ROOM};
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, next, to_sql};
@@ -72,8 +73,8 @@ impl Context<'_> {
                 params![to_sql(WHOLE_ROOM), room, message],
             )?;
         let mentioned = self.called_accounts(text, may_call_several, &mut calls)?;
-        parse::delete(self.connection, room, message)?;
-        parse::store(self.connection, room, message, &mentioned)?;
+        rows::delete(self.connection, room, message)?;
+        rows::store(self.connection, room, message, &mentioned)?;
         self.store_calls(room, message, calls)?;
         Ok(mentioned)
     }

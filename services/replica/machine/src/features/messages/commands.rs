@@ -15,11 +15,12 @@ use proto::v1::{
 use rusqlite::params;
 
 use crate::features::mentions::audience::Text;
-use crate::features::mentions::parse::WHOLE_ROOM;
+use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::messages::streams;
 use crate::features::threads::commands::Reply;
 use crate::features::threads::thread_states::ThreadId;
 use crate::features::{audit, link_previews, mentions};
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::fold::same_emoji;
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, next};
@@ -27,8 +28,7 @@ use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
 use crate::permissions::limit_per_person;
-use crate::shared::context::{Answer, Context};
-use crate::storage::event_kind::room_event_kind;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 use crate::storage::{import_runs, lookup};
 use crate::{limits, names};
@@ -129,7 +129,7 @@ impl Context<'_> {
         if may_have_links {
             self.request_link_previews(author, room, seq, seq)?;
         }
-        mentions::parse::store(self.connection, room, seq, &mentioned)?;
+        mentions::rows::store(self.connection, room, seq, &mentioned)?;
         if is_threaded {
             let reply = Reply {
                 seq,
@@ -305,7 +305,7 @@ impl Context<'_> {
         let (room, seq) = (target.room, target.seq);
         self.delete_files_of(room, seq)?;
         self.delete_link_previews(room, seq)?;
-        mentions::parse::delete(self.connection, room, seq)?;
+        mentions::rows::delete(self.connection, room, seq)?;
         self.remove_from_thread(room, seq)?;
         self.connection.run(
             "DELETE FROM reactions WHERE room = ?1 AND seq = ?2",
@@ -558,13 +558,6 @@ impl Context<'_> {
         )?;
         Ok(pinned.flatten().is_some())
     }
-
-    pub(crate) fn is_message(&self, room: RoomId, seq: Seq) -> rusqlite::Result<bool> {
-        self.connection.exists(
-            "SELECT 1 FROM events WHERE room = ?1 AND seq = ?2 AND kind = ?3",
-            params![room, seq, room_event_kind::MESSAGE],
-        )
-    }
 }
 
 /// Refuses texts that are blank or too long.
@@ -576,17 +569,4 @@ pub(crate) fn require_text(body: &str) -> Result<(), CommandError> {
         return Err(CommandRefusal::MessageBlank.into());
     }
     Ok(())
-}
-
-/// Accepts short texts without letters. Which of them are emoji is decided by the page, whose
-/// tables are newer than those of a state machine.
-pub(crate) fn require_emoji(emoji: &str) -> Result<(), CommandError> {
-    let is_sign = |c: char| !c.is_ascii_alphabetic() && !c.is_control() && !c.is_whitespace();
-    let is_emoji =
-        emoji.len() <= limits::EMOJI_BYTES_MAX && emoji.chars().all(is_sign) && !emoji.is_ascii();
-    if is_emoji {
-        Ok(())
-    } else {
-        Err(CommandRefusal::EmojiInvalid.into())
-    }
 }

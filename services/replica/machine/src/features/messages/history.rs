@@ -9,12 +9,12 @@ use proto::v1::{RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
 use crate::features::messages::message_states;
-use crate::features::rooms;
 use crate::features::threads::thread_states;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
 use crate::model::ids::{RoomId, Seq, from_sql};
 use crate::model::refusal::ReadRefusal;
+use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
 use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
@@ -47,7 +47,7 @@ impl Reader {
         limit: usize,
     ) -> Result<View<Result<History, ReadRefusal>>, Error> {
         self.read(|connection| {
-            let head = match rooms::queries::readable_head(connection, caller, room)? {
+            let head = match readable_head(connection, caller, room)? {
                 Ok(head) => head,
                 Err(refusal) => return Ok(Err(refusal)),
             };

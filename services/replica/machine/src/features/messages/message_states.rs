@@ -7,13 +7,14 @@
 use proto::v1::{ListMessagesResponse, MessageState, Reaction, Reactor, RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
-use crate::features::threads::thread_states;
-use crate::features::{link_previews, mentions, rooms};
+use crate::features::threads::thread_states::{ThreadId, add_following};
+use crate::features::{link_previews, mentions};
 use crate::limits;
 use crate::model::error::{Error, StorageError};
 use crate::model::fold::same_emoji;
 use crate::model::ids::{RoomId, Seq, from_sql, to_sql};
 use crate::model::refusal::ReadRefusal;
+use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
@@ -45,12 +46,12 @@ impl Reader {
         limit: usize,
     ) -> Result<View<Result<Option<ListMessagesResponse>, ReadRefusal>>, Error> {
         self.read(|connection| {
-            if let Err(refusal) = rooms::queries::readable_head(connection, caller, room)? {
+            if let Err(refusal) = readable_head(connection, caller, room)? {
                 return Ok(Err(refusal));
             }
             let limit = limit.min(limits::HISTORY_EVENTS_MAX);
             let mut page = related(connection, room, which, limit)?;
-            thread_states::add_to_replies(connection, caller, room, which, page.as_mut())?;
+            add_to_replies(connection, caller, room, which, page.as_mut())?;
             Ok(Ok(page))
         })
     }
@@ -64,7 +65,7 @@ pub(crate) fn add_mentions(
     let (room, seq) = (event.room, event.seq);
     match &mut event.kind {
         Some(room_event::Kind::Message(message)) if message.body.contains('@') => {
-            message.mentions = mentions::parse::of_message(connection, room, seq)?;
+            message.mentions = mentions::rows::of_message(connection, room, seq)?;
         }
         Some(room_event::Kind::Edited(edited)) if edited.body.contains('@') => {
             let newest: Option<Option<i64>> = connection.find_value(
@@ -72,7 +73,7 @@ pub(crate) fn add_mentions(
                 params![to_sql(room), to_sql(edited.target)],
             )?;
             if newest.flatten() == Some(to_sql(seq)) {
-                edited.mentions = mentions::parse::of_message(connection, room, edited.target)?;
+                edited.mentions = mentions::rows::of_message(connection, room, edited.target)?;
             }
         }
         _ => {}
@@ -101,7 +102,7 @@ pub(crate) fn add_current_state(
             pinned_seq: pinned.map_or(0, from_sql),
             replies: from_sql(replies),
             reactions: reactions(connection, room, seq)?,
-            link_previews: link_previews::commands::read(connection, room, seq)?.shown,
+            link_previews: link_previews::rows::read(connection, room, seq)?.shown,
             ..MessageState::default()
         };
         if let Some(edit) = edit.map(from_sql) {
@@ -265,3 +266,18 @@ const _: () = assert!(
     room_event_kind::MESSAGE == 1 && room_event_kind::EDITED == 70,
     "as the queries above have it"
 );
+
+/// Adds the caller's view of the thread to a page of its replies.
+pub(crate) fn add_to_replies(
+    connection: &Connection,
+    caller: Caller,
+    room: RoomId,
+    which: Related,
+    page: Option<&mut ListMessagesResponse>,
+) -> Result<(), StorageError> {
+    if let (Caller::User(user), Related::Replies(thread, _), Some(page)) = (caller, which, page) {
+        page.thread = ThreadId { room, thread }.state(connection, user)?;
+        add_following(connection, caller, &mut page.events)?;
+    }
+    Ok(())
+}

@@ -7,9 +7,10 @@ use proto::v1::list_messages_request::Which;
 use crate::features::messages::history::HistoryRange;
 use crate::features::messages::message_states::Related;
 use crate::limits::HISTORY_EVENTS_MAX;
+use crate::model::error::QueryError;
 use crate::model::ids::{RoomId, Seq};
-use crate::query::{QueryError, optional, page_limit};
 use crate::shared::reader::{Caller, Reader};
+use crate::shared::validation::{optional, page_limit};
 
 /// Events in one page for a user. A gateway may request [`HISTORY_EVENTS_MAX`].
 const HISTORY_EVENTS_USER_MAX: usize = 200;

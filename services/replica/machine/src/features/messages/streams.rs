@@ -10,10 +10,11 @@ use proto::v1::{EditMessage, Stream, WriteStream};
 use rusqlite::{Connection, params};
 
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId};
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 

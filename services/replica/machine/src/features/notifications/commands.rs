@@ -13,12 +13,14 @@ use proto::v1::{
 use rusqlite::params;
 
 use crate::features::sessions::commands::require_token_hash;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::{Rule, Rules};
 use crate::search::keywords::{has_emoji, index_word};
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
@@ -161,14 +163,6 @@ impl Context<'_> {
             ],
         )?;
         Ok(Answer::done())
-    }
-}
-
-/// Gateways send these commands themselves, for no user.
-pub(crate) fn require_gateway(author: UserId) -> Result<(), CommandRefusal> {
-    match author {
-        UserId(0) => Ok(()),
-        _ => Err(CommandRefusal::PushInvalid),
     }
 }
 

@@ -7,12 +7,13 @@ use proto::v1::{AuditAction, AuditRecord, ClaimMail, MailProgress, SetMailAddres
 use rusqlite::params;
 
 use crate::features::credentials::addresses;
-use crate::features::notifications::commands::require_gateway;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {

@@ -5,7 +5,7 @@ use proto::v1::{ListMailAddressesRequest, MailAddress};
 use rusqlite::Connection;
 
 use crate::features::mentions::audience::Audiences;
-use crate::features::mentions::parse::WHOLE_ROOM;
+use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::threads::thread_states::with_news;
 use crate::limits;
 use crate::model::error::{Error, StorageError};

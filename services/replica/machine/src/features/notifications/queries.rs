@@ -25,9 +25,8 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
-use crate::features::accounts::queries::latest_time;
 use crate::features::mentions::audience::Audiences;
-use crate::features::mentions::parse::WHOLE_ROOM;
+use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::notifications::mail_queries;
 use crate::features::read_markers;
 use crate::features::rooms::room_settings;
@@ -39,7 +38,7 @@ use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating
 use crate::model::room_kind;
 use crate::permissions::programs::is_program;
 use crate::search::keywords::Terms;
-use crate::shared::reader::{Reader, View};
+use crate::shared::reader::{Reader, View, latest_time};
 use crate::storage::event_kind::user_event_kind;
 use crate::storage::sql::Sql as _;
 use crate::storage::{encoded, lookup};

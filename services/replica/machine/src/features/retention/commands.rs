@@ -10,81 +10,16 @@ use proto::v1::{AuditAction, AuditRecord, DeletedEvent, ExpireMessages, SetReten
 use rusqlite::{Connection, params};
 
 use crate::features::messages::commands::Target;
-use crate::features::notifications::commands::require_gateway;
+use crate::features::retention::rows::{self, RoomRule};
 use crate::features::settings;
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, Seq, UserId, from_sql};
+use crate::model::ids::{RoomId, UserId};
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
-use crate::storage::import_runs;
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
-
-const DAY_MS: u64 = 24 * 60 * 60 * 1000;
-
-/// What a room has set for itself.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-pub(crate) struct RoomRule {
-    /// 0: as the team.
-    pub(crate) days: u32,
-    pub(crate) hold: bool,
-}
-
-impl RoomRule {
-    pub(crate) fn of(connection: &Connection, room: RoomId) -> rusqlite::Result<Self> {
-        let query = "SELECT days, hold FROM room_retention WHERE room = ?1";
-        let found = connection.find_row(query, [room], |row| {
-            Ok(Self {
-                days: row.get(0)?,
-                hold: row.get(1)?,
-            })
-        })?;
-        Ok(found.unwrap_or_default())
-    }
-
-    /// Messages before this time are due; 0: none is.
-    pub(crate) fn due_before_ms(self, team_days: u32, now_ms: u64) -> u64 {
-        match if self.days == 0 { team_days } else { self.days } {
-            days if days == 0 || self.hold => 0,
-            days => now_ms.saturating_sub(u64::from(days) * DAY_MS),
-        }
-    }
-}
-
-/// The first messages before this time that are not deleted, with their authors, by `seq`.
-///
-/// Times rise within an imported run, and between two runs. So each of these stretches is read only up to
-/// its first message that is not due.
-pub(crate) fn due(
-    connection: &Connection,
-    room: RoomId,
-    before_ms: u64,
-    limit: usize,
-) -> rusqlite::Result<Vec<(Seq, UserId)>> {
-    let mut due = Vec::new();
-    if before_ms == 0 {
-        return Ok(due);
-    }
-    let mut statement = connection.prepare_cached(
-        "SELECT seq, author, ts FROM events INDEXED BY messages_by_room
-         WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq",
-    )?;
-    let mut next = Some(Seq(0));
-    while let Some(above) = next.take() {
-        let mut messages = statement.query(params![room, above])?;
-        while due.len() < limit
-            && let Some(row) = messages.next()?
-        {
-            let seq = Seq(from_sql(row.get(0)?));
-            if from_sql(row.get(2)?) >= before_ms {
-                next = import_runs::ordered_until(connection, room, seq)?;
-                break;
-            }
-            due.push((seq, UserId(from_sql(row.get(1)?))));
-        }
-    }
-    Ok(due)
-}
 
 /// The messages that one step deletes.
 #[derive(Default)]
@@ -124,9 +59,9 @@ impl Context<'_> {
         }
         self.require_role(author, None)?;
         if room == 0 {
-            let mut settings = settings::commands::read(self.connection)?;
+            let mut settings = settings::rows::read(self.connection)?;
             settings.retention_days = days;
-            settings::commands::write(self.connection, &settings)?;
+            settings::rows::write(self.connection, &settings)?;
         } else {
             let room = self.visible_room(author, room)?;
             if room == RoomId::CLUSTER {
@@ -175,7 +110,7 @@ impl Context<'_> {
             return Ok(answer(has_work));
         }
         let (before_ms, mut portion) = (self.due_before_ms(room)?, Portion::default());
-        for (seq, author) in due(
+        for (seq, author) in rows::due(
             self.connection,
             room,
             before_ms,
@@ -193,7 +128,7 @@ impl Context<'_> {
 
     /// As [`RoomRule::due_before_ms`], at the time of this entry.
     pub(crate) fn due_before_ms(&self, room: RoomId) -> Result<u64, StorageError> {
-        let team_days = settings::commands::read(self.connection)?.retention_days;
+        let team_days = settings::rows::read(self.connection)?.retention_days;
         Ok(RoomRule::of(self.connection, room)?.due_before_ms(team_days, self.timestamp.0))
     }
 

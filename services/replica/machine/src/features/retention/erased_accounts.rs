@@ -6,14 +6,16 @@
 use proto::v1::{AuditAction, DeleteFile, EraseAccount, ProfileChanged, user_event};
 use rusqlite::{Connection, params};
 
+use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::audit;
-use crate::features::transfer::commands::Imported;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{FileId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::names::{self, Name, free};
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
+use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
 
 /// The rows that belong to one account alone, in an order in which each statement still finds what it
@@ -44,25 +46,6 @@ const PERSONAL_ROWS: [&str; 20] = [
      WHERE user = ?1 AND user_group IN (SELECT id FROM user_groups WHERE name_folded > '')",
     "UPDATE accounts SET password = '', password_slot = 0, profile = x'' WHERE id = ?1",
 ];
-
-/// How much of an account is erased.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Erased {
-    Nothing,
-    Account,
-    AccountAndMessages,
-}
-
-impl Erased {
-    pub(crate) fn of(connection: &Connection, user: UserId) -> rusqlite::Result<Self> {
-        let query = "SELECT messages FROM erased_accounts WHERE user = ?1";
-        Ok(match connection.find_value(query, [user])? {
-            None => Self::Nothing,
-            Some(false) => Self::Account,
-            Some(true) => Self::AccountAndMessages,
-        })
-    }
-}
 
 /// Whether `ExpireMessages` has steps left for an erased account.
 pub(crate) fn are_unfinished(connection: &Connection) -> rusqlite::Result<bool> {
@@ -105,13 +88,6 @@ impl Context<'_> {
         }
         self.record(author, AuditAction::AccountErased, audit::about(user))?;
         Ok(Answer::done())
-    }
-
-    pub(crate) fn require_not_erased(&self, user: UserId) -> Result<(), CommandError> {
-        match Erased::of(self.connection, user)? {
-            Erased::Nothing => Ok(()),
-            _ => Err(CommandRefusal::AccountErased.into()),
-        }
     }
 
     fn erase_identity(

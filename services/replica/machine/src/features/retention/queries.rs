@@ -3,8 +3,8 @@
 use proto::v1::{GetRetentionRequest, GetRetentionResponse, RoomRetention};
 use rusqlite::{Connection, params};
 
-use crate::features::retention::commands::{RoomRule, due};
 use crate::features::retention::erased_accounts;
+use crate::features::retention::rows::{RoomRule, due};
 use crate::features::settings;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
@@ -42,7 +42,7 @@ fn is_on(connection: &Connection, team_days: u32) -> rusqlite::Result<bool> {
 }
 
 fn due_rooms(connection: &Connection, now_ms: u64) -> Result<GetRetentionResponse, StorageError> {
-    let days = settings::commands::read(connection)?.retention_days;
+    let days = settings::rows::read(connection)?.retention_days;
     let mut found = GetRetentionResponse {
         is_on: is_on(connection, days)?,
         ..GetRetentionResponse::default()
@@ -72,7 +72,7 @@ fn counted(
     let mut found = GetRetentionResponse {
         days: match request.preview {
             Some(change) if change.room == 0 => change.days,
-            _ => settings::commands::read(connection)?.retention_days,
+            _ => settings::rows::read(connection)?.retention_days,
         },
         ..GetRetentionResponse::default()
     };

@@ -10,14 +10,15 @@ use proto::v1::{room_event, user_event};
 use rusqlite::params;
 
 use crate::features::messages::commands::Target;
-use crate::features::retention::commands::{Portion, RoomRule};
-use crate::features::transfer::commands::Imported;
+use crate::features::retention::commands::Portion;
+use crate::features::retention::rows::RoomRule;
 use crate::limits;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::room_kind;
 use crate::shared::context::Context;
 use crate::storage::event_rows;
+use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
 
 /// What one step has found among the events.

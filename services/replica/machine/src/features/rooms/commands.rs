@@ -6,11 +6,12 @@ use proto::v1::{
 };
 use rusqlite::params;
 
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, next, to_sql};
 use crate::model::room_kind;
 use crate::names;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 /// Ids below the one of the cluster room, which is not counted.

@@ -8,12 +8,13 @@ use std::collections::BTreeSet;
 use proto::v1::OpenDirectRoom;
 
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId, from_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
 use crate::names::Name;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {

@@ -10,12 +10,13 @@ use proto::v1::{
 };
 use rusqlite::params;
 
-use crate::features::{audit, cluster};
+use crate::features::audit;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{RoomId, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
@@ -156,7 +157,7 @@ impl Context<'_> {
         name: &names::Name,
         room: RoomId,
     ) -> Result<(), CommandError> {
-        let is_reserved = name.folded == cluster::events::ROOM_NAME && self.has_cluster_room()?;
+        let is_reserved = name.folded == room_kind::CLUSTER_NAME && self.has_cluster_room()?;
         let is_taken = self.connection.exists(
             "SELECT 1 FROM rooms WHERE name_folded = ?1 AND id <> ?2",
             params![name.folded, room],

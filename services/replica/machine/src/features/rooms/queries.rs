@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 
 use proto::v1::{Member, RoomSummary};
-use rusqlite::{Connection, params};
+use rusqlite::params;
 
 use crate::limits;
-use crate::model::error::{Error, StorageError};
-use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::model::error::Error;
+use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::ReadRefusal;
 use crate::model::room_kind;
-use crate::permissions::{ALL_ACCOUNTS, Read, known_accounts, may_read_room, reader_role};
+use crate::permissions::{ALL_ACCOUNTS, Read, known_accounts, reader_role};
+use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
 use crate::storage::sql::Sql as _;
 
@@ -90,44 +91,4 @@ impl Reader {
             Ok(Ok(members))
         })
     }
-}
-
-/// The highest `seq` in the room, if the room exists.
-pub(crate) fn head(connection: &Connection, room: RoomId) -> rusqlite::Result<Option<Seq>> {
-    connection.find_row("SELECT head FROM rooms WHERE id = ?1", [room], |row| {
-        Ok(Seq(from_sql(row.get(0)?)))
-    })
-}
-
-/// The same, if the caller may read the room.
-pub(crate) fn readable_head(
-    connection: &Connection,
-    caller: Caller,
-    room: RoomId,
-) -> Result<Result<Seq, ReadRefusal>, StorageError> {
-    let role = match caller {
-        Caller::Gateway => None,
-        Caller::User(user) => match reader_role(connection, user, Read::Room)? {
-            Some(role) => Some((user, role)),
-            None => return Ok(Err(ReadRefusal::NoSuchRoom)),
-        },
-    };
-    let head = head(connection, room)?;
-    if room == RoomId::CLUSTER {
-        // It exists for all accounts, even before its first event.
-        return Ok(Ok(head.unwrap_or_default()));
-    }
-    let Some(head) = head else {
-        return Ok(Err(ReadRefusal::NoSuchRoom));
-    };
-    let Some((user, role)) = role else {
-        return Ok(Ok(head));
-    };
-    let (kind, is_member) = connection.row(
-        "SELECT kind, EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = ?2)
-         FROM rooms WHERE id = ?1",
-        params![room, user],
-        |row| Ok((row.get(0)?, row.get(1)?)),
-    )?;
-    Ok(may_read_room(role, kind, is_member).map(|()| head))
 }

@@ -6,11 +6,13 @@
 use proto::v1::{JoinedRoom, NotificationLevel, RoomWishes, SetRoomWishes, user_event};
 use rusqlite::{Connection, params};
 
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
+use crate::storage::event_rows::level_of;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
@@ -83,12 +85,6 @@ pub(crate) fn stored(
         favourite == 1,
         from_sql(muted_until_ms),
     ))
-}
-
-/// Only known levels are stored.
-pub(crate) fn level_of(number: u64) -> NotificationLevel {
-    let level = i32::try_from(number).ok().map(NotificationLevel::try_from);
-    level.and_then(Result::ok).unwrap_or_default()
 }
 
 /// Adds the user's settings to a room in the list of the user's rooms.

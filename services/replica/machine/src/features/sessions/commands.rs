@@ -1,45 +1,20 @@
 //! Sessions: who is signed in, on which devices.
 //!
-//! Must hold: a session begins only with the password that a gateway verified for it, if the
-//! account has one. revocation.rs deletes sessions. Tests: tests/suite/features/accounts.rs.
+//! revocation.rs deletes sessions. Tests: tests/suite/features/accounts.rs.
 
-use proto::v1::{AuditAction, AuditRecord, CreateSession, RevokeSession};
+use proto::v1::RevokeSession;
 use rusqlite::params;
 
-use crate::features::sessions::terms::Strength;
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
-    /// Creates a session. A gateway has verified the author's password.
-    pub(crate) fn sign_in(
-        &mut self,
-        author: UserId,
-        command: &CreateSession,
-    ) -> Result<Answer, CommandError> {
-        require_token_hash(&command.token_hash)?;
-        require_device(&command.device)?;
-        self.require_no_program(author)?;
-        let account = self.known_account(author)?;
-        if account.password_slot == 0 || account.password_slot != command.password_slot {
-            return Err(CommandRefusal::PasswordChanged.into());
-        }
-        self.require_password_suffices(author)?;
-        if self.session_owner(&command.token_hash)?.is_some() {
-            return Err(CommandRefusal::TokenHashUsed.into());
-        }
-        self.end_oldest_session(author)?;
-        self.create_session(&command.token_hash, author, &command.device)?;
-        self.begin_terms(&command.token_hash, Strength::OneFactor)?;
-        self.record(author, AuditAction::SignedIn, AuditRecord::default())?;
-        Ok(Answer::done())
-    }
-
     /// Revoking a session that does not exist succeeds, too.
     pub(crate) fn revoke_session(
         &mut self,

@@ -8,8 +8,8 @@
 use proto::v1::user_event;
 use rusqlite::{Connection, params};
 
+use crate::features::credentials::password_links;
 use crate::features::sessions::terms;
-use crate::features::sign_in::password_links;
 use crate::model::error::StorageError;
 use crate::model::ids::{UserId, to_sql};
 use crate::model::rules::{Rule, Rules};

@@ -6,16 +6,18 @@
 use proto::v1::{SessionTerms, SignInPolicy};
 use rusqlite::{Connection, params};
 
-use crate::features::notifications::commands::require_gateway;
+use crate::features::credentials::{factors, identities};
 use crate::features::sessions::revocation::Accounts;
-use crate::features::sign_in::{factors, identities, policy};
+use crate::features::settings::rows::policy;
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 /// What a session has proved. The numbers are stored.

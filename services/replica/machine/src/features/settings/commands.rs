@@ -2,54 +2,16 @@
 //! the default rooms and the address for calls, which admins change, too. Tests:
 //! tests/suite/features/settings.rs.
 
-use prost::Message as _;
-use proto::v1::{AuditAction, AuditRecord, ChangeTeam, SetSignUpMode, SignUpMode, TeamSettings};
-use rusqlite::Connection;
+use proto::v1::{AuditAction, AuditRecord, ChangeTeam, SetSignUpMode, TeamSettings};
 
-use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, to_sql};
+use crate::features::settings::rows::{self, is_known, is_open_to_newcomers};
+use crate::model::applied::Answer;
+use crate::model::error::CommandError;
+use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
-use crate::model::room_kind;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
-use crate::storage::encoded;
-use crate::storage::sql::Sql as _;
+use crate::shared::context::Context;
 use crate::{limits, names};
-
-pub(crate) fn read(connection: &Connection) -> Result<TeamSettings, StorageError> {
-    let stored = encoded::read(connection, "SELECT settings FROM settings WHERE id = 1", [])?;
-    let settings = stored.unwrap_or_else(|| TeamSettings {
-        sign_up: SignUpMode::Open.into(),
-        ..TeamSettings::default()
-    });
-    // Damage must not open the sign-up.
-    if !is_known(settings.sign_up) {
-        let number = settings.sign_up;
-        return Err(StorageError::Damaged(format!(
-            "unknown sign-up mode {number}"
-        )));
-    }
-    Ok(settings)
-}
-
-pub(crate) fn write(connection: &Connection, settings: &TeamSettings) -> rusqlite::Result<()> {
-    connection.run(
-        "INSERT OR REPLACE INTO settings (id, settings) VALUES (1, ?1)",
-        [settings.encode_to_vec()],
-    )
-}
-
-/// Whether the room is public and not archived.
-pub(crate) fn is_open_to_newcomers(connection: &Connection, room: u64) -> rusqlite::Result<bool> {
-    connection.exists(
-        "SELECT 1 FROM rooms WHERE id = ?1 AND kind = ?2 AND archived = 0",
-        [to_sql(room), room_kind::PUBLIC],
-    )
-}
-
-fn is_known(mode: i32) -> bool {
-    SignUpMode::try_from(mode).is_ok_and(|mode| mode != SignUpMode::Unspecified)
-}
 
 impl Context<'_> {
     pub(crate) fn change_settings(
@@ -57,7 +19,7 @@ impl Context<'_> {
         author: UserId,
         command: &SetSignUpMode,
     ) -> Result<Answer, CommandError> {
-        let mut settings = read(self.connection)?;
+        let mut settings = rows::read(self.connection)?;
         let mut is_empty = true;
         if let Some(team) = &command.team
             && self.rules.has(Rule::TEAM_NAME)
@@ -80,7 +42,7 @@ impl Context<'_> {
         command: ChangeTeam,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
-        let mut settings = read(self.connection)?;
+        let mut settings = rows::read(self.connection)?;
         if let Some(rooms) = command.default_rooms {
             settings.default_rooms = self.default_rooms(rooms.ids)?;
         }
@@ -110,7 +72,7 @@ impl Context<'_> {
         author: UserId,
         settings: &TeamSettings,
     ) -> Result<Answer, CommandError> {
-        write(self.connection, settings)?;
+        rows::write(self.connection, settings)?;
         self.record(author, AuditAction::SettingsChanged, AuditRecord::default())?;
         Ok(Answer::done())
     }

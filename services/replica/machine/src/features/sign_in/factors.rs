@@ -3,26 +3,21 @@
 //! Must hold: recovery codes exist only beside a factor. No one removes a factor that the team
 //! requires, or their own last way in.
 
-use prost::Message as _;
 use proto::v1::change_own_sign_in::Change;
 use proto::v1::{AuditAction, AuditRecord, ChangeOwnSignIn, Factors, Passkey, Role, SignInMethod};
-use rusqlite::{Connection, params};
 
+use crate::features::credentials::{factors, identities};
 use crate::features::sessions::terms::Strength;
-use crate::features::sign_in::{identities, is_line, policy, providers};
+use crate::features::settings::rows::policy;
+use crate::features::sign_in::providers;
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
-use crate::storage::encoded;
-use crate::storage::sql::Sql as _;
-
-pub(crate) fn of(connection: &Connection, user: UserId) -> Result<Factors, StorageError> {
-    let query = "SELECT factors FROM second_factors WHERE user = ?1";
-    Ok(encoded::read(connection, query, [user])?.unwrap_or_default())
-}
+use crate::shared::context::Context;
+use crate::shared::validation::is_line;
 
 impl Context<'_> {
     pub(crate) fn change_own_sign_in(
@@ -32,7 +27,7 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         self.require_no_program(author)?;
         self.require_confirmed(author, &command.session)?;
-        let before = of(self.connection, author)?;
+        let before = factors::of(self.connection, author)?;
         let mut factors = before.clone();
         let (action, method) = match command.change.ok_or(CommandRefusal::FactorInvalid)? {
             Change::UnlinkProvider(provider) => return self.unlink_own(author, provider, &before),
@@ -98,19 +93,6 @@ impl Context<'_> {
         };
         self.record(author, action, record)?;
         Ok(Answer::done())
-    }
-
-    /// Without a factor, the recovery codes and the count of failures go as well.
-    pub(super) fn store_factors(&self, user: UserId, factors: &Factors) -> rusqlite::Result<()> {
-        if !factors.has_any() {
-            return self
-                .connection
-                .run("DELETE FROM second_factors WHERE user = ?1", [user]);
-        }
-        self.connection.run(
-            "INSERT OR REPLACE INTO second_factors (user, factors) VALUES (?1, ?2)",
-            params![user, factors.encode_to_vec()],
-        )
     }
 
     fn unlink_own(

@@ -11,67 +11,23 @@ use proto::v1::{
     AccountCreated, ApplyIdentity, AuditAction, AuditRecord, Grants, Identity, Provider,
     TeamChanges, outcome,
 };
-use rusqlite::{Connection, Row, params};
+use rusqlite::params;
 
-use crate::features::credentials::addresses;
-use crate::features::notifications::commands::require_gateway;
+use crate::features::credentials::{addresses, identities};
 use crate::features::sign_in::providers::mappable_role;
-use crate::features::sign_in::{NO_ONE, at_provider, offboarding, providers};
+use crate::features::sign_in::{at_provider, offboarding, providers};
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, from_sql, to_sql};
+use crate::model::ids::{NO_ONE, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
 use crate::names::free;
 use crate::permissions::programs::is_program;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
-
-/// From the columns `provider, subject, user, address, absent`.
-pub(crate) fn from_row(row: &Row<'_>) -> rusqlite::Result<Identity> {
-    Ok(Identity {
-        provider: from_sql(row.get(0)?),
-        subject: row.get(1)?,
-        user: from_sql(row.get(2)?),
-        address: row.get(3)?,
-        is_absent: row.get(4)?,
-        state: None,
-    })
-}
-
-/// By provider.
-pub(crate) fn of(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<Identity>> {
-    connection.rows(
-        "SELECT provider, subject, user, address, absent FROM identities
-         WHERE user = ?1 ORDER BY provider",
-        [user],
-        from_row,
-    )
-}
-
-pub(super) fn find(
-    connection: &Connection,
-    provider: u64,
-    subject: &str,
-) -> rusqlite::Result<Option<Identity>> {
-    connection.find_row(
-        "SELECT provider, subject, user, address, absent FROM identities
-         WHERE provider = ?1 AND subject = ?2",
-        params![to_sql(provider), subject],
-        from_row,
-    )
-}
-
-pub(super) fn find_for(
-    connection: &Connection,
-    provider: u64,
-    user: UserId,
-) -> rusqlite::Result<Option<Identity>> {
-    Ok(of(connection, user)?
-        .into_iter()
-        .find(|one| one.provider == provider))
-}
 
 impl Context<'_> {
     pub(crate) fn apply_identity(
@@ -93,7 +49,7 @@ impl Context<'_> {
             _ => require_gateway(author)?,
         }
         let provider = self.unchanged_provider(command.provider, command.version)?;
-        let known = find(self.connection, provider.id, &command.subject)?;
+        let known = identities::find(self.connection, provider.id, &command.subject)?;
         let is_new = known.is_none();
         let identity = match (occasion, known) {
             (Occasion::Link, Some(known)) if known.user != author.0 => {
@@ -125,7 +81,7 @@ impl Context<'_> {
         for holder in addresses::holders(self.connection, &command.address, false)? {
             // Another subject at the same provider is another person (OpenID Connect Core, section 5.7).
             if !self.rules.has(Rule::MANAGED_IDENTITIES)
-                || find_for(self.connection, provider.id, holder)?.is_none()
+                || identities::find_for(self.connection, provider.id, holder)?.is_none()
             {
                 holders.push(holder);
             }
@@ -135,7 +91,8 @@ impl Context<'_> {
             [holder] => {
                 let account = self.known_account(holder)?;
                 let (is_active, is_owner) = (account.active, account.role == Role::Owner);
-                let is_linked = find_for(self.connection, provider.id, holder)?.is_some();
+                let is_linked =
+                    identities::find_for(self.connection, provider.id, holder)?.is_some();
                 // A release let programs have an address.
                 let is_linkable = !is_owner && !is_linked && !is_program(self.connection, holder)?;
                 return match (is_active, provider.links_by_address && is_linkable) {
@@ -174,7 +131,7 @@ impl Context<'_> {
         provider: &Provider,
         command: &ApplyIdentity,
     ) -> Result<Identity, CommandError> {
-        if find_for(self.connection, provider.id, user)?.is_some() {
+        if identities::find_for(self.connection, provider.id, user)?.is_some() {
             return Err(CommandRefusal::IdentityTaken.into());
         }
         self.connection.run(
@@ -202,7 +159,7 @@ impl Context<'_> {
         provider: u64,
         about: AuditRecord,
     ) -> Result<(), StorageError> {
-        if find_for(self.connection, provider, user)?.is_none() {
+        if identities::find_for(self.connection, provider, user)?.is_none() {
             return Ok(());
         }
         self.connection.run(

@@ -6,11 +6,10 @@
 use proto::v1::{AuditAction, AuditRecord, Identity, IdentityState, TeamChanges};
 use rusqlite::params;
 
-use crate::features::credentials::addresses;
+use crate::features::credentials::{addresses, identities};
 use crate::features::sign_in::offboarding::state_of;
-use crate::features::sign_in::{NO_ONE, identities};
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, to_sql};
+use crate::model::ids::{NO_ONE, UserId, to_sql};
 use crate::model::rules::Rule;
 use crate::names::{self, free};
 use crate::shared::context::Context;

@@ -13,15 +13,19 @@ use proto::v1::{
 use rusqlite::{Connection, params};
 use sha2::{Digest as _, Sha256};
 
-use crate::features::notifications::commands::require_gateway;
-use crate::features::sign_in::{NO_ONE, at_provider, identities, policy, providers};
+use crate::features::accounts::profiles::has_other_owner;
+use crate::features::credentials::identities;
+use crate::features::settings::rows::policy;
+use crate::features::sign_in::{at_provider, providers};
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, from_sql, to_sql};
+use crate::model::ids::{NO_ONE, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::model::roles::{Role, has_other_owner};
+use crate::model::roles::Role;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 pub(crate) fn state_of(

@@ -6,67 +6,21 @@
 use proto::v1::{
     AccountCreated, AuditAction, AuditRecord, RequestPasswordLink, UsePasswordLink, outcome,
 };
-use rusqlite::{Connection, params};
+use rusqlite::params;
 
-use crate::features::accounts::profiles::require_new_password;
 use crate::features::audit;
-use crate::features::credentials::addresses;
-use crate::features::notifications::commands::require_gateway;
+use crate::features::credentials::password_links::{Link, Origin};
+use crate::features::credentials::passwords::require_new_password;
+use crate::features::credentials::{addresses, identities, password_links};
 use crate::features::sessions::commands::require_token_hash;
-use crate::features::sign_in::{NO_ONE, identities, policy};
 use crate::limits;
-use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
+use crate::model::applied::Answer;
+use crate::model::error::CommandError;
+use crate::model::ids::{NO_ONE, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::model::roles::Role;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
-
-/// How a link reaches its user. The numbers are stored.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Origin {
-    Mail = 1,
-    /// An admin or an operator hands it over.
-    Helper = 2,
-}
-
-/// A link that is valid.
-pub(crate) struct Link {
-    pub(crate) user: UserId,
-    pub(crate) name: String,
-    is_mailed: bool,
-}
-
-pub(crate) fn find(
-    connection: &Connection,
-    secret_hash: &[u8],
-    now_ms: u64,
-) -> Result<Option<Link>, StorageError> {
-    let found = connection.find_row(
-        "SELECT l.user, a.name, l.origin, a.role, iif(l.created_by = 0, 1, ifnull(c.role, 0))
-         FROM password_links l CROSS JOIN accounts a ON a.id = l.user
-         LEFT JOIN accounts c ON c.id = l.created_by AND c.deactivated_slot = 0
-           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = c.id AND rejected = 1)
-         WHERE l.secret_hash = ?1 AND l.until_ms > ?2 AND a.deactivated_slot = 0",
-        params![secret_hash, to_sql_saturating(now_ms)],
-        |row| {
-            let link = Link {
-                user: UserId(from_sql(row.get(0)?)),
-                name: row.get(1)?,
-                is_mailed: row.get::<_, i64>(2)? == Origin::Mail as i64,
-            };
-            let roles = Role::from_number(row.get(3)?).zip(Role::from_number(row.get(4)?));
-            Ok(roles.map(|roles| (link, roles)))
-        },
-    )?;
-    // An operator, and the mailbox, have the rights of an owner over the account.
-    let Some((link, (role, author_role))) = found.flatten() else {
-        return Ok(None);
-    };
-    let is_valid =
-        author_role.may_manage(role) && policy(connection)?.allows_password(role.to_wire());
-    Ok(is_valid.then_some(link))
-}
 
 impl Context<'_> {
     pub(crate) fn request_password_link(
@@ -139,7 +93,7 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
         require_new_password(&command.password)?;
-        let link = find(self.connection, &command.secret_hash, self.timestamp.0)?;
+        let link = password_links::find(self.connection, &command.secret_hash, self.timestamp.0)?;
         let Link {
             user,
             name,
@@ -156,10 +110,5 @@ impl Context<'_> {
         self.profile_changed(user)?;
         self.record(user, AuditAction::PasswordLinkUsed, AuditRecord::default())?;
         Ok(outcome::Result::AccountCreated(AccountCreated { user: user.0, name }).into())
-    }
-
-    pub(crate) fn delete_password_links(&self, user: UserId) -> rusqlite::Result<()> {
-        self.connection
-            .run("DELETE FROM password_links WHERE user = ?1", [user])
     }
 }

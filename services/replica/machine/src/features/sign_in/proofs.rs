@@ -10,18 +10,20 @@ use proto::v1::{
 };
 use rusqlite::params;
 
-use crate::features::notifications::commands::require_gateway;
+use crate::features::credentials::{factors, identities};
 use crate::features::sessions::commands::{require_device, require_token_hash};
 use crate::features::sessions::terms::Strength;
-use crate::features::sign_in::{
-    NO_ONE, at_provider, factors, identities, is_line, policy, providers,
-};
+use crate::features::settings::rows::policy;
+use crate::features::sign_in::{at_provider, providers};
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, to_sql};
+use crate::model::ids::{NO_ONE, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
+use crate::shared::validation::is_line;
 use crate::storage::sql::Sql as _;
 
 /// A proof that has passed its checks, and is not used up yet.

@@ -8,14 +8,17 @@ use proto::v1::change_sign_in::Change;
 use proto::v1::{AuditAction, AuditRecord, ChangeSignIn, Provider, SecondFactorRule, SignInPolicy};
 use rusqlite::{Connection, params};
 
-use crate::features::sign_in::{NO_ONE, at_provider, is_line, policy};
+use crate::features::settings::rows::policy;
+use crate::features::sign_in::at_provider;
 use crate::features::{groups, settings};
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{UserId, from_sql, to_sql};
+use crate::model::ids::{NO_ONE, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
+use crate::shared::validation::is_line;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
@@ -27,7 +30,7 @@ pub(crate) fn find(connection: &Connection, id: u64) -> Result<Option<Provider>,
         return Ok(None);
     };
     for mapping in std::mem::take(&mut provider.groups) {
-        if groups::commands::exists(connection, mapping.id)? {
+        if groups::rows::exists(connection, mapping.id)? {
             provider.groups.push(mapping);
         }
     }
@@ -89,9 +92,9 @@ impl Context<'_> {
             self.revoke_expired()?;
             self.team_changes.sessions = true;
         }
-        let mut settings = settings::commands::read(self.connection)?;
+        let mut settings = settings::rows::read(self.connection)?;
         settings.sign_in = Some(new);
-        settings::commands::write(self.connection, &settings)?;
+        settings::rows::write(self.connection, &settings)?;
         self.revoke_disallowed(None)?;
         Ok(self.record(
             author,
@@ -105,7 +108,7 @@ impl Context<'_> {
             return Err(CommandRefusal::ProviderInvalid.into());
         }
         for mapping in &new.groups {
-            if !groups::commands::exists(self.connection, mapping.id)? {
+            if !groups::rows::exists(self.connection, mapping.id)? {
                 return Err(CommandRefusal::NoSuchGroup.into());
             }
         }

@@ -2,26 +2,46 @@
 
 use std::collections::BTreeSet;
 
+use proto::v1 as pb;
+use proto::v1::get_credentials_request::Of;
 use proto::v1::{
     AccountSignIn, CheckPasswordLinkResponse, Grants, LinkedAccount, Provider, SignInSummary,
 };
 use rusqlite::{Connection, Row, params};
 
-use crate::features::accounts::queries::latest_time;
-use crate::features::credentials::addresses;
+use crate::features::credentials::{addresses, factors, identities, password_links};
 use crate::features::groups;
-use crate::features::sign_in::{
-    factors, identities, offboarding, password_links, providers, tickets,
-};
-use crate::model::error::{Error, StorageError};
+use crate::features::sign_in::{offboarding, providers, tickets};
+use crate::model::error::{Error, QueryError, StorageError};
 use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::programs::is_program;
 use crate::permissions::{Read, reader_role};
-use crate::shared::reader::{Caller, Reader, View};
+use crate::shared::reader::{Caller, Reader, View, latest_time};
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
+use QueryError::{Invalid, NotFound};
 
-pub(crate) fn of(connection: &Connection, user: UserId) -> Result<AccountSignIn, StorageError> {
+/// How a sign-in names an account.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum AccountKey {
+    /// As the user typed it: a name, or a confirmed address.
+    Name(String),
+    User(UserId),
+}
+
+/// What a sign-in is verified against. Not `Debug`, because it contains the password's hash.
+#[derive(Clone, PartialEq)]
+pub struct Credentials {
+    pub user: UserId,
+    pub name: String,
+    /// A PHC string; empty if no password is set.
+    pub password: String,
+    /// The slot at which the password was set; 0 if none is set.
+    pub password_slot: u64,
+    pub sign_in: AccountSignIn,
+}
+
+pub(super) fn of(connection: &Connection, user: UserId) -> Result<AccountSignIn, StorageError> {
     let (address, language) = addresses::of(connection, user)?;
     let mut identities = identities::of(connection, user)?;
     for identity in &mut identities {
@@ -69,7 +89,7 @@ impl Reader {
             let mappings = providers::find(connection, provider)?.unwrap_or_default().groups;
             let mut members = Vec::new();
             for group in mappings.iter().map(|one| one.id).collect::<BTreeSet<u64>>() {
-                members.push((group, groups::commands::members_of(connection, group)?));
+                members.push((group, groups::rows::members_of(connection, group)?));
             }
             Ok(connection.rows(
                 "SELECT i.provider, i.subject, i.user, i.address, i.absent, a.deactivated_slot = 0, a.role
@@ -153,6 +173,54 @@ impl Reader {
                 .map_or(Ok(None), |row| summary(connection, row))
         })
     }
+
+    /// `None` if the account does not exist, is deactivated, or was made for a program.
+    pub fn credentials(&mut self, key: &AccountKey) -> Result<View<Option<Credentials>>, Error> {
+        let columns = "SELECT a.id, a.name, a.password, a.password_slot
+             FROM accounts a
+             WHERE a.deactivated_slot = 0";
+        let credentials = |row: &Row<'_>| {
+            Ok(Credentials {
+                user: UserId(from_sql(row.get(0)?)),
+                name: row.get(1)?,
+                password: row.get(2)?,
+                password_slot: from_sql(row.get(3)?),
+                sign_in: AccountSignIn::default(),
+            })
+        };
+        self.read(|connection| {
+            // An address comes first, or anyone could take it as a name and lock its owner out.
+            let by_address = match key {
+                AccountKey::Name(typed) => {
+                    match addresses::holders(connection, typed.trim(), true)?[..] {
+                        [user] => Some(AccountKey::User(user)),
+                        _ => None,
+                    }
+                }
+                AccountKey::User(_) => None,
+            };
+            let found: Option<Credentials> = match by_address.as_ref().unwrap_or(key) {
+                AccountKey::Name(name) => connection.find_row(
+                    &format!(
+                        "{columns} AND a.name_folded IN (?1, ?2) ORDER BY a.name_folded = ?1 DESC"
+                    ),
+                    names::keys(name),
+                    credentials,
+                )?,
+                AccountKey::User(user) => {
+                    connection.find_row(&format!("{columns} AND a.id = ?1"), [user], credentials)?
+                }
+            };
+            match found {
+                Some(found) if is_program(connection, found.user)? => Ok(None),
+                Some(found) => Ok(Some(Credentials {
+                    sign_in: of(connection, found.user)?,
+                    ..found
+                })),
+                None => Ok(None),
+            }
+        })
+    }
 }
 
 /// From the columns: id, name, whether it is active, whether it has a password. `None` for a program.
@@ -177,4 +245,27 @@ fn summary(connection: &Connection, row: &Row<'_>) -> Result<Option<SignInSummar
             .any(|one| one.is_rejected),
         address: sign_in.address,
     }))
+}
+
+pub(crate) fn credentials(
+    reader: &mut Reader,
+    request: pb::GetCredentialsRequest,
+) -> Result<pb::GetCredentialsResponse, QueryError> {
+    let key = match request.of {
+        Some(Of::Name(name)) => AccountKey::Name(name),
+        Some(Of::User(user)) => AccountKey::User(UserId(user)),
+        None => {
+            return Err(Invalid(
+                "the `of` field is missing: specify a name or a user".to_owned(),
+            ));
+        }
+    };
+    let credentials = reader.credentials(&key)?.value.ok_or(NotFound("person"))?;
+    Ok(pb::GetCredentialsResponse {
+        user: credentials.user.0,
+        name: credentials.name,
+        password: credentials.password,
+        password_slot: credentials.password_slot,
+        sign_in: Some(credentials.sign_in),
+    })
 }

@@ -7,13 +7,14 @@ use proto::v1::restore_access::Change;
 use proto::v1::{AuditAction, AuditRecord, Factors, RestoreAccess};
 
 use crate::features::audit;
-use crate::features::sign_in::password_links::Origin;
-use crate::features::sign_in::{NO_ONE, factors};
+use crate::features::credentials::factors;
+use crate::features::credentials::password_links::Origin;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
-use crate::model::ids::UserId;
+use crate::model::ids::{NO_ONE, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 
 impl Context<'_> {
     /// The author 0 is an operator, whose certificate the leader has checked.

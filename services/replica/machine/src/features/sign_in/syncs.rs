@@ -4,13 +4,14 @@
 
 use proto::v1::{AuditAction, AuditRecord, FinishComparison, Provider, RequestSync};
 
-use crate::features::notifications::commands::require_gateway;
-use crate::features::sign_in::{NO_ONE, at_provider, providers};
+use crate::features::sign_in::{at_provider, providers};
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
-use crate::model::ids::UserId;
+use crate::model::ids::{NO_ONE, UserId};
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 
 impl Context<'_> {
     pub(super) fn request_sync(

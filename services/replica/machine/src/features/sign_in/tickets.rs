@@ -7,10 +7,11 @@ use proto::v1::IssueTicket;
 use rusqlite::{Connection, params};
 
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 const HASH_BYTES: usize = 32;

@@ -1,18 +1,21 @@
 //! What a client receives when it connects: the account, and the rooms that the user is in.
 
+use proto::v1 as pb;
 use proto::v1::{GetUserStateRequest, GetUserStateResponse, JoinedRoom, RoomKind};
 use rusqlite::Connection;
 
 use crate::features::accounts::queries::{PROFILE_COLUMNS, profile_of};
 use crate::features::rooms::room_settings;
 use crate::features::threads::thread_states;
-use crate::features::{cluster, read_markers, rooms, settings};
-use crate::model::error::Error;
+use crate::features::{read_markers, settings};
+use crate::model::error::{Error, QueryError};
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::room_kind;
 use crate::permissions::{Read, reader_role};
+use crate::shared::authorization;
 use crate::shared::reader::{Reader, View};
 use crate::storage::sql::Sql as _;
+use QueryError::NotFound;
 
 /// The cluster room, which users see even before its first event. Every account is a member, and
 /// accounts are never deleted.
@@ -20,8 +23,8 @@ fn cluster_room(connection: &Connection) -> rusqlite::Result<JoinedRoom> {
     let members: Option<i64> = connection.value("SELECT max(id) FROM accounts", [])?;
     Ok(JoinedRoom {
         room: RoomId::CLUSTER.0,
-        name: cluster::events::ROOM_NAME.to_owned(),
-        head: rooms::queries::head(connection, RoomId::CLUSTER)?.map_or(0, |head| head.0),
+        name: room_kind::CLUSTER_NAME.to_owned(),
+        head: authorization::head(connection, RoomId::CLUSTER)?.map_or(0, |head| head.0),
         members: members.map_or(0, from_sql),
         system: true,
         kind: RoomKind::Public.into(),
@@ -49,7 +52,7 @@ impl Reader {
         })
     }
 
-    pub(crate) fn requested_user_state(
+    pub(super) fn requested_user_state(
         &mut self,
         request: &GetUserStateRequest,
     ) -> Result<View<Option<GetUserStateResponse>>, Error> {
@@ -117,8 +120,20 @@ impl Reader {
                 unchanged,
                 // `Reader::query` takes it from the view.
                 applied: 0,
-                team: settings::commands::read(connection)?.team,
+                team: settings::rows::read(connection)?.team,
             }))
         })
     }
+}
+
+pub(crate) fn user_state(
+    reader: &mut Reader,
+    request: &pb::GetUserStateRequest,
+) -> Result<pb::GetUserStateResponse, QueryError> {
+    let view = reader.requested_user_state(request)?;
+    let state = view.value.ok_or(NotFound("person"))?;
+    Ok(pb::GetUserStateResponse {
+        applied: view.applied.0,
+        ..state
+    })
 }

@@ -16,10 +16,11 @@ use proto::v1::{FollowThread, MarkThreadRead, user_event};
 use rusqlite::{Connection, params};
 
 use crate::features::threads::thread_states::{Marker, ThreadId, add_followers};
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
 /// A reply that has just been emitted.

@@ -3,19 +3,18 @@
 //! Must hold (claim C5): counts are made from `thread_replies` at each read. A reply counts either
 //! for its thread or for its room, never for both. Tests: tests/suite/features/threads.rs.
 
-use proto::v1::{JoinedRoom, ListMessagesResponse, RoomEvent, ThreadState, room_event};
+use proto::v1::{JoinedRoom, RoomEvent, ThreadState, room_event};
 use rusqlite::{Connection, Row, params};
 
-use crate::features::messages::message_states::Related;
-use crate::features::rooms;
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, Seq, UserId, from_sql};
+use crate::model::room_kind;
 use crate::model::rules::Rule;
-use crate::model::{room_kind, rules};
+use crate::shared::authorization;
 use crate::shared::reader::Caller;
-use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
+use crate::storage::{active_rules, lookup};
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ThreadId {
@@ -38,11 +37,7 @@ impl ThreadId {
         room: RoomId,
         reply: Seq,
     ) -> rusqlite::Result<Option<Self>> {
-        let thread = connection.find_row(
-            "SELECT thread FROM thread_replies WHERE room = ?1 AND seq = ?2",
-            params![room, reply],
-            seq_of,
-        )?;
+        let thread = lookup::thread_of_reply(connection, room, reply)?;
         Ok(thread.map(|thread| Self { room, thread }))
     }
 
@@ -156,7 +151,7 @@ impl ThreadId {
         connection: &Connection,
         user: UserId,
     ) -> Result<Option<ThreadState>, StorageError> {
-        if !rules::stored(connection)?.has(Rule::THREAD_MARKERS) {
+        if !active_rules::stored(connection)?.has(Rule::THREAD_MARKERS) {
             return Ok(None);
         }
         let marker = match self.stored_marker(connection, user)? {
@@ -166,7 +161,7 @@ impl ThreadId {
                 following: self.is_followed_by(connection, user)?,
             },
         };
-        let head = rooms::queries::head(connection, self.room)?.unwrap_or(self.thread);
+        let head = authorization::head(connection, self.room)?.unwrap_or(self.thread);
         Ok(Some(self.count(connection, user, marker, head)?))
     }
 
@@ -282,21 +277,6 @@ pub(crate) fn add_following(
         {
             message.following = id.is_news_for(connection, user, Seq(event.seq))?;
         }
-    }
-    Ok(())
-}
-
-/// Adds the caller's view of the thread to a page of its replies.
-pub(crate) fn add_to_replies(
-    connection: &Connection,
-    caller: Caller,
-    room: RoomId,
-    which: Related,
-    page: Option<&mut ListMessagesResponse>,
-) -> Result<(), StorageError> {
-    if let (Caller::User(user), Related::Replies(thread, _), Some(page)) = (caller, which, page) {
-        page.thread = ThreadId { room, thread }.state(connection, user)?;
-        add_following(connection, caller, &mut page.events)?;
     }
     Ok(())
 }

@@ -9,17 +9,17 @@ use proto::v1::{
 };
 use rusqlite::params;
 
-use crate::features::sign_in::NO_ONE;
-use crate::features::transfer::commands::Imported;
 use crate::features::{audit, settings};
 use crate::limits;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::model::ids::{NO_ONE, RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
+use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
 
 /// Distinguishes an import's audit entries from the decisions of admins, which later imports respect.
@@ -127,9 +127,9 @@ impl Context<'_> {
         let state = self.cache.room_mut(self.connection, room)?;
         (state.kind, state.key) = (room_kind::PRIVATE, key);
         // New accounts join the default rooms, whatever their kind.
-        let mut team = settings::commands::read(self.connection)?;
+        let mut team = settings::rows::read(self.connection)?;
         team.default_rooms.retain(|id| *id != room.0);
-        settings::commands::write(self.connection, &team)?;
+        settings::rows::write(self.connection, &team)?;
         self.team_changes.settings = true;
         let changed = AuditRecord {
             room: room.0,

@@ -10,49 +10,26 @@ use proto::v1::{
     AccountCreated, AuditAction, AuditRecord, DeleteFile, Import, ImportPerson, ImportPicture,
     ImportRoom, ProfileDetails, RecordTransfer, SetPicture, TeamChanges, outcome,
 };
-use rusqlite::{Connection, params};
+use rusqlite::params;
 
+use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::audit;
-use crate::features::credentials::addresses;
-use crate::features::retention::commands::RoomRule;
-use crate::features::retention::erased_accounts::Erased;
-use crate::features::sign_in::{NO_ONE, identities, is_line};
+use crate::features::credentials::{addresses, identities};
+use crate::features::retention::rows::RoomRule;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
-use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::model::ids::{NO_ONE, RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::names::free;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
+use crate::shared::validation::is_line;
+use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
-
-/// Values of `imported_names.kind`.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Imported {
-    NewAccount = 1,
-    KnownAccount = 2,
-    Room = 3,
-    Picture = 4,
-    Marker = 5,
-}
-
-impl Imported {
-    /// Replaces the name that is remembered for this account or room.
-    pub(crate) fn rename(
-        self,
-        connection: &Connection,
-        id: u64,
-        name: &str,
-    ) -> rusqlite::Result<()> {
-        connection.run(
-            "UPDATE imported_names SET name = ?3 WHERE kind = ?1 AND id = ?2",
-            params![self as i64, to_sql(id), name],
-        )
-    }
-}
 
 impl Context<'_> {
     pub(crate) fn import(

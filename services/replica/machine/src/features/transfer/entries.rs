@@ -12,19 +12,20 @@ use proto::v1::{
 };
 use rusqlite::params;
 
+use crate::features::accounts::erased::Erased;
 use crate::features::files;
 use crate::features::messages::commands::Target;
-use crate::features::retention::erased_accounts::Erased;
-use crate::features::sign_in::is_line;
 use crate::features::threads::commands::store_follower;
 use crate::features::threads::thread_states::ThreadId;
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, next, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
+use crate::shared::validation::is_line;
 use crate::storage::import_runs::Growing;
 use crate::storage::sql::Sql as _;
 use crate::storage::{import_runs, lookup};

@@ -5,16 +5,15 @@ use std::collections::BTreeSet;
 use proto::v1::{ImportedKey, Outline, OutlineEmoji, OutlinePerson, OutlineRoom};
 use rusqlite::Connection;
 
+use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
-use crate::features::credentials::addresses;
-use crate::features::retention::erased_accounts::Erased;
+use crate::features::credentials::{addresses, identities};
 use crate::features::settings;
-use crate::features::sign_in::identities;
-use crate::features::transfer::commands::Imported;
 use crate::features::transfer::local_changes;
 use crate::model::error::StorageError;
 use crate::model::ids::{UserId, from_sql, to_sql};
 use crate::model::room_kind;
+use crate::storage::import_keys::Imported;
 use crate::storage::schema;
 use crate::storage::sql::Sql as _;
 
@@ -45,7 +44,7 @@ pub(super) fn read(connection: &Connection, key_prefix: &str) -> Result<Outline,
     Ok(Outline {
         slot: applied.slot.0,
         at_ms: applied.timestamp.0,
-        team: settings::commands::read(connection)?.team,
+        team: settings::rows::read(connection)?.team,
         people: people(connection)?,
         rooms: rooms(connection)?,
         emoji,

@@ -14,14 +14,13 @@ use rusqlite::{Connection, params};
 use sha2::{Digest as _, Sha256};
 
 use crate::features::files;
-use crate::features::transfer::commands::Imported;
 use crate::features::transfer::{local_changes, messages, outline};
-use crate::model::error::{CommandError, StorageError};
+use crate::model::error::{CommandError, QueryError, StorageError};
 use crate::model::ids::{FileId, RoomId, Seq, from_sql};
 use crate::model::rules::Rules;
 use crate::names::free;
-use crate::query::QueryError;
 use crate::shared::reader::Reader;
+use crate::storage::import_keys::Imported;
 use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
@@ -169,7 +168,7 @@ fn find_imported(
 fn content(connection: &Connection, id: FileId) -> rusqlite::Result<FileContent> {
     let query = "SELECT name, size, media_type, width, height, blurhash FROM files WHERE id = ?1";
     Ok(FileContent {
-        file: connection.find_row(query, [id], |row| files::queries::from_row(id, row))?,
-        chunks: files::queries::chunks_of(connection, id)?,
+        file: connection.find_row(query, [id], |row| files::rows::from_row(id, row))?,
+        chunks: files::rows::chunks_of(connection, id)?,
     })
 }

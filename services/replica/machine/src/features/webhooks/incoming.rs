@@ -9,12 +9,13 @@ use rusqlite::params;
 
 use crate::features::audit;
 use crate::features::sessions::commands::require_token_hash;
+use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
-use crate::shared::context::{Answer, Context};
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 

@@ -8,14 +8,14 @@ use proto::v1::{
 use rusqlite::params;
 
 use crate::features::audit;
-use crate::features::notifications::commands::require_gateway;
+use crate::features::bots::slash_commands::{is_plain, require_slash_command};
+use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
-use crate::model::rules::Rule;
-use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
-use crate::shared::context::{Answer, Context};
+use crate::shared::authorization::require_gateway;
+use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
@@ -77,41 +77,6 @@ impl Context<'_> {
             name: name.text,
         };
         Ok(outcome::Result::AccountCreated(created).into())
-    }
-
-    /// Whether a slash command has this name and keeps it. That of a deactivated bot cannot be used.
-    pub(crate) fn hook_holds_command(&self, command: &str) -> rusqlite::Result<bool> {
-        self.connection.exists(
-            "SELECT 1 FROM outgoing_hooks h CROSS JOIN accounts a ON a.id = h.user
-             WHERE h.command = ?1 AND (a.deactivated_slot = 0 OR NOT ?2)",
-            params![command, self.rules.has(Rule::SUSPENDED_HOOKS)],
-        )
-    }
-
-    /// Gives up the messages that suspended webhooks have missed. A command calls this before it
-    /// grants a right that may end a suspension, or the program would then receive all that was
-    /// written while it was not in the room.
-    pub(crate) fn skip_messages_of_suspended_hooks(&mut self) -> Result<(), StorageError> {
-        if !self.rules.has(Rule::SUSPENDED_HOOKS) {
-            return Ok(());
-        }
-        let suspended: Vec<(i64, i64)> = self.connection.rows(
-            &format!(
-                "SELECT h.user, h.room FROM outgoing_hooks h
-                 WHERE h.room <> 0 AND NOT ({BOT_IS_ENTITLED} AND {CREATOR_IS_ENTITLED})"
-            ),
-            [],
-            |row| Ok((row.get(0)?, row.get(1)?)),
-        )?;
-        for (hook, room) in suspended {
-            let room = RoomId(from_sql(room));
-            let head = self.cache.known_room(self.connection, room)?.head;
-            self.connection.run(
-                "UPDATE outgoing_hooks SET done = ?2 WHERE user = ?1",
-                [hook, to_sql(head)],
-            )?;
-        }
-        Ok(())
     }
 
     pub(crate) fn claim_delivery(
@@ -188,24 +153,4 @@ fn require_valid(command: &CreateOutgoingHook) -> Result<(), CommandRefusal> {
         return Err(CommandRefusal::TriggerWordsInvalid);
     }
     Ok(())
-}
-
-/// Accepts an empty name, too, which a webhook has.
-pub(crate) fn require_slash_command(
-    command: &str,
-    description: &str,
-) -> Result<(), CommandRefusal> {
-    let is_letter = |c: char| matches!(c, 'a'..='z' | '0'..='9' | '-' | '_');
-    let is_command =
-        command.len() <= limits::SLASH_COMMAND_BYTES_MAX && command.chars().all(is_letter);
-    let is_described =
-        description.chars().count() <= limits::HOOK_DESCRIPTION_CHARS_MAX && is_plain(description);
-    if !is_command || !is_described {
-        return Err(CommandRefusal::SlashCommandInvalid);
-    }
-    Ok(())
-}
-
-fn is_plain(text: &str) -> bool {
-    !text.chars().any(char::is_control)
 }

@@ -9,11 +9,11 @@ use proto::v1::{
 };
 use rusqlite::{Connection, Row};
 
-use crate::features::rooms::room_settings;
 use crate::model::error::StorageError;
 use crate::model::ids::{EventId, from_sql};
 use crate::model::room_kind;
 use crate::storage::event_kind::{room_event_kind, user_event_kind};
+use crate::storage::event_rows::level_of;
 use crate::storage::{checksum, event_rows};
 
 /// Moves the first events of rooms, at most `limit`, and returns their number.
@@ -148,7 +148,7 @@ fn user_event(row: &Row<'_>) -> Result<(EventId, UserEvent), StorageError> {
         user_event_kind::SESSION_REVOKED => user_event::Kind::SessionRevoked(row.get(8)?),
         user_event_kind::SESSIONS_ENDED => user_event::Kind::SessionsEnded(row.get(8)?),
         user_event_kind::NOTIFICATION_SETTINGS => {
-            let level = room_settings::level_of(from_sql(row.get(6)?));
+            let level = level_of(from_sql(row.get(6)?));
             user_event::Kind::Wishes(RoomWishes {
                 room: from_sql(row.get(4)?),
                 level: level.into(),

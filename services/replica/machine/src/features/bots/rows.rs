@@ -1,0 +1,44 @@
+//! The stored settings and position of each bot.
+
+use prost::Message as _;
+use proto::v1::BotState;
+use rusqlite::{Connection, params};
+
+use crate::model::error::StorageError;
+use crate::model::ids::{UserId, from_sql};
+use crate::shared::context::Context;
+use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
+
+/// The defaults for an account without a row.
+pub(crate) fn state(connection: &Connection, bot: UserId) -> Result<BotState, StorageError> {
+    let query = "SELECT state FROM bots WHERE user = ?1";
+    Ok(encoded::read(connection, query, [bot])?.unwrap_or_default())
+}
+
+/// All rows by id, also those of bots that cannot connect any more.
+pub(crate) fn all(connection: &Connection) -> Result<Vec<(UserId, BotState)>, StorageError> {
+    let mut statement = connection.prepare_cached("SELECT user, state FROM bots ORDER BY user")?;
+    let (mut found, mut bots) = (statement.query([])?, Vec::new());
+    while let Some(row) = found.next()? {
+        let bot = UserId(from_sql(row.get(0)?));
+        bots.push((bot, encoded::decode(row.get_ref(1)?)?));
+    }
+    Ok(bots)
+}
+
+/// The `eid` of the newest event of all rooms, but never 0, which stands for no position. It is not the
+/// end of the newest slot, or each record of a position would make a new one.
+pub(crate) fn newest_position(connection: &Connection) -> rusqlite::Result<u64> {
+    let newest = connection.value("SELECT ifnull(max(eid), 1) FROM events", [])?;
+    Ok(from_sql(newest))
+}
+
+impl Context<'_> {
+    pub(super) fn store_bot(&self, bot: UserId, state: &BotState) -> rusqlite::Result<()> {
+        self.connection.run(
+            "INSERT OR REPLACE INTO bots (user, state) VALUES (?1, ?2)",
+            params![bot, state.encode_to_vec()],
+        )
+    }
+}

@@ -1,0 +1,73 @@
+//! Reads the retention policy of a room, and finds its expired messages.
+
+use rusqlite::{Connection, params};
+
+use crate::model::ids::{RoomId, Seq, UserId, from_sql};
+use crate::storage::import_runs;
+use crate::storage::sql::Sql as _;
+
+const DAY_MS: u64 = 24 * 60 * 60 * 1000;
+
+/// What a room has set for itself.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub(crate) struct RoomRule {
+    /// 0: as the team.
+    pub(crate) days: u32,
+    pub(crate) hold: bool,
+}
+
+impl RoomRule {
+    pub(crate) fn of(connection: &Connection, room: RoomId) -> rusqlite::Result<Self> {
+        let query = "SELECT days, hold FROM room_retention WHERE room = ?1";
+        let found = connection.find_row(query, [room], |row| {
+            Ok(Self {
+                days: row.get(0)?,
+                hold: row.get(1)?,
+            })
+        })?;
+        Ok(found.unwrap_or_default())
+    }
+
+    /// Messages before this time are due; 0: none is.
+    pub(crate) fn due_before_ms(self, team_days: u32, now_ms: u64) -> u64 {
+        match if self.days == 0 { team_days } else { self.days } {
+            days if days == 0 || self.hold => 0,
+            days => now_ms.saturating_sub(u64::from(days) * DAY_MS),
+        }
+    }
+}
+
+/// The first messages before this time that are not deleted, with their authors, by `seq`.
+///
+/// Times rise within an imported run, and between two runs. So each of these stretches is read only up to
+/// its first message that is not due.
+pub(crate) fn due(
+    connection: &Connection,
+    room: RoomId,
+    before_ms: u64,
+    limit: usize,
+) -> rusqlite::Result<Vec<(Seq, UserId)>> {
+    let mut due = Vec::new();
+    if before_ms == 0 {
+        return Ok(due);
+    }
+    let mut statement = connection.prepare_cached(
+        "SELECT seq, author, ts FROM events INDEXED BY messages_by_room
+         WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq",
+    )?;
+    let mut next = Some(Seq(0));
+    while let Some(above) = next.take() {
+        let mut messages = statement.query(params![room, above])?;
+        while due.len() < limit
+            && let Some(row) = messages.next()?
+        {
+            let seq = Seq(from_sql(row.get(0)?));
+            if from_sql(row.get(2)?) >= before_ms {
+                next = import_runs::ordered_until(connection, room, seq)?;
+                break;
+            }
+            due.push((seq, UserId(from_sql(row.get(1)?))));
+        }
+    }
+    Ok(due)
+}

@@ -1,0 +1,46 @@
+//! The team settings, as gateways and users read them.
+
+use proto::v1::{GetSettingsResponse, GetTeamResponse};
+
+use crate::features::settings::rows;
+use crate::model::error::Error;
+use crate::model::ids::UserId;
+use crate::permissions::{Read, reader_role};
+use crate::shared::reader::{Reader, View};
+use crate::storage::sql::Sql as _;
+
+impl Reader {
+    /// The settings that need an account. Public rooms do not exist for guests and bots.
+    pub fn team(&mut self, caller: UserId) -> Result<View<GetTeamResponse>, Error> {
+        self.read(|connection| {
+            let Some(role) = reader_role(connection, caller, Read::Own)? else {
+                return Ok(GetTeamResponse::default());
+            };
+            let stored = rows::read(connection)?;
+            let mut default_rooms = Vec::new();
+            for room in stored.default_rooms {
+                if role.is_insider() && rows::is_open_to_newcomers(connection, room)? {
+                    default_rooms.push(room);
+                }
+            }
+            Ok(GetTeamResponse {
+                default_rooms,
+                call_url: stored.call_url,
+            })
+        })
+    }
+
+    pub fn settings(&mut self) -> Result<View<GetSettingsResponse>, Error> {
+        self.read(|connection| {
+            let stored = rows::read(connection)?;
+            Ok(GetSettingsResponse {
+                sign_up: stored.sign_up,
+                team: stored.team.clone(),
+                settings: Some(stored),
+                providers: Vec::new(),
+                has_accounts: connection.exists("SELECT 1 FROM accounts LIMIT 1", [])?
+                    && !rows::awaits_owner(connection)?,
+            })
+        })
+    }
+}

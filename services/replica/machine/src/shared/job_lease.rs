@@ -1,0 +1,43 @@
+//! The row that stores the job runner's lease and results.
+
+use prost::Message as _;
+use proto::v1::Jobs;
+use rusqlite::Connection;
+
+use crate::model::error::{CommandError, StorageError};
+use crate::model::refusal::CommandRefusal;
+use crate::shared::context::Context;
+use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
+
+pub(crate) fn read(connection: &Connection) -> Result<Jobs, StorageError> {
+    let jobs = encoded::read(connection, "SELECT jobs FROM jobs WHERE id = 1", [])?;
+    Ok(jobs.unwrap_or_default())
+}
+
+pub(crate) fn write(connection: &Connection, jobs: &Jobs) -> Result<(), StorageError> {
+    connection.run(
+        "INSERT OR REPLACE INTO jobs (id, jobs) VALUES (1, ?1)",
+        [jobs.encode_to_vec()],
+    )?;
+    Ok(())
+}
+
+/// Frees the lease in the state for a new cluster, to which its holder does not belong.
+pub(crate) fn free_lease(connection: &Connection) -> Result<(), StorageError> {
+    let mut jobs = read(connection)?;
+    match std::mem::take(&mut jobs.lease_until_ms) {
+        0 => Ok(()),
+        _ => write(connection, &jobs),
+    }
+}
+
+impl Context<'_> {
+    /// Refuses the claim of a gateway of a release, which would send what the lease holder sends.
+    pub(crate) fn require_no_lease(&self) -> Result<(), CommandError> {
+        if read(self.connection)?.lease_until_ms > self.timestamp.0 {
+            return Err(CommandRefusal::LeaseHeld.into());
+        }
+        Ok(())
+    }
+}

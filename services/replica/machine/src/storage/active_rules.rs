@@ -1,0 +1,30 @@
+//! Stores the batch version whose rules are in effect.
+
+use rusqlite::Connection;
+
+use crate::model::rules::Rules;
+use crate::storage::sql::Sql as _;
+
+/// The rules after all applied batches.
+pub(crate) fn stored(connection: &Connection) -> rusqlite::Result<Rules> {
+    let version: Option<u32> =
+        connection.find_value("SELECT version FROM rules WHERE id = 1", [])?;
+    Ok(version.map_or(Rules::RELEASED, Rules::of_version))
+}
+
+/// Stores the rules that apply from a batch of this version on. `before`: the rules of the
+/// previous batch.
+pub(crate) fn advance(
+    connection: &Connection,
+    before: Rules,
+    batch_version: u32,
+) -> rusqlite::Result<Rules> {
+    if batch_version <= before.version() {
+        return Ok(before);
+    }
+    connection.run(
+        "INSERT OR REPLACE INTO rules (id, version) VALUES (1, ?1)",
+        [batch_version],
+    )?;
+    Ok(Rules::of_version(batch_version))
+}
