@@ -8,28 +8,28 @@ use bytes::Bytes;
 use paxos::config::Configuration;
 use paxos::entry::{Entry, EntryKind};
 use prost::Message as _;
-use proto::v1::apply_identity::Occasion;
 use proto::v1::{Batch, Command, Outcome, TeamChanges, command, outcome};
 use rusqlite::Connection;
 
 use crate::features::cluster::nodes;
 use crate::features::producers::SequencePosition;
 use crate::features::sessions::revocation;
-use crate::features::{jobs, sign_in};
+use crate::features::sign_in;
 use crate::model::applied::{Answer, AppliedEntry};
 use crate::model::error::{CommandError, Error, StorageError};
 use crate::model::failure::Part;
-use crate::model::ids::{EventId, UserId};
+use crate::model::ids::{EventId, NO_ONE, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::{Rule, Rules};
 use crate::permissions::Permission;
+use crate::policy::Policy;
 use crate::shared::context::{Context, command_outcome};
 use crate::storage::cache::Cache;
 use crate::storage::dedupe::Retention;
 use crate::storage::statements::HotStatements;
 use crate::storage::steps::Steps;
 use crate::storage::{active_rules, dedupe, steps};
-use crate::{limits, names, permissions, team_changes};
+use crate::{limits, names};
 
 /// Whether this program knows the command. A leader checks this before it proposes: an unknown
 /// command would stop every replica that applies it.
@@ -159,19 +159,6 @@ pub(crate) fn apply_entry(
     })
 }
 
-/// Whether an operator or a provider has caused a command that users can send, too.
-fn acts_without_account(author: UserId, body: &command::Body) -> bool {
-    match body {
-        command::Body::RestoreAccess(_)
-        | command::Body::Import(_)
-        | command::Body::RecordTransfer(_) => author == UserId(0),
-        command::Body::ApplyIdentity(command) => {
-            author == UserId(0) && command.occasion() != Occasion::Link
-        }
-        _ => false,
-    }
-}
-
 /// `rules`: those of the state before the entry.
 fn decode_batch(entry: &Entry, rules: Rules) -> Result<Batch, Error> {
     let slot = entry.slot;
@@ -234,9 +221,9 @@ impl Context<'_> {
             Some(_) => None,
             None => dedupe::find_answer(self.connection, &mut self.statements, &cid, author)?,
         };
-        let retention = Retention::of(&body, self.rules);
+        let policy = Policy::of(&body, self.rules);
         if let Some(refusal) =
-            self.sequencing_refusal(author, position, first.is_some(), retention)?
+            self.sequencing_refusal(author, position, first.is_some(), policy.retention)?
         {
             let refusal = outcome::Result::Refusal(refusal);
             return Ok(command_outcome(&cid, author, slot, false, refusal));
@@ -245,7 +232,7 @@ impl Context<'_> {
             Some(first) => command_outcome(&cid, author, first.slot, true, first.result),
             None => {
                 let body = (skipped == 0).then_some(body);
-                let result = self.execute_new(index, author, &cid, body, retention, expected)?;
+                let result = self.execute_new(index, author, &cid, body, &policy, expected)?;
                 command_outcome(&cid, author, slot, false, result)
             }
         };
@@ -273,22 +260,20 @@ impl Context<'_> {
         author: UserId,
         cid: &[u8],
         body: Option<command::Body>,
-        retention: Retention,
+        policy: &Policy,
         expected: Option<EventId>,
     ) -> Result<outcome::Result, StorageError> {
         let slot = self.slot;
         let effects_before = self.effects.len();
-        let concerns_jobs = body.as_ref().is_some_and(jobs::commands::concerns_jobs);
-        let team_changes = body
-            .as_ref()
-            .and_then(|body| team_changes::of(author, body));
         let executed = match body {
-            Some(body) => self.execute(index, author, cid, body),
+            Some(body) => self.execute(index, author, cid, body, policy),
             None => Err(CommandRefusal::Skipped.into()),
         };
-        self.jobs_changed |= concerns_jobs && executed.is_ok();
-        if let (Some(changes), Ok(_)) = (&team_changes, &executed) {
-            self.team_changes.include(changes);
+        if executed.is_ok() {
+            self.jobs_changed |= policy.wakes_jobs;
+            if let Some(change) = policy.team_change {
+                self.team_changes.include(&change.to_wire(author));
+            }
         }
         let result = match executed {
             Ok(answer) if expected.is_some() => {
@@ -296,7 +281,7 @@ impl Context<'_> {
                 answer.result
             }
             Ok(answer) => {
-                if retention != Retention::None {
+                if policy.retention != Retention::None {
                     dedupe::store_answer(
                         self.connection,
                         &mut self.statements,
@@ -317,7 +302,7 @@ impl Context<'_> {
                 if expected.is_some() {
                     dedupe::delete_answer(self.connection, cid, author)?;
                 }
-                if retention != Retention::None {
+                if policy.retention != Retention::None {
                     dedupe::store_refusal(
                         self.connection,
                         &mut self.statements,
@@ -331,7 +316,7 @@ impl Context<'_> {
             }
             Err(CommandError::Storage(error)) => return Err(error),
         };
-        if retention == Retention::Recent {
+        if policy.retention == Retention::Recent {
             let command_id =
                 EventId::new(slot, index as u64).ok_or(Error::Unnumberable { slot })?;
             dedupe::evict_older_answers(self.connection, cid, author, command_id)?;
@@ -350,9 +335,10 @@ impl Context<'_> {
         author: UserId,
         cid: &[u8],
         body: command::Body,
+        policy: &Policy,
     ) -> Result<Answer, CommandError> {
-        self.permission = permissions::permission_for(&body, self.rules);
-        if !acts_without_account(author, &body) {
+        self.permission = policy.permission;
+        if !(policy.allows_system && author == NO_ONE) {
             self.require_account(author)?;
         }
         match body {

@@ -29,6 +29,7 @@ mod storage;
 
 mod names;
 mod permissions;
+mod policy;
 pub mod search;
 mod shared;
 
@@ -39,7 +40,6 @@ mod machine;
 mod query;
 pub mod snapshot;
 mod suspect;
-mod team_changes;
 
 #[cfg(test)]
 mod query_plans;

@@ -1,4 +1,4 @@
-//! The permissions of accounts: one table for commands and for reads on behalf of a user.
+//! The permissions of accounts, and the one that each read needs. policy.rs assigns them to commands.
 //!
 //! A permission names the accounts that have it, and the rooms in which no account has it. An
 //! exhaustive `match` finds it, so that a new command or read does not compile without one. Two
@@ -19,8 +19,6 @@
 
 pub(crate) mod programs;
 
-use proto::v1::command::Body;
-use proto::v1::record_transfer::Kind as TransferKind;
 use rusqlite::{Connection, params};
 
 use crate::model::error::StorageError;
@@ -47,7 +45,7 @@ pub(crate) enum Allowed {
     Bots,
     AdminsAndBots,
     /// As [`Self::Managers`], but the creator of the room keeps the right as a guest. See
-    /// [`released_permission`].
+    /// `released_permission` in policy.rs.
     ManagersAsReleased,
 }
 
@@ -90,171 +88,8 @@ pub(crate) struct Permission {
 impl Permission {
     pub(crate) const ANONYMOUS: Self = Self::new(Allowed::Anonymous, &[]);
 
-    const fn new(allowed: Allowed, excluded: &'static [Exclusion]) -> Self {
+    pub(crate) const fn new(allowed: Allowed, excluded: &'static [Exclusion]) -> Self {
         Self { allowed, excluded }
-    }
-}
-
-/// Concerns a member alone: possible in archived rooms, too.
-const AS_MEMBER: &[Exclusion] = &[Exclusion::Cluster, Exclusion::NonMember];
-/// Changes messages.
-const CHANGES_MESSAGES: &[Exclusion] = &[
-    Exclusion::Cluster,
-    Exclusion::NonMember,
-    Exclusion::Archived,
-];
-/// Possible in archived rooms, but not in direct ones.
-const IN_GROUP: &[Exclusion] = &[Exclusion::Cluster, Exclusion::NonMember, Exclusion::Direct];
-/// Changes a room, or what others do in it. Members of a direct room are equals: a moderator must
-/// not remove what the other one wrote.
-const MANAGES_ROOM: &[Exclusion] = &[
-    Exclusion::Cluster,
-    Exclusion::NonMember,
-    Exclusion::Direct,
-    Exclusion::Archived,
-];
-
-pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
-    let permission = match body {
-        Body::CreateAccount(_)
-        | Body::PostNotice(_)
-        | Body::StartPush(_)
-        | Body::ClaimNotifications(_)
-        | Body::ClaimMail(_)
-        | Body::SendReminder(_)
-        | Body::SendScheduled(_)
-        | Body::ClaimDelivery(_)
-        | Body::RenewLease(_)
-        | Body::ReportTokenUse(_) => Permission::ANONYMOUS,
-        // The author's own account.
-        Body::CreateSession(_)
-        | Body::RevokeSession(_)
-        | Body::SetPassword(_)
-        | Body::ChangeProfile(_)
-        | Body::OpenSenderSession(_)
-        | Body::CloseSenderSession(_)
-        | Body::CreateFile(_)
-        | Body::AppendFile(_)
-        | Body::DeleteFile(_)
-        | Body::ChangeNotifications(_)
-        | Body::SetMailAddress(_)
-        | Body::AddReminder(_)
-        | Body::CreateToken(_)
-        | Body::DeleteReminder(_)
-        | Body::MoveReminder(_)
-        | Body::DeleteScheduled(_)
-        | Body::SubscribePush(_) => Permission::new(Allowed::AnyAccount, &[]),
-        // Other accounts. Any account may deactivate itself.
-        Body::SetActive(_) | Body::SetRole(_) | Body::ResetPassword(_) => {
-            Permission::new(Allowed::Admins, &[])
-        }
-        // The workspace. The exclusions concern the room of an invitation, if it has one.
-        Body::SetSignUpMode(_) => Permission::new(Allowed::Owners, &[]),
-        Body::CreateInvitation(_) | Body::CreateHook(_) | Body::CreateOutgoingHook(_) => {
-            Permission::new(Allowed::Admins, MANAGES_ROOM)
-        }
-        Body::CreateInvitationWithTerms(_) => Permission::new(Allowed::Admins, MANAGES_ROOM),
-        Body::CreateGroup(_)
-        | Body::ChangeGroup(_)
-        | Body::DeleteGroup(_)
-        | Body::ChangeTeam(_) => Permission::new(Allowed::Admins, &[]),
-        Body::DeleteHook(_) | Body::CreateBot(_) | Body::ConfigureBot(_) => {
-            Permission::new(Allowed::Admins, &[])
-        }
-        Body::RecordBot(_) => Permission::new(Allowed::Bots, &[]),
-        Body::RevokeInvitation(_) | Body::RecordTestMail(_) => {
-            Permission::new(Allowed::Admins, &[])
-        }
-        // Sign-in. An operator also restores access, and a provider also applies an identity.
-        Body::StartSession(_)
-        | Body::ConfirmSession(_)
-        | Body::IssueTicket(_)
-        | Body::ChangeOwnSignIn(_)
-        | Body::ApplyIdentity(_) => Permission::new(Allowed::AnyAccount, &[]),
-        Body::RestoreAccess(_) => Permission::new(Allowed::Admins, &[]),
-        Body::ChangeSignIn(_) => Permission::new(Allowed::Owners, &[]),
-        Body::RecordFailedSignIn(_)
-        | Body::RequestPasswordLink(_)
-        | Body::UsePasswordLink(_)
-        | Body::FinishComparison(_)
-        | Body::ReportIdentity(_)
-        | Body::EndExpiredSessions(_) => Permission::ANONYMOUS,
-        // Moving in and out. An operator imports and exports, too.
-        Body::Import(_) | Body::SetRetention(_) => Permission::new(Allowed::Owners, &[]),
-        Body::RecordTransfer(command) if command.kind == TransferKind::ExportOwn as i32 => {
-            Permission::new(Allowed::AnyAccount, &[])
-        }
-        Body::RecordTransfer(command) if command.kind == TransferKind::ExportPublic as i32 => {
-            Permission::new(Allowed::Admins, &[])
-        }
-        Body::RecordTransfer(_) => Permission::new(Allowed::Owners, &[]),
-        // Any account may erase itself.
-        Body::EraseAccount(_) => Permission::new(Allowed::Admins, &[]),
-        Body::ExpireMessages(_) => Permission::ANONYMOUS,
-        // Pictures. Any account may change its own picture, and delete an emoji that it created.
-        Body::SetPicture(_) | Body::DeleteEmoji(_) | Body::EnableLinkPreviews(_) => {
-            Permission::new(Allowed::Admins, &[])
-        }
-        Body::AddEmoji(_) => Permission::new(Allowed::Insiders, &[]),
-        Body::StoreLinkPreviews(_) => Permission::ANONYMOUS,
-        Body::RemoveLinkPreview(_) => Permission::new(Allowed::AnyAccount, CHANGES_MESSAGES),
-        // Joining and leaving.
-        Body::CreateRoom(_) => Permission::new(Allowed::Insiders, &[]),
-        Body::OpenDirectRoom(_) | Body::JoinRoom(_) => Permission::new(Allowed::AnyAccount, &[]),
-        Body::LeaveRoom(_) => Permission::new(Allowed::AnyAccount, IN_GROUP),
-        // Messages.
-        Body::PostMessage(_)
-        | Body::EditMessage(_)
-        | Body::WriteStream(_)
-        | Body::DeleteMessage(_)
-        | Body::AddReaction(_)
-        | Body::RemoveReaction(_)
-        | Body::PinMessage(_)
-        | Body::UnpinMessage(_) => Permission::new(Allowed::AnyAccount, CHANGES_MESSAGES),
-        Body::TakeAwayMessage(_) => Permission::new(Allowed::Managers, MANAGES_ROOM),
-        // Later. Removing a saved message, and changing a scheduled text, concern no room.
-        Body::SaveMessage(_) | Body::RemindOfMessage(_) => {
-            Permission::new(Allowed::AnyAccount, AS_MEMBER)
-        }
-        Body::ScheduleMessage(_) | Body::ChangeScheduled(_) | Body::SendScheduledNow(_) => {
-            Permission::new(Allowed::AnyAccount, CHANGES_MESSAGES)
-        }
-        // A member's own view of a room.
-        Body::MarkRead(_) | Body::MarkThreadRead(_) | Body::FollowThread(_) => {
-            Permission::new(Allowed::AnyAccount, AS_MEMBER)
-        }
-        Body::SetRoomWishes(_) => Permission::new(Allowed::AnyAccount, &[Exclusion::NonMember]),
-        // The room.
-        Body::AddMember(_) | Body::SetTopic(_) => Permission::new(Allowed::Insiders, MANAGES_ROOM),
-        Body::RemoveMember(_) | Body::RenameRoom(_) => {
-            Permission::new(Allowed::Managers, MANAGES_ROOM)
-        }
-        Body::ArchiveRoom(_) => Permission::new(Allowed::Managers, IN_GROUP),
-    };
-    if rules.has(Rule::STRICT_PERMISSIONS) {
-        permission
-    } else {
-        released_permission(body, permission)
-    }
-}
-
-/// The permissions of the first release where they differ. Together with
-/// `Context::may_still_invite`, `Context::only_shared_rooms`, `Context::reopens_direct_rooms` and
-/// [`limit_per_person`], these are all permissions that [`Rule::STRICT_PERMISSIONS`] changed.
-/// Older batches must keep the effects that they have on a replica of that release.
-const fn released_permission(body: &Body, permission: Permission) -> Permission {
-    match body {
-        // The role is compared only after the account was found.
-        Body::SetActive(_) | Body::SetRole(_) | Body::ResetPassword(_) => {
-            Permission::new(Allowed::AnyAccount, permission.excluded)
-        }
-        Body::JoinRoom(_) => Permission::new(permission.allowed, &[Exclusion::Archived]),
-        Body::TakeAwayMessage(_) => Permission::new(Allowed::Moderators, CHANGES_MESSAGES),
-        Body::RemoveMember(_) => Permission::new(Allowed::ManagersAsReleased, IN_GROUP),
-        Body::RenameRoom(_) | Body::ArchiveRoom(_) => {
-            Permission::new(Allowed::ManagersAsReleased, permission.excluded)
-        }
-        _ => permission,
     }
 }
 

@@ -12,6 +12,7 @@ use proto::v1::{Batch, Command, command};
 
 use crate::model::failure::{Failure, Part};
 use crate::model::rules::Rules;
+use crate::policy::Policy;
 use crate::storage::dedupe::Retention;
 
 /// The author and the kind of a command that has caused a panic.
@@ -33,8 +34,8 @@ impl Suspect {
         let batch = Batch::decode(entry.payload.clone()).ok()?;
         let command = batch.commands.get(index as usize)?;
         let body = command.body.as_ref().filter(|_| failure.is_panic())?;
-        let is_stored =
-            failure.step.attempt == 0 && Retention::of(body, Rules::CURRENT) != Retention::None;
+        let is_stored = failure.step.attempt == 0
+            && Policy::of(body, Rules::CURRENT).retention != Retention::None;
         Some(Self {
             author: command.author,
             kind: discriminant(body),

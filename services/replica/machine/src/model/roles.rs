@@ -1,4 +1,4 @@
-//! The roles of accounts, and who manages whom. What a role may do is in permissions.rs.
+//! The roles of accounts, and who manages whom. What a role may do is in policy.rs.
 //!
 //! Must hold: at least one active owner remains, or no account could grant rights.
 

@@ -19,7 +19,7 @@ pub(crate) struct Rule(u32);
 impl Rule {
     /// Names, mentions and emoji are compared as people see them.
     pub(crate) const UNICODE_FOLDING: Self = Self(11);
-    /// The table in permissions.rs applies unchanged, and invitations end with their author's rights.
+    /// The table in policy.rs applies unchanged, and invitations end with their author's rights.
     pub(crate) const STRICT_PERMISSIONS: Self = Self(11);
     /// The texts of a deleted message are erased in portions.
     pub(crate) const GRADUAL_ERASURE: Self = Self(11);

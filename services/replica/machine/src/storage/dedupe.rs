@@ -24,7 +24,7 @@
 use paxos::ids::Slot;
 use proto::v1::{
     AccountCreated, Done, FileCreated, GroupCreated, InvitationCreated, MessagePosted, RoomChanged,
-    SenderSessionOpened, command, import, outcome, room_event,
+    SenderSessionOpened, outcome, room_event,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
 
@@ -33,7 +33,6 @@ use crate::model::applied::Answer;
 use crate::model::error::StorageError;
 use crate::model::ids::{EventId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::model::rules::{Rule, Rules};
 use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
 use crate::storage::statements::HotStatements;
@@ -59,66 +58,6 @@ pub(crate) enum Retention {
     Recent,
     /// Never: executing the command again changes nothing.
     None,
-}
-
-impl Retention {
-    pub(crate) const fn of(body: &command::Body, rules: Rules) -> Self {
-        use command::Body;
-        if !rules.has(Rule::BOUNDED_HISTORY) {
-            return Self::Forever;
-        }
-        match body {
-            Body::MarkRead(command) if !command.unread => Self::None,
-            Body::MarkThreadRead(command) if !command.unread => Self::None,
-            // A second copy finds its chunks, or no file.
-            Body::AppendFile(_) | Body::DeleteFile(_) => Self::None,
-            // A second copy finds no job.
-            Body::StoreLinkPreviews(_) => Self::None,
-            Body::SetPicture(_) | Body::IssueTicket(_) | Body::ReportIdentity(_) => Self::Recent,
-            // Bots send them several times a second. A late beginning would empty its stream, whereas
-            // a late piece has the wrong offset.
-            Body::RecordBot(_) => Self::Recent,
-            Body::WriteStream(command) if !command.begin => Self::Recent,
-            // They do what is due.
-            Body::FinishComparison(_) | Body::EndExpiredSessions(_) => Self::None,
-            // The other steps have keys of their own.
-            Body::Import(command) if matches!(command.step, Some(import::Step::CreateFile(_))) => {
-                Self::Recent
-            }
-            Body::Import(_) | Body::ExpireMessages(_) => Self::None,
-            // Visitors cause them.
-            Body::RecordFailedSignIn(_)
-            | Body::RequestPasswordLink(_)
-            | Body::UsePasswordLink(_) => Self::Recent,
-            // A second claim is the same claim.
-            Body::StartPush(_)
-            | Body::ClaimNotifications(_)
-            | Body::ClaimMail(_)
-            | Body::ClaimDelivery(_)
-            | Body::RenewLease(_)
-            | Body::ReportTokenUse(_) => Self::None,
-            Body::MarkRead(_)
-            | Body::MarkThreadRead(_)
-            | Body::FollowThread(_)
-            | Body::SetRoomWishes(_)
-            | Body::ChangeProfile(_)
-            | Body::OpenSenderSession(_)
-            | Body::CloseSenderSession(_)
-            | Body::RevokeSession(_)
-            | Body::CreateFile(_)
-            | Body::ChangeNotifications(_)
-            | Body::SetMailAddress(_)
-            | Body::AddReminder(_)
-            | Body::DeleteReminder(_)
-            | Body::SaveMessage(_)
-            | Body::RemindOfMessage(_)
-            | Body::MoveReminder(_)
-            | Body::ChangeScheduled(_)
-            | Body::DeleteScheduled(_)
-            | Body::SubscribePush(_) => Self::Recent,
-            _ => Self::Forever,
-        }
-    }
 }
 
 /// The result of a command when it was first applied.

@@ -4,7 +4,6 @@
 //! and never skips work that does not exist yet. So a renewal can be repeated, and its answer is not
 //! stored. Tests: tests/suite/features/jobs.rs.
 
-use proto::v1::command::Body;
 use proto::v1::job_progress::Kind;
 use proto::v1::{AuditAction, AuditRecord, JobResult, JobStatus, RenewLease};
 
@@ -16,47 +15,6 @@ use crate::model::refusal::CommandRefusal;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::shared::job_lease;
-
-/// Whether the command can change the work of the job runner in a way that no message shows. A
-/// command that is listed in vain costs the gateways one read; one that is missing delays a job.
-pub(crate) const fn concerns_jobs(body: &Body) -> bool {
-    matches!(
-        body,
-        Body::AddReminder(_)
-            | Body::DeleteReminder(_)
-            | Body::SendReminder(_)
-            | Body::RemindOfMessage(_)
-            | Body::MoveReminder(_)
-            | Body::ScheduleMessage(_)
-            | Body::ChangeScheduled(_)
-            | Body::SendScheduled(_)
-            // Webhooks, and the rights without which they are suspended.
-            | Body::CreateHook(_)
-            | Body::CreateOutgoingHook(_)
-            | Body::DeleteHook(_)
-            | Body::AddMember(_)
-            | Body::RemoveMember(_)
-            | Body::JoinRoom(_)
-            | Body::LeaveRoom(_)
-            // These commands change which users are notified, and when. A reset removes the mail address.
-            | Body::StartPush(_)
-            | Body::SubscribePush(_)
-            | Body::SetMailAddress(_)
-            | Body::ResetPassword(_)
-            | Body::ChangeNotifications(_)
-            | Body::SetRoomWishes(_)
-            | Body::UsePasswordLink(_)
-            | Body::ChangeOwnSignIn(_)
-            // Messages become due.
-            | Body::SetRetention(_)
-            | Body::EraseAccount(_)
-            // Comparisons with directories, and the end of sessions.
-            | Body::ChangeSignIn(_)
-            | Body::FinishComparison(_)
-            // The sockets of bots wake by the same sign.
-            | Body::ConfigureBot(_)
-    )
-}
 
 impl Context<'_> {
     pub(crate) fn renew_lease(

@@ -18,10 +18,11 @@ use crate::model::ids::{RoomId, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
+use crate::policy::Policy;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
-use crate::{limits, names, permissions};
+use crate::{limits, names};
 
 /// A value of `service_accounts.purpose`.
 const REMINDERS: i64 = 1;
@@ -177,7 +178,7 @@ impl Context<'_> {
             ..PostMessage::default()
         };
         let body = command::Body::PostMessage(post.clone());
-        self.permission = permissions::permission_for(&body, self.rules);
+        self.permission = Policy::of(&body, self.rules).permission;
         self.post_with_note(bot, cid, post, note)
     }
 

@@ -12,16 +12,17 @@ use rusqlite::params;
 
 use crate::features::later::queries::has_message;
 use crate::features::messages::commands::require_text;
+use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{Seq, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
+use crate::policy::Policy;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::shared::scheduled_rows::scheduled_by;
 use crate::storage::sql::Sql as _;
 use crate::storage::{dedupe, encoded};
-use crate::{limits, permissions};
 
 impl Context<'_> {
     pub(crate) fn schedule_message(
@@ -180,7 +181,7 @@ impl Context<'_> {
             ..PostMessage::default()
         };
         let kind = command::Body::PostMessage(PostMessage::default());
-        self.permission = permissions::permission_for(&kind, self.rules);
+        self.permission = Policy::of(&kind, self.rules).permission;
         self.require_account(user)?;
         self.require_destination(user, message)?;
         let answer = self.post_message(user, cid, post)?;
