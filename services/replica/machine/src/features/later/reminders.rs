@@ -179,7 +179,7 @@ impl Context<'_> {
         };
         let body = command::Body::PostMessage(post.clone());
         self.permission = Policy::of(&body, self.rules).permission;
-        self.post_with_note(bot, cid, post, note)
+        self.append_message(bot, cid, post, note)
     }
 
     /// The room in which the user has received reminders, if any, and their author.

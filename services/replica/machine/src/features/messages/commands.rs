@@ -47,11 +47,12 @@ impl Context<'_> {
         cid: &[u8],
         command: PostMessage,
     ) -> Result<Answer, CommandError> {
-        self.post_with_note(author, cid, command, None)
+        self.append_message(author, cid, command, None)
     }
 
-    /// `later`: what a message of the bot for reminders refers to. No command can set it.
-    pub(crate) fn post_with_note(
+    /// Validates a new message and adds it to its room. Only the reminder bot sets `later`, which says
+    /// what its message refers to.
+    pub(crate) fn append_message(
         &mut self,
         author: UserId,
         cid: &[u8],
