@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::LazyLock;
 
 use paxos::config::Configuration;
 use paxos::entry::Chain;
@@ -118,7 +119,7 @@ fn normalized(statement: &str) -> String {
 }
 
 /// The statements of [`SCHEMA`], by the name of the table or index.
-fn statements() -> BTreeMap<String, String> {
+static STATEMENTS: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
     let schema = normalized(SCHEMA);
     let statements = schema.split(';').map(str::trim);
     let named = statements.filter_map(|statement| {
@@ -129,7 +130,7 @@ fn statements() -> BTreeMap<String, String> {
         Some((name.to_owned(), statement.to_owned()))
     });
     named.collect()
-}
+});
 
 /// The statements in the file. SQLite's automatic indexes have none.
 fn stored_statements(connection: &Connection) -> rusqlite::Result<BTreeMap<String, String>> {
@@ -143,7 +144,7 @@ fn stored_statements(connection: &Connection) -> rusqlite::Result<BTreeMap<Strin
 
 /// Checks that the file has exactly the tables and indexes of this format.
 pub(crate) fn require_statements(connection: &Connection) -> Result<(), StorageError> {
-    if stored_statements(connection)? == statements() {
+    if stored_statements(connection)? == *STATEMENTS {
         return Ok(());
     }
     Err(StorageError::Damaged(
@@ -155,9 +156,9 @@ pub(crate) fn require_statements(connection: &Connection) -> Result<(), StorageE
 /// them.
 pub(crate) fn create_missing(connection: &Connection) -> rusqlite::Result<()> {
     let stored = stored_statements(connection)?;
-    let mut missing: Vec<String> = statements()
-        .into_iter()
-        .filter_map(|(name, statement)| (!stored.contains_key(&name)).then_some(statement))
+    let mut missing: Vec<&String> = STATEMENTS
+        .iter()
+        .filter_map(|(name, statement)| (!stored.contains_key(name)).then_some(statement))
         .collect();
     missing.sort_by_key(|statement| !statement.starts_with("CREATE TABLE"));
     missing
