@@ -4,4 +4,5 @@ mod conventions;
 mod features;
 mod floors;
 mod links;
+mod machine_layers;
 mod tiers;
