@@ -1,40 +1,30 @@
-//! Wires the floors: creates the state of each part, and hands each handler the part that it takes.
+//! The state that all connections and sockets share.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
-use axum::extract::FromRef;
 use ops::background::Background;
 use ops::shutdown::Token as Stop;
 use tokio_util::task::TaskTracker;
 
-use crate::features::files::Files;
-use crate::features::integrations::Integrations;
-use crate::features::notifications::http::Senders;
-use crate::features::notifications::mail::mailer::Mailer;
 use crate::features::presence::PresenceService;
-use crate::features::sign_in::SignIn;
-use crate::features::slack::Slack;
-use crate::features::team::people::PeopleCache;
-use crate::features::transfer::Transfers;
 use crate::shared::auth::Auth;
 use crate::shared::config::Options;
 use crate::shared::jobs::Jobs;
-use crate::shared::outgoing;
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::reads::Reads;
 use crate::shared::replicas::router::Router;
 use crate::shared::replicas::seen::SeenSlot;
-use crate::shared::replicas::tail::LogConsumer as _;
-use crate::shared::replicas::tail::Tail;
+use crate::shared::replicas::tail::{LogConsumer as _, Tail};
 use crate::shared::replicas::team_changes::TeamFeed;
-use crate::shared::smtp::Smtp;
+use crate::shared::replicas::wakeups::Wakeups;
 use crate::shared::state::{Config, SharedState};
 use crate::transport::scheduler::Scheduler;
 use crate::transport::server::port::connection_limiter::ConnectionLimiter;
 use crate::transport::socket::admission::Admission;
+use crate::transport::socket::cluster_updates;
 use crate::transport::socket::hub::Hub;
 
 /// The gateway's shared state. There is one per process; every request and every socket holds a
@@ -47,27 +37,12 @@ pub(crate) struct App {
     /// Passes the events of the followed log on to the sockets. The task that follows the log
     /// shares it, so it lives as long as the process.
     pub(crate) hub: Arc<Hub>,
-    /// Stores and reads the content of files. Holds no state of its own besides the memory that it
-    /// may use.
-    pub(crate) files: Files,
-    /// Imports and exports.
-    pub(crate) transfers: Transfers,
-    /// The ways out, for mails and for requests to other servers.
-    pub(crate) senders: Senders,
-    /// Second factors, providers and the ways back in.
-    pub(crate) sign_in: SignIn,
-    /// The work that one gateway does for all.
-    pub(crate) jobs: Jobs,
-    /// Webhooks and slash commands.
-    pub(crate) integrations: Integrations,
-    /// Slack's API for bots.
-    pub(crate) slack: Slack,
     /// Typing notifications and presence, of this gateway's users and of those elsewhere. Losing it
     /// costs nothing that the next announcements do not restore.
     pub(crate) presence: Arc<PresenceService>,
     /// Changes of people, groups and settings, for the sockets that ask for them.
     pub(crate) team: Arc<TeamFeed>,
-    people: PeopleCache,
+
     pub(crate) admission: Admission,
     pub(crate) scheduler: Scheduler,
     /// Limits connections to the public port. Each connection holds a permit and returns it on
@@ -97,51 +72,8 @@ impl App {
         let hub = Arc::new(Hub::new(seen, Arc::clone(&auth.sessions)));
 
         let presence = PresenceService::start(&replicas, hub.clone());
-        let outgoing = outgoing::guard(&options).inspect_err(|error| {
-            tracing::warn!(%error, "cannot set up TLS, so push notifications are disabled");
-        });
-        let outgoing = outgoing.ok();
-        let smtp = Smtp::new(&options.smtp_url, &options.mail_from, &options.public_url);
-        let mailer = smtp.map(Mailer::new);
-        let files = Files::new(replicas.clone(), options.clone());
-        let senders = Senders { mailer, outgoing };
-        let sign_in = SignIn::new(&auth, &options, &senders);
-        let jobs = crate::jobs::start(&options, &replicas, &files, &presence, &senders, &sign_in);
-        let name = options.name.clone();
         let team = TeamFeed::start(replicas.reads.clone());
-        let (stopping, sockets) = (Stop::new(), TaskTracker::new());
-        let slack = Slack::start(
-            &auth,
-            &options,
-            &files,
-            &presence,
-            senders.outgoing.clone(),
-            (stopping.clone(), sockets.clone()),
-        );
-        tokio::spawn(
-            Tail::new(
-                &replicas,
-                Arc::clone(&hub),
-                jobs.clone(),
-                Arc::clone(&team),
-                slack.wakeups(),
-                name,
-            )
-            .run(),
-        );
         Arc::new(Self {
-            transfers: Transfers::new(&auth, &options, &files),
-            files,
-            integrations: Integrations::new(
-                &auth,
-                options.clone(),
-                senders.outgoing.clone(),
-                slack.clone(),
-            ),
-            slack,
-            senders,
-            sign_in,
-            people: PeopleCache::default(),
             admission: Admission::default(),
             scheduler: Scheduler::default(),
             connection_limiter: Arc::new(ConnectionLimiter::new(&options)),
@@ -150,11 +82,21 @@ impl App {
             auth,
             hub,
             presence,
-            jobs,
             team,
-            stopping,
-            sockets,
+            stopping: Stop::new(),
+            sockets: TaskTracker::new(),
         })
+    }
+
+    /// Starts following the log and the cluster's status, and reporting the use of tokens.
+    pub(crate) fn follow_cluster(self: &Arc<Self>, jobs: Jobs, wakeups: Arc<Wakeups>) {
+        let (hub, team) = (Arc::clone(&self.hub), Arc::clone(&self.team));
+        let name = self.options.name.clone();
+        tokio::spawn(Tail::new(&self.replicas, hub, jobs, team, wakeups, name).run());
+        tokio::spawn(cluster_updates::run(Arc::clone(self)));
+
+        let app = Arc::clone(self);
+        tokio::spawn(async move { app.auth.token_uses.run(&app.replicas).await });
     }
 
     /// Why this gateway cannot serve requests at the moment; `None` if it can.
@@ -183,57 +125,7 @@ impl App {
 }
 
 impl SharedState for Arc<App> {
-    fn replicas(&self) -> &Replicas {
-        &self.replicas
-    }
-
     fn auth(&self) -> &Auth {
         &self.auth
-    }
-
-    fn config(&self) -> &Config {
-        &self.options
-    }
-}
-
-impl FromRef<Arc<App>> for Files {
-    fn from_ref(app: &Arc<App>) -> Self {
-        app.files.clone()
-    }
-}
-
-impl FromRef<Arc<App>> for Integrations {
-    fn from_ref(app: &Arc<App>) -> Self {
-        app.integrations.clone()
-    }
-}
-
-impl FromRef<Arc<App>> for Senders {
-    fn from_ref(app: &Arc<App>) -> Self {
-        app.senders.clone()
-    }
-}
-
-impl FromRef<Arc<App>> for SignIn {
-    fn from_ref(app: &Arc<App>) -> Self {
-        app.sign_in.clone()
-    }
-}
-
-impl FromRef<Arc<App>> for Slack {
-    fn from_ref(app: &Arc<App>) -> Self {
-        app.slack.clone()
-    }
-}
-
-impl FromRef<Arc<App>> for Transfers {
-    fn from_ref(app: &Arc<App>) -> Self {
-        app.transfers.clone()
-    }
-}
-
-impl FromRef<Arc<App>> for PeopleCache {
-    fn from_ref(app: &Arc<App>) -> Self {
-        app.people.clone()
     }
 }

@@ -4,6 +4,7 @@ pub(crate) mod accounts;
 pub(crate) mod activity;
 pub(crate) mod audit;
 pub(crate) mod bots;
+pub(crate) mod chat;
 pub(crate) mod cluster;
 pub(crate) mod files;
 pub(crate) mod integrations;

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use crate::features::files::Files;
 use crate::features::integrations::programs::delivery::WebhookJob;
 use crate::features::link_previews::job::LinkPreviewJob;
-use crate::features::notifications::http::Senders;
 use crate::features::notifications::job::PushJob;
 use crate::features::notifications::mail::MailJob;
 use crate::features::presence::PresenceService;
@@ -16,7 +15,7 @@ use crate::features::sign_in::expiry::ExpiryJob;
 use crate::features::sign_in::sync::SyncJob;
 use crate::shared::config::Options;
 use crate::shared::jobs::Jobs;
-use crate::shared::outgoing::for_link_previews;
+use crate::shared::outgoing::{Senders, for_link_previews};
 use crate::shared::replicas::Replicas;
 
 /// Starts the runner. Without `outgoing` or `mailer`, the kinds that need it are left out.

@@ -12,6 +12,7 @@
 mod app;
 mod jobs;
 mod service;
+mod wiring;
 
 mod features;
 mod shared;

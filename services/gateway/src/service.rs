@@ -16,7 +16,8 @@ use crate::shared::config::Options;
 use crate::shared::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
 use crate::shared::telemetry::metrics::{self, Snapshot};
 use crate::transport::server::port::Port;
-use crate::transport::socket::cluster_updates;
+use crate::transport::server::routes;
+use crate::wiring::Features;
 
 /// Why the gateway could not start or continue.
 #[derive(Debug, thiserror::Error)]
@@ -67,7 +68,8 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
     let (internal, public) = (tls.clone(), certificate.clone());
     let background = Background::start().map_err(Error::Background)?;
     let app = App::start(options, tls, background);
-    start_jobs(&app);
+    let features = Features::start(&app);
+    app.follow_cluster(features.jobs.clone(), features.slack.wakeups());
     let served = Stop::new();
     let measured = Arc::clone(&app);
     let (mut registry, refresh) = metrics::registry(move || snapshot(&measured));
@@ -77,13 +79,13 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
     });
     let (listen, setting) = (&app.options.metrics, "CHATTERBOX_GATEWAY_METRICS");
     ops::metrics::serve(listen, setting, registry, refresh, served.clone()).await?;
-    let port = Port::new(&app, certificate, served.clone());
-    let mut server = tokio::spawn(port.serve(listener));
+    let router = routes::router(&app, &features);
+    let mut server = Port::new(&app, router, certificate, served.clone()).spawn(listener);
     tokio::select! {
         ended = &mut server => return flatten(ended),
         () = stop.cancelled() => {}
     }
-    drain(&app).await;
+    drain(&app, &features).await;
     served.cancel();
     match timeout(CLOSE_TIMEOUT, &mut server).await {
         Ok(ended) => flatten(ended),
@@ -93,14 +95,6 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
             Ok(())
         }
     }
-}
-
-/// Starts the work that no request triggers.
-fn start_jobs(app: &Arc<App>) {
-    tokio::spawn(cluster_updates::run(Arc::clone(app)));
-
-    let app = Arc::clone(app);
-    tokio::spawn(async move { app.auth.token_uses.run(&app.replicas).await });
 }
 
 fn snapshot(app: &App) -> Snapshot {
@@ -118,7 +112,7 @@ fn snapshot(app: &App) -> Snapshot {
 
 /// Clients get `bye`, and the outcome of their pending requests if it arrives in time. Health
 /// checks fail meanwhile, so that load balancers send no new clients.
-async fn drain(app: &App) {
+async fn drain(app: &App, features: &Features) {
     app.stopping.cancel();
     app.sockets.close();
     tracing::info!(sockets = app.sockets.len(), "draining connections");
@@ -126,8 +120,8 @@ async fn drain(app: &App) {
     let is_alone = view.gateways == [app.options.name.as_str()];
     app.hub.drain(is_alone).await;
     let (_, _, _, closed) = tokio::join!(
-        timeout(DRAIN_TIMEOUT, app.sign_in.stop_rechecks()),
-        timeout(DRAIN_TIMEOUT, app.jobs.stop()),
+        timeout(DRAIN_TIMEOUT, features.sign_in.stop_rechecks()),
+        timeout(DRAIN_TIMEOUT, features.jobs.stop()),
         timeout(DRAIN_TIMEOUT, app.auth.token_uses.report(&app.replicas)),
         timeout(DRAIN_TIMEOUT + CLOSE_TIMEOUT, app.sockets.wait()),
     );

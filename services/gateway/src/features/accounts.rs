@@ -4,9 +4,8 @@
 //! gets the account of the first attempt, so the gateway asks the replicas whether the session
 //! belongs to it, too.
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::NoContent;
 use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
@@ -19,27 +18,21 @@ use uuid::Uuid;
 use crate::features::sign_in::SignIn;
 use crate::features::sign_in::password::credentials_of;
 use crate::shared::auth::cookies::{WithCookies, with_cookies};
-use crate::shared::auth::passwords;
 use crate::shared::auth::rate_limiter::AttemptedAccount;
 use crate::shared::auth::tokens::require_no_end;
-use crate::shared::auth::{Auth, Identity};
-use crate::shared::auth::{Token, device_name, secret_hash};
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::auth::{Auth, Identity, Token, device_name, passwords, secret_hash};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{ALL, Caller, ENROLLING, JsonBody, READ, TrustedOrigin};
-use crate::shared::state::SharedState;
+use crate::shared::routes::{Created, Routes, api_routes};
 use crate::shared::validate;
-use frames::ErrorCode::{ConfirmationNeeded, NameTaken, SignUpClosed, WrongCredentials};
 use frames::ids::{Cid, Slot, UserId};
 use frames::{
     ChangeMe, ChangePassword, Deactivate, ErrorCode, Me, MeAnswer, Password, SessionEntry,
     SessionsAnswer, SignUp, TokenScope,
 };
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "account";
         post "/api/v1/sign-up" => sign_up, "signUp", "Create an account and sign in",

@@ -1,6 +1,5 @@
 //! What concerns the caller: mentions, and the threads that the caller follows and reads.
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
@@ -8,21 +7,21 @@ use proto::v1::{self, ListMentionsRequest, ListThreadsRequest, command};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use crate::features::chat::Chat;
 use crate::shared::auth::Auth;
 use crate::shared::convert;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{
     Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
 };
 use crate::shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use frames::ErrorCode::NotMember;
+use crate::shared::routes::{Routes, api_routes};
 use frames::ids::{Slot, number};
 use frames::{FollowThread, MarkThreadRead, MentionsAnswer, ThreadsAnswer};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "rooms";
         get "/api/v1/mentions" => mentions, "getMentions", "List messages that mention you";

@@ -4,7 +4,6 @@ mod csv;
 
 use std::io;
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::body::Body;
 use axum::extract::State;
@@ -15,17 +14,18 @@ use proto::v1::ListAuditRequest;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use crate::features::chat::Chat;
 use crate::shared::auth::Identity;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, Limit, Params};
 use crate::shared::limits::{AUDIT_READ, AUDIT_READS_MAX, HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
+use crate::shared::routes::{Routes, api_routes};
 use frames::ids::UserId;
 use frames::{AuditAction, AuditAnswer, AuditEntry};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "workspace";
         get "/api/v1/audit" => list,

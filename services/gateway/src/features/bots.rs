@@ -1,33 +1,31 @@
 //! The accounts of bots, and what they get through Slack's Socket Mode.
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use ops::clock::now_ms;
-use proto::v1::{self, BotInfo, BotState, ListBotsRequest, command};
-use tonic::Code;
+use proto::v1::{self, BotInfo, BotState, command};
 
+use crate::features::integrations::Integrations;
 use crate::features::integrations::programs::slash_commands;
-use crate::features::tokens::shown;
 use crate::shared::auth::tokens::parent_hash;
 use crate::shared::auth::{Auth, Token};
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::bots::{commands, list};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use crate::shared::limits::BOT_READS_MAX;
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
+use crate::shared::routes::{Created, Routes, api_routes};
 use crate::shared::validate;
-use frames::ErrorCode::{ConfirmationNeeded, NameTaken, NotFound};
-use frames::ids::{Slot, UserId};
+use frames::ErrorCode::NameTaken;
 use frames::{
     AccountRole, BotEntry, BotEventKind, BotTrouble, BotsAnswer, CommandEntry, ConfigureBot,
     CreateBot, PersonEntry, TokenAnswer,
 };
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Integrations> {
     api_routes! {
         tag "workspace";
         get "/api/v1/bots" => bots, "getBots", "List active bots";
@@ -37,25 +35,6 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
             "configureBot", "Set a bot's slash commands and events",
             |op| op.fails(&[NameTaken, NotFound]);
     }
-}
-
-/// The bots that have settings, reports or a position. `UserId(0)`: for the gateway itself.
-pub(crate) async fn list(replicas: &Replicas, user: UserId) -> Result<Vec<BotInfo>, Error> {
-    let request = ListBotsRequest { user: user.0 };
-    match replicas.reads.query_at(Slot(0), request).await {
-        // Replicas of a release know no such bots.
-        Err(status) if status.code() == Code::Unimplemented => Ok(Vec::new()),
-        Err(status) => Err(Error::from_admin_status(&status)),
-        Ok(found) => Ok(found.bots),
-    }
-}
-
-pub(crate) fn commands(bot: &BotInfo) -> impl Iterator<Item = CommandEntry> {
-    let commands = bot.state.iter().flat_map(|state| &state.commands);
-    commands.map(|command| CommandEntry {
-        name: command.name.clone(),
-        description: command.description.clone(),
-    })
 }
 
 async fn bots(
@@ -118,7 +97,8 @@ async fn create(
         parent_hash: parent_hash(&admin),
     });
     replicas.submit(admin.user.id, request.cid, body).await?;
-    Ok(shown(token))
+    let token = token.into_text();
+    Ok(Created(TokenAnswer { token }))
 }
 
 async fn configure(

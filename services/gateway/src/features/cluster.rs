@@ -3,16 +3,16 @@
 mod fault_injection;
 mod slots;
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::State;
 
-use crate::shared::describe::api_routes;
+use crate::features::chat::Chat;
 use crate::shared::replicas::Replicas;
-use crate::shared::state::{Config, SharedState};
+use crate::shared::routes::{Routes, api_routes};
+use crate::shared::state::Config;
 use frames::Cluster;
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "cluster";
         get "/api/v1/cluster" => cluster, "getCluster", "Get the cluster status";

@@ -6,8 +6,9 @@
 //! can take only a share of each limit.
 
 pub(crate) mod http;
+pub(crate) mod records;
 pub(crate) mod storage;
-mod tus;
+pub(crate) mod tus;
 
 pub(crate) mod download;
 pub(crate) mod metadata;

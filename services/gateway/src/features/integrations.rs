@@ -9,26 +9,33 @@ use std::sync::Arc;
 
 use tokio::sync::Semaphore;
 
-use crate::features::slack::Slack;
+use crate::features::bots;
 use crate::shared::auth::Auth;
+use crate::shared::bots::BotCommands;
 use crate::shared::limits::SLASH_COMMANDS_RUNNING_MAX;
-use crate::shared::limits::user_limiter::UserLimiter;
 use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
-use crate::shared::state::Config;
+use crate::shared::routes::Routes;
+use crate::shared::state::{Config, SharedState};
 
 /// The state of webhooks and slash commands. Clones share everything.
 #[derive(Clone, Debug)]
 pub(crate) struct Integrations {
     replicas: Replicas,
     config: Config,
-    user_limiter: Arc<UserLimiter>,
+    auth: Auth,
     /// `None`: this machine has no certificates for TLS.
     outgoing: Option<Outgoing>,
     /// One permit per slash command that waits for its program.
     slash_commands: Arc<Semaphore>,
     /// Reaches the bots that have slash commands.
-    slack: Slack,
+    bots: Arc<dyn BotCommands>,
+}
+
+impl SharedState for Integrations {
+    fn auth(&self) -> &Auth {
+        &self.auth
+    }
 }
 
 impl Integrations {
@@ -36,15 +43,19 @@ impl Integrations {
         auth: &Auth,
         config: Config,
         outgoing: Option<Outgoing>,
-        slack: Slack,
+        bots: Arc<dyn BotCommands>,
     ) -> Self {
         Self {
             replicas: auth.replicas.clone(),
             config,
-            user_limiter: Arc::clone(&auth.user_limiter),
+            auth: auth.clone(),
             outgoing,
-            slack,
+            bots,
             slash_commands: Arc::new(Semaphore::new(SLASH_COMMANDS_RUNNING_MAX)),
         }
     }
+}
+
+pub(crate) fn routes() -> Routes<Integrations> {
+    http::routes().merge(bots::routes())
 }

@@ -3,25 +3,25 @@
 
 mod scheduled;
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
-use proto::v1::{self, GetLaterRequest, SaveMessage, command};
+use proto::v1::{SaveMessage, command};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::shared::convert;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::features::chat::Chat;
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE, path_id};
+use crate::shared::later;
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use frames::ids::{RoomId, Seq, Slot, UserId};
-use frames::{ErrorCode, LaterAnswer, MessageReference, WaitingReminder};
+use crate::shared::routes::{Routes, api_routes};
+use frames::LaterAnswer;
+use frames::ids::{Slot, UserId};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
-    let routes: ApiRouter<S> = api_routes! {
+pub(crate) fn routes() -> Routes<Chat> {
+    let routes = api_routes! {
         tag "account";
         get "/api/v1/later" => list,
             "getLater", "List your saved messages, reminders and scheduled messages";
@@ -48,49 +48,9 @@ async fn list(
     Caller(caller): Caller<READ>,
     Params(params): Params<ListParams>,
 ) -> Result<Json<LaterAnswer>, Error> {
-    of(&replicas, caller.user.id, params.messages, params.min_slot)
+    later::of(&replicas, caller.user.id, params.messages, params.min_slot)
         .await
         .map(Json)
-}
-
-pub(crate) async fn of(
-    replicas: &Replicas,
-    user: UserId,
-    with_messages: bool,
-    min_slot: Slot,
-) -> Result<LaterAnswer, Error> {
-    let request = GetLaterRequest {
-        user: user.0,
-        with_messages,
-    };
-    let found = replicas.reads.query_at(min_slot, request).await?;
-    let saved = found.saved.into_iter().map(reference);
-    let reminders = found.reminders.into_iter().map(reminder);
-    let scheduled = found.scheduled.into_iter().map(scheduled::from_wire);
-    Ok(LaterAnswer {
-        saved: saved.collect::<Result<_, _>>()?,
-        reminders: reminders.collect::<Result<_, _>>()?,
-        scheduled: scheduled.collect::<Result<_, _>>()?,
-        slot: Slot(found.applied),
-    })
-}
-
-fn reference(found: v1::MessageReference) -> Result<MessageReference, Error> {
-    Ok(MessageReference {
-        room: RoomId(found.room),
-        seq: Seq(found.seq),
-        gone: found.gone,
-        message: found.message.map(convert::event).transpose()?,
-    })
-}
-
-fn reminder(found: v1::WaitingReminder) -> Result<WaitingReminder, Error> {
-    Ok(WaitingReminder {
-        id: found.reminder.to_string(),
-        at_ms: found.at_ms,
-        text: found.text,
-        about: found.about.map(reference).transpose()?,
-    })
 }
 
 async fn save(

@@ -5,26 +5,26 @@ pub(crate) mod job;
 mod links;
 mod page;
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
-use proto::v1::{self, GetSettingsRequest, ListLinkPreviewsRequest, command};
+use proto::v1::{self, ListLinkPreviewsRequest, command};
 
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, WRITE, path_id,
 };
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use frames::ErrorCode::{NotMember, RoomArchived};
+use crate::shared::routes::{Routes, api_routes};
+use crate::shared::state::BaseState;
+use crate::shared::team::has_link_previews;
 use frames::{
     EnableLinkPreviews, LinkPreview, LinkPreviewSettingsAnswer, LinkPreviewsAnswer,
     RemoveLinkPreview,
 };
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<BaseState> {
     let of_team = api_routes! {
         tag "workspace";
         get "/api/v1/link-previews" => settings,
@@ -43,17 +43,11 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     })
 }
 
-/// Whether an admin has switched the previews on.
-pub(crate) async fn is_enabled(replicas: &Replicas) -> Result<bool, Error> {
-    let found = replicas.reads.query(GetSettingsRequest::default()).await?;
-    Ok(found.settings.is_some_and(|all| all.link_previews))
-}
-
 async fn settings(
     State(replicas): State<Replicas>,
     _: Admin,
 ) -> Result<Json<LinkPreviewSettingsAnswer>, Error> {
-    let enabled = is_enabled(&replicas).await?;
+    let enabled = has_link_previews(&replicas).await?;
     Ok(Json(LinkPreviewSettingsAnswer { enabled }))
 }
 

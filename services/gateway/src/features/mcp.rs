@@ -26,14 +26,16 @@ use axum::routing::post;
 use serde_json::{Value, json};
 
 use crate::shared::errors::Error;
-use crate::shared::state::SharedState;
+use crate::shared::state::BaseState;
 use assistant::Assistant;
 use limits::CACHED_FOR_MS;
 use revision::Era;
 use rpc::{Fault, METHOD_NOT_FOUND, Request};
 
-pub(crate) fn routes<S: SharedState>() -> Router<S> {
-    Router::new().route("/mcp", post(serve).fallback(refuse_method))
+pub(crate) fn routes(state: &BaseState) -> Router {
+    Router::new()
+        .route("/mcp", post(serve).fallback(refuse_method))
+        .with_state(state.clone())
 }
 
 /// By this status a client learns that there is no stream to open and no session to end.

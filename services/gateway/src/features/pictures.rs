@@ -1,25 +1,25 @@
 //! Profile pictures and custom emoji. Their content is read like that of any file.
 
-use aide::axum::ApiRouter;
 use aide::transform::TransformOperation;
 use axum::Json;
 use axum::body::Body;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::response::NoContent;
+use content::emoji::is_standard_name;
 use proto::v1::{AddEmoji, DeleteEmoji, ListEmojiRequest, SetPicture, command};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use uuid::Uuid;
 
+use crate::features::chat::Chat;
 use crate::features::files::Files;
 use crate::features::files::preview::conversion::Purpose;
 use crate::shared::auth::Auth;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, Freshness, Params, READ, TrustedOrigin, WRITE, path_id};
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use content::emoji::is_standard_name;
+use crate::shared::routes::{Routes, api_routes};
 use frames::ErrorCode::{Forbidden, NameTaken, Overloaded, TooLarge};
 use frames::ids::{Cid, FileId, UserId};
 use frames::limits::{EMOJI_NAME_BYTES_MAX, is_emoji_name};
@@ -29,7 +29,7 @@ use frames::{AccountRole, EmojiAnswer, EmojiEntry, Me, TokenScope};
 const EMOJI_NAME: &str = "^[a-z0-9_+-]{1,48}$";
 const _: () = assert!(EMOJI_NAME_BYTES_MAX == 48, "as `EMOJI_NAME` has it");
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "workspace";
         delete "/api/v1/people/{id}/picture" => remove_picture,
@@ -41,10 +41,7 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
 }
 
 /// The routes whose body is a picture. They have the limits of uploads.
-pub(crate) fn upload_routes<S: SharedState>() -> ApiRouter<S>
-where
-    Files: FromRef<S>,
-{
+pub(crate) fn upload_routes() -> Routes<Chat> {
     api_routes! {
         tag "files";
         put "/api/v1/me/picture" => set_picture,

@@ -2,22 +2,20 @@
 
 pub(crate) mod job;
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{self, DeleteReminder, ListRemindersRequest, command};
 
-use crate::shared::describe::{Describe as _, LONG_ID, api_routes};
+use crate::features::chat::Chat;
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use frames::{
-    AddReminder, ErrorCode, MoveReminder, RemindOfMessage, ReminderEntry, RemindersAnswer,
-};
+use crate::shared::routes::{Routes, api_routes};
+use frames::{AddReminder, MoveReminder, RemindOfMessage, ReminderEntry, RemindersAnswer};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "account";
         get "/api/v1/reminders" => list, "getReminders", "List your reminders";

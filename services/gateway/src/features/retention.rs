@@ -2,7 +2,6 @@
 
 pub(crate) mod job;
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
@@ -13,17 +12,17 @@ use proto::v1::{self, GetRetentionRequest};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use crate::features::chat::Chat;
 use crate::shared::auth::{Auth, Identity};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, Caller, JsonBody, Params, TrustedOrigin, path_id};
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use frames::ErrorCode::{ConfirmationNeeded, NotFound};
+use crate::shared::routes::{Routes, api_routes};
 use frames::ids::{Cid, RoomId, UserId};
 use frames::{EraseAccount, RetentionAnswer, RoomRetention, SetRetention, SetRoomRetention};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "workspace";
         get "/api/v1/retention" => get, "getRetention",

@@ -1,17 +1,16 @@
 //! Rooms, their members and their history.
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use proto::v1::list_messages_request::Which;
-use proto::v1::{
-    ListMembersRequest, ListMessagesRequest, ListRoomsRequest, PostMessage, command, outcome,
-};
+use proto::v1::{ListMembersRequest, ListMessagesRequest, ListRoomsRequest, outcome};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use crate::features::chat::Chat;
 use crate::shared::auth::{Auth, Identity};
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::convert;
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{
     Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
@@ -20,17 +19,16 @@ use crate::shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::accepted;
+use crate::shared::rooms::room_id;
+use crate::shared::routes::{Created, Routes, api_routes};
 use crate::shared::selection::ListQuery;
-use crate::shared::state::SharedState;
-use crate::shared::{convert, validate};
-use frames::ErrorCode::{NotMember, RoomArchived};
-use frames::ids::{FileId, MsgNo, RoomId, Seq, Slot, UserId};
+use crate::shared::validate::post_command;
+use frames::ids::{MsgNo, RoomId, Seq, Slot};
 use frames::{
-    EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomSummary, RoomsAnswer,
-    UnreadAnswer,
+    EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomsAnswer, UnreadAnswer,
 };
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "rooms";
         get "/api/v1/rooms" => list, "getRooms", "List the rooms you are in or can join";
@@ -70,10 +68,6 @@ struct PageQuery {
     /// The highest slot that the client has seen from any gateway. The response is at least this
     /// recent.
     min_slot: Slot,
-}
-
-pub(super) fn room_id(room: &str) -> Result<RoomId, Error> {
-    path_id(room, "room").map(RoomId)
 }
 
 async fn list(
@@ -255,59 +249,4 @@ async fn related(
     };
     let found = replicas.reads.query_at(query.min_slot, request).await?;
     Ok(Json(convert::messages(found)?))
-}
-
-/// The rooms that the user is a member of or can join.
-pub(super) async fn summaries(
-    replicas: &Replicas,
-    user: UserId,
-    min_slot: Slot,
-) -> Result<Vec<RoomSummary>, Error> {
-    let request = ListRoomsRequest {
-        user: user.0,
-        ..Default::default()
-    };
-    let found = replicas.reads.query_at(min_slot, request).await?;
-    Ok(found.rooms.into_iter().map(convert::summary).collect())
-}
-
-/// A room in which the user can write, for what reaches a program without a command in the log.
-pub(super) async fn writable(
-    replicas: &Replicas,
-    user: UserId,
-    room: RoomId,
-) -> Result<RoomSummary, Error> {
-    let mut rooms = summaries(replicas, user, Slot(0)).await?.into_iter();
-    let room = rooms.find(|found| found.id == room);
-    let room = room.ok_or_else(|| Error::no_such("room"))?;
-    if !room.joined {
-        return Err(Error::new(NotMember, "join the room first"));
-    }
-    if room.about.archived {
-        return Err(Error::new(RoomArchived, "the room is archived"));
-    }
-    Ok(room)
-}
-
-/// Checks a new message. The socket uses it, too.
-pub(crate) fn post_command(
-    room: RoomId,
-    body: String,
-    reply_to: Option<Seq>,
-    also_in_room: bool,
-    files: &[FileId],
-) -> Result<command::Body, Error> {
-    if files.is_empty() || !body.is_empty() {
-        validate::body(&body)?;
-    }
-    validate::also_in_room(also_in_room, reply_to)?;
-    let reply_to = reply_to.map_or(0, |seq| seq.0);
-    Ok(command::Body::PostMessage(PostMessage {
-        room: room.0,
-        body,
-        reply_to,
-        also_in_room,
-        files: files.iter().map(|file| file.0).collect(),
-        ..PostMessage::default()
-    }))
 }

@@ -15,10 +15,9 @@ use ring::{hkdf, hmac};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::features::notifications::preferences::private_key;
+use crate::shared::cluster_key;
 use crate::shared::errors::Error;
 use crate::shared::replicas::Replicas;
-use frames::ids::UserId;
 
 const SALT_BYTES: usize = 32;
 
@@ -34,7 +33,7 @@ pub(crate) struct Key(Vec<u8>);
 
 impl Key {
     pub(crate) async fn read(replicas: &Replicas) -> Result<Self, Error> {
-        let key = private_key(replicas, UserId(0)).await?;
+        let key = cluster_key::get(replicas).await?;
         match key.is_empty() {
             true => Err(Error::overloaded(
                 "the cluster has no key yet; try again",

@@ -29,32 +29,29 @@ mod trouble;
 
 use std::sync::Arc;
 
-use aide::axum::ApiRouter;
-use axum::extract::FromRef;
 use axum::http::{HeaderMap, header};
 use proto::v1::{GetSettingsRequest, Provider, SignInPolicy, SignUpMode};
 use reqwest::Url;
 
-use crate::features::notifications::http::Senders;
+use crate::features::accounts;
 use crate::features::notifications::mail::mailer::Mailer;
 use crate::features::sealed::Key;
 use crate::shared::auth::Auth;
 use crate::shared::errors::Error;
+use crate::shared::outgoing::Senders;
 use crate::shared::replicas::Replicas;
+use crate::shared::routes::Routes;
 use crate::shared::state::{Config, SharedState};
+use clients::Clients;
 use frames::ProviderName;
 use frames::ids::UserId;
-
-use clients::Clients;
 
 /// The author of what a visitor or a provider causes.
 const NO_USER: UserId = UserId(0);
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
-    ApiRouter::new()
+pub(crate) fn routes() -> Routes<SignIn> {
+    Routes::default()
+        .merge(accounts::routes())
         .merge(claims::routes())
         .merge(confirmation::routes())
         .merge(invitations::routes())
@@ -87,6 +84,12 @@ struct Setup {
     team: String,
     /// Not even an invitation creates an account.
     is_closed: bool,
+}
+
+impl SharedState for SignIn {
+    fn auth(&self) -> &Auth {
+        &self.auth
+    }
 }
 
 impl SignIn {

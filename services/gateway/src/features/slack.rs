@@ -29,7 +29,6 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::FromRef;
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::{get, post};
 use ops::shutdown::Token as Stop;
@@ -67,6 +66,12 @@ pub(crate) struct Parts {
     calls: calls::Switchboard,
     streams: methods::streams::LateEdits,
     images: images::Images,
+}
+
+impl SharedState for Slack {
+    fn auth(&self) -> &Auth {
+        &self.auth
+    }
 }
 
 impl Slack {
@@ -124,30 +129,26 @@ impl fmt::Debug for Slack {
 }
 
 /// These routes and the next ones follow Slack's API, and are no part of ours.
-pub(crate) fn api_routes<S: SharedState>() -> Router<S>
-where
-    Slack: FromRef<S>,
-{
+pub(crate) fn api_routes(state: &Slack) -> Router {
     let call = get(api::call).post(api::call);
     Router::new()
         .route("/slack/api/{method}", call.clone())
         // Some clients add a slash to an address that has one.
         .route("/slack/api//{method}", call)
         .route("/slack/response/{token}", post(responses::receive))
+        .with_state(state.clone())
 }
 
-pub(crate) fn upload_routes<S: SharedState>() -> Router<S>
-where
-    Slack: FromRef<S>,
-{
-    Router::new().route("/slack/upload/{token}", post(methods::upload::receive))
+pub(crate) fn upload_routes(state: &Slack) -> Router {
+    Router::new()
+        .route("/slack/upload/{token}", post(methods::upload::receive))
+        .with_state(state.clone())
 }
 
-pub(crate) fn socket_routes<S: SharedState>() -> Router<S>
-where
-    Slack: FromRef<S>,
-{
-    Router::new().route("/slack/socket", get(socket::upgrade))
+pub(crate) fn socket_routes(state: &Slack) -> Router {
+    Router::new()
+        .route("/slack/socket", get(socket::upgrade))
+        .with_state(state.clone())
 }
 
 /// The response to a request that exceeds a limit of its route.

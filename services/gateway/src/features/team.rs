@@ -4,45 +4,29 @@ mod groups;
 mod invitations;
 pub(crate) mod people;
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::response::NoContent;
-use proto::v1::{
-    self, GetSettingsRequest, GetTeamRequest, Ids, SetActive, SetRole, SetSignUpMode, command,
-};
+use proto::v1::{self, GetSettingsRequest, GetTeamRequest, Ids, SetSignUpMode, command};
 use reqwest::Url;
 
-use crate::features::accounts::deactivate_self;
-use crate::features::sign_in::SignIn;
-use crate::shared::auth::Auth;
-use crate::shared::auth::passwords;
+use crate::features::chat::Chat;
+use crate::shared::auth::{Auth, passwords};
 use crate::shared::convert;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, path_id,
 };
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use frames::ErrorCode::{ConfirmationNeeded, WrongCredentials};
+use crate::shared::routes::{Routes, api_routes};
 use frames::ids::{RoomId, UserId};
-use frames::{
-    ChangePerson, ChangeSettings, ChangeTeam, Deactivate, ResetPassword, SettingsAnswer,
-    SignUpMode, TeamAnswer,
-};
+use frames::{ChangeSettings, ChangeTeam, ResetPassword, SettingsAnswer, SignUpMode, TeamAnswer};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-    people::PeopleCache: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Chat> {
     let own = api_routes! {
         tag "workspace";
         get "/api/v1/people" => people::list, "getPeople", "List the users you can see";
-        patch "/api/v1/people/{id}" => change,
-            "changePerson", "Change a user's role, or deactivate or reactivate the account",
-            |op| op.fails(&[ConfirmationNeeded, WrongCredentials]);
         post "/api/v1/people/{id}/password" => reset_password,
             "resetPassword", "Set a user's password directly", |op| op.fails(&[ConfirmationNeeded]);
         get "/api/v1/settings" => settings, "getSettings", "Get the sign-up mode and team name";
@@ -53,39 +37,6 @@ where
             "changeTeam", "Change the default rooms or video call URL";
     };
     own.merge(invitations::routes()).merge(groups::routes())
-}
-
-async fn change(
-    State(sign_in): State<SignIn>,
-    State(replicas): State<Replicas>,
-    State(auth): State<Auth>,
-    _: TrustedOrigin,
-    Caller(caller): Caller,
-    Path(id): Path<String>,
-    JsonBody(request): JsonBody<ChangePerson>,
-) -> Result<NoContent, Error> {
-    let user = path_id(&id, "person")?;
-    let body = match (request.role, request.active) {
-        (Some(role), None) => {
-            auth.require_confirmed_if_protected(&caller).await?;
-            let role = role.to_wire().into();
-            command::Body::SetRole(SetRole { user, role })
-        }
-        (None, Some(false)) if user == caller.user.id.0 => {
-            let request = Deactivate {
-                cid: request.cid,
-                current: request.current,
-            };
-            return deactivate_self(&auth, &sign_in, &caller, request).await;
-        }
-        (None, Some(active)) => command::Body::SetActive(SetActive { user, active }),
-        _ => return Err(Error::bad_request("send either role or active")),
-    };
-    replicas.submit(caller.user.id, request.cid, body).await?;
-    // The log reports the change to all gateways a moment later, but this caller has the answer
-    // now.
-    auth.sessions.remove_all_of(UserId(user));
-    Ok(NoContent)
 }
 
 async fn reset_password(

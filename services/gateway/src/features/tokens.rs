@@ -1,21 +1,20 @@
 //! Personal access tokens.
 
-use aide::axum::ApiRouter;
 use axum::extract::State;
 use proto::v1::{self, command};
 
+use crate::features::chat::Chat;
 use crate::shared::auth::tokens::{end_of_new_token, parent_hash};
 use crate::shared::auth::{Auth, Token};
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
+use crate::shared::routes::{Created, Routes, api_routes};
 use crate::shared::validate;
-use frames::ErrorCode::ConfirmationNeeded;
 use frames::{CreateToken, TokenAnswer};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "workspace";
         post "/api/v1/me/tokens" => create, "createMyToken", "Create an access token",
@@ -41,10 +40,6 @@ async fn create(
         parent_hash: parent_hash(&caller),
     });
     replicas.submit(caller.user.id, request.cid, body).await?;
-    Ok(shown(token))
-}
-
-pub(super) fn shown(token: Token) -> Created<TokenAnswer> {
     let token = token.into_text();
-    Created(TokenAnswer { token })
+    Ok(Created(TokenAnswer { token }))
 }

@@ -20,7 +20,7 @@ use crate::shared::auth::Auth;
 use crate::shared::errors::Error;
 use crate::shared::limits::shares::Shares;
 use crate::shared::limits::{EXPORTS_MAX, EXPORTS_PER_USER_MAX};
-use crate::shared::state::Config;
+use crate::shared::state::{Config, SharedState};
 use frames::ErrorCode;
 
 pub(crate) use export::routes;
@@ -35,6 +35,12 @@ pub(crate) struct Transfers {
     /// One import at a time bounds the scratch directory.
     import: Arc<Semaphore>,
     exports: Arc<Shares>,
+}
+
+impl SharedState for Transfers {
+    fn auth(&self) -> &Auth {
+        &self.auth
+    }
 }
 
 impl Transfers {
@@ -67,24 +73,20 @@ fn streamed(media_type: &'static str) -> (Pieces, Response) {
     )
 }
 
-impl From<transfer::Error> for Error {
-    fn from(error: transfer::Error) -> Self {
-        match error {
-            transfer::Error::Refused(refusal) => Self::from_refusal(&refusal),
-            transfer::Error::Input(message) => Self::bad_request(message),
-            transfer::Error::Cluster(message) => Self::new(ErrorCode::NoQuorum, message),
-            transfer::Error::Scratch(why) => {
-                tracing::warn!(why, "cannot use the scratch directory for an import");
-                Self::new(
-                    ErrorCode::NoSpace,
-                    format!(
-                        "the gateway cannot store the export: {why}; an operator must give scratch_dir more space"
-                    ),
-                )
-            }
-            transfer::Error::Output(_) | transfer::Error::Stopped => {
-                Self::internal(error.to_string())
-            }
+fn api_error(error: transfer::Error) -> Error {
+    match error {
+        transfer::Error::Refused(refusal) => Error::from_refusal(&refusal),
+        transfer::Error::Input(message) => Error::bad_request(message),
+        transfer::Error::Cluster(message) => Error::new(ErrorCode::NoQuorum, message),
+        transfer::Error::Scratch(why) => {
+            tracing::warn!(why, "cannot use the scratch directory for an import");
+            Error::new(
+                ErrorCode::NoSpace,
+                format!(
+                    "the gateway cannot store the export: {why}; an operator must give scratch_dir more space"
+                ),
+            )
         }
+        transfer::Error::Output(_) | transfer::Error::Stopped => Error::internal(error.to_string()),
     }
 }

@@ -1,23 +1,24 @@
 //! How a route describes itself for `openapi.json`.
 //!
-//! A feature lists its routes with [`api_routes!`], above their handlers.
+//! A feature lists its routes with `api_routes!`, above their handlers.
 //! The extractors and the return type of a handler describe its rights, its bodies and its usual errors.
 //! [`Describe`] adds what its signature does not show.
 
 use aide::generate::{GenContext, in_context};
 use aide::openapi::{self, MediaType, Operation, ReferenceOr, RequestBody, SchemaObject};
-use aide::operation::{ParamLocation, add_parameters, parameters_from_schema, set_body};
+use aide::operation::{
+    OperationHandler, ParamLocation, add_parameters, parameters_from_schema, set_body,
+};
 use aide::transform::TransformOperation;
 use aide::{OperationInput, OperationOutput};
 use axum::Json;
 use axum::http::StatusCode;
-use axum::response::{IntoResponse, Response};
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema, json_schema};
-use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::shared::errors::Error;
+use crate::shared::routes::Created;
 use frames::ErrorCode;
 
 /// The extension in which an operation collects its errors, each as `[status, code]`. Several codes
@@ -32,27 +33,47 @@ pub(crate) const LONG_ID: &str = "^[0-9]{1,19}$";
 /// Any part of a path.
 pub(crate) const ANY_TEXT: &str = "^[^/]+$";
 
-/// Makes an `ApiRouter` of lines such as `get "/path" => handler, "operationId", "Summary";`. A closure
-/// after the summary can add to the description, also another `tag`. Generated clients have a module
-/// per tag and a function per operation id, so released ones stay.
-macro_rules! api_routes {
-    (tag $tag:literal; $($method:ident $path:literal => $handler:expr, $id:literal, $summary:literal
-        $(, $more:expr)?;)*) => {
-        aide::axum::ApiRouter::new()$(.api_route(
-            $path,
-            $crate::shared::describe::methods::$method($handler, |op| {
-                op.id($id).summary($summary)$(.with($more))?.tag($tag)
-            }),
-        ))*
-    };
-}
-pub(crate) use api_routes;
+/// The names that the closures in `api_routes!` can use without an import.
+pub(crate) mod prelude {
+    pub(crate) use axum::Json;
+    pub(crate) use axum::http::StatusCode;
 
-pub(crate) mod methods {
-    pub(crate) use aide::axum::routing::{
-        delete_with as delete, get_with as get, head_with as head, options_with as options,
-        patch_with as patch, post_with as post, put_with as put,
-    };
+    pub(crate) use super::{ANY_TEXT, Describe as _, LONG_ID, operation_of};
+    pub(crate) use frames::ErrorCode::{self, *};
+}
+
+/// A route's path and method, and the function that describes it.
+pub(crate) type DeclaredOperation = (&'static str, &'static str, fn() -> Operation);
+
+/// Describes a handler by its signature, and lets `transform` add the rest.
+pub(crate) fn operation_of<I: OperationInput, O: OperationOutput>(
+    _: impl OperationHandler<I, O>,
+    transform: fn(TransformOperation<'_>) -> TransformOperation<'_>,
+) -> Operation {
+    let mut operation = infer(I::operation_input, O::inferred_responses);
+    let _ = transform(TransformOperation::new(&mut operation));
+    operation
+}
+
+type Responses = Vec<(Option<u16>, openapi::Response)>;
+
+fn infer(
+    input: fn(&mut GenContext, &mut Operation),
+    output: fn(&mut GenContext, &mut Operation) -> Responses,
+) -> Operation {
+    let mut operation = Operation::default();
+    in_context(|context| {
+        input(context, &mut operation);
+        for (status, response) in output(context, &mut operation) {
+            let all = operation.responses.get_or_insert_default();
+            let response = ReferenceOr::Item(response);
+            match status.map(openapi::StatusCode::Code) {
+                Some(status) => all.responses.insert(status, response),
+                None => all.default.replace(response),
+            };
+        }
+    });
+    operation
 }
 
 /// Additions to the description of an operation. An extractor can use only `fails` and `fails_with`,
@@ -133,7 +154,7 @@ pub(crate) trait Describe: Sized {
         )
     }
 
-    /// A response of a handler that returns a plain [`Response`].
+    /// A response of a handler that returns a plain `Response`.
     fn responds(mut self, status: u16, description: &str, media_types: &[&str]) -> Self {
         let content = media_types.iter().map(|media_type| {
             let schema = match *media_type {
@@ -210,15 +231,6 @@ fn content(json_schema: Schema) -> MediaType {
             external_docs: None,
         }),
         ..Default::default()
-    }
-}
-
-/// A JSON response with the status 201.
-pub(crate) struct Created<T>(pub(crate) T);
-
-impl<T: Serialize> IntoResponse for Created<T> {
-    fn into_response(self) -> Response {
-        (StatusCode::CREATED, Json(self.0)).into_response()
     }
 }
 

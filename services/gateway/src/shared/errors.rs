@@ -13,9 +13,8 @@ use proto::v1::not_accepted::Reason;
 use proto::v1::{Refusal, RefusalCode};
 use tonic::Code;
 
-use crate::shared::limits::HTTP_RETRY_MS;
 use crate::shared::limits::overload::OVERLOAD_RETRY_MS;
-use crate::shared::limits::sign_in::LOCKED_RETRY_MS;
+use crate::shared::limits::{HTTP_RETRY_MS, LOCKED_RETRY_MS};
 use crate::shared::telemetry::overload::{self, Queue};
 use frames::ids::Cid;
 use frames::{ErrorAnswer, ErrorBody, ErrorCode, ServerFrame};

@@ -14,12 +14,12 @@ use std::collections::HashMap;
 use std::hash::Hash;
 use std::time::Duration;
 
+use crate::shared::jobs::Pace;
+
 pub(crate) use frames::limits::{
     EMOJI_BYTES_MAX, MESSAGE_BYTES_MAX, PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN,
     PERSON_NAME_CHARS_MAX, SECRET_CHARS,
 };
-
-use crate::shared::jobs::Pace;
 
 /// Removes unused entries whenever a map would grow, which takes constant time per insertion on average.
 fn prune<K: Eq + Hash, V>(map: &mut HashMap<K, V>, mut is_used: impl FnMut(&mut V) -> bool) {
@@ -183,28 +183,14 @@ pub(crate) const DOWNLOAD_WINDOW: usize = 2;
 pub(crate) const DOWNLOADS_MAX: usize = 64;
 /// The share of one user: more than the six connections of a browser.
 pub(crate) const DOWNLOADS_PER_USER_MAX: usize = 8;
-/// Larger pictures have no preview.
-pub(crate) const PREVIEW_SOURCE_MAX: u64 = 32 << 20;
 /// A drawing is its own preview, which the browser of every reader has to draw.
 pub(crate) const SVG_PREVIEW_BYTES_MAX: u64 = 1 << 20;
 /// Previews in memory.
 pub(crate) const PREVIEWS_CACHED_BYTES_MAX: u64 = 32 << 20;
 /// How long a preview may take, with the time to read the picture.
 pub(crate) const PREVIEW_TIMEOUT: Duration = Duration::from_secs(15);
-/// A photo of a phone, as a program may send it.
-pub(crate) const PROFILE_PICTURE_BYTES_MAX: usize = 10 << 20;
-/// In pixels: a profile's card on a dense screen.
-pub(crate) const PROFILE_PICTURE_SIDE: u32 = 256;
-/// An animation is stored as it arrives, and a picker shows dozens of them.
-pub(crate) const EMOJI_PICTURE_BYTES_MAX: usize = 256 << 10;
-/// In pixels, of the picture that arrives.
-pub(crate) const EMOJI_SOURCE_SIDE_MAX: u32 = 1024;
-/// In pixels, of a stored emoji that does not move.
-pub(crate) const EMOJI_SIDE: u32 = 128;
 /// For the whole body of a profile picture or an emoji, which is held in memory.
 pub(crate) const PICTURE_BODY_TIMEOUT: Duration = Duration::from_secs(60);
-/// What is read of a linked page, and the size of its picture.
-pub(crate) const LINK_RESPONSE_BYTES_MAX: usize = 1_000_000;
 /// For a linked page with all its redirects, and once more for its pictures.
 pub(crate) const LINK_TIMEOUT: Duration = Duration::from_secs(5);
 /// The first picture of a page may be gone, or in a format that the gateway does not decode.
@@ -545,6 +531,15 @@ pub(crate) const RETENTION_CLOCK_PAUSE: Duration = Duration::from_secs(60);
 pub(crate) const RETENTION_STEP_PAUSE: Duration = Duration::from_millis(50);
 /// The rooms of one attempt, which must end within the job's timeout.
 pub(crate) const RETENTION_ROOMS_MAX: usize = 50;
+
+/// The shortest time for which wrong codes lock further ones.
+pub(crate) const LOCKED_RETRY_MS: u32 = 60_000;
+
+/// Sessions in these reports. Further ones are reported when they are active again.
+pub(crate) const ACTIVE_SESSIONS_MAX: usize = 20_000;
+
+/// Between two reports of the sessions that were active.
+pub(crate) const ACTIVITY_INTERVAL: Duration = Duration::from_secs(15);
 
 #[cfg(test)]
 mod tests {

@@ -1,8 +1,10 @@
 //! The guards for outgoing requests, as the settings describe them.
 
 pub(crate) use outgoing::{Outgoing, Refused};
+
 use rustls::ClientConfig;
 
+use crate::features::notifications::mail::mailer::Mailer;
 use crate::shared::config::Options;
 
 pub(crate) fn guard(options: &Options) -> Result<Outgoing, reqwest::Error> {
@@ -19,4 +21,13 @@ pub(crate) fn trusting(options: &Options, tls: ClientConfig) -> Result<Outgoing,
 /// Admins choose the addresses in `outgoing_networks`, but any user chooses a link.
 pub(crate) fn for_link_previews(options: &Options) -> Result<Outgoing, reqwest::Error> {
     Outgoing::new(&options.link_preview_networks, options.proxy())
+}
+
+/// The clients for emails and for requests to other servers.
+#[derive(Clone, Debug)]
+pub(crate) struct Senders {
+    /// `None`: this chat sends no mails.
+    pub(crate) mailer: Option<Mailer>,
+    /// Requests to addresses that users chose. `None`: this machine has no certificates for TLS.
+    pub(crate) outgoing: Option<Outgoing>,
 }

@@ -9,12 +9,24 @@ use crate::shared::auth::Auth;
 use crate::shared::config::Options;
 use crate::shared::replicas::Replicas;
 
-/// A state from which handlers can take `State<Replicas>`, `State<Auth>` and `State<Config>`. A feature
-/// with a state of its own also requires `Own: FromRef<S>`.
+/// A state from which handlers can take `State<Replicas>`, `State<Auth>` and `State<Config>`. Each
+/// feature's state implements it.
 pub(crate) trait SharedState: Clone + Send + Sync + 'static {
-    fn replicas(&self) -> &Replicas;
     fn auth(&self) -> &Auth;
-    fn config(&self) -> &Config;
+
+    fn config(&self) -> &Config {
+        &self.auth().config
+    }
+}
+
+/// The state of a feature that has none of its own.
+#[derive(Clone, Debug)]
+pub(crate) struct BaseState(pub(crate) Auth);
+
+impl SharedState for BaseState {
+    fn auth(&self) -> &Auth {
+        &self.0
+    }
 }
 
 /// The validated settings. They do not change while the process runs.
@@ -31,7 +43,7 @@ impl Deref for Config {
 
 impl<S: SharedState> FromRef<S> for Replicas {
     fn from_ref(state: &S) -> Self {
-        state.replicas().clone()
+        state.auth().replicas.clone()
     }
 }
 

@@ -3,11 +3,14 @@
 //! The state machine has the last word. These checks reject the same input earlier, with a message
 //! that names the field.
 
+use proto::v1::{PostMessage, command};
+
 use crate::shared::errors::Error;
 use crate::shared::limits::{
     EMOJI_BYTES_MAX, MESSAGE_BYTES_MAX, PERSON_NAME_CHARS_MAX, ROOM_NAME_CHARS_MAX, SECRET_CHARS,
 };
 use frames::ErrorCode;
+use frames::ids::{FileId, RoomId, Seq};
 
 /// Returns the name without surrounding white space.
 pub(crate) fn person_name(name: &str) -> Result<&str, Error> {
@@ -100,6 +103,29 @@ pub(crate) fn also_in_room(
         ));
     }
     Ok(())
+}
+
+/// Validates a new message and returns the command that posts it.
+pub(crate) fn post_command(
+    room: RoomId,
+    body: String,
+    reply_to: Option<Seq>,
+    also_in_room: bool,
+    files: &[FileId],
+) -> Result<command::Body, Error> {
+    if files.is_empty() || !body.is_empty() {
+        self::body(&body)?;
+    }
+    self::also_in_room(also_in_room, reply_to)?;
+    let reply_to = reply_to.map_or(0, |seq| seq.0);
+    Ok(command::Body::PostMessage(PostMessage {
+        room: room.0,
+        body,
+        reply_to,
+        also_in_room,
+        files: files.iter().map(|file| file.0).collect(),
+        ..PostMessage::default()
+    }))
 }
 
 #[cfg(test)]

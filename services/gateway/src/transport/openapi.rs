@@ -8,15 +8,15 @@ mod description;
 #[cfg(test)]
 mod variants;
 
-use aide::axum::ApiRouter;
 use axum::http::header;
 use axum::response::{IntoResponse as _, Response};
 
-use crate::shared::describe::{Describe as _, api_routes};
-use crate::shared::state::SharedState;
+use crate::shared::describe::Describe as _;
+use crate::shared::routes::{Routes, api_routes};
+use crate::shared::state::BaseState;
 use crate::transport::server::page;
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<BaseState> {
     api_routes! {
         tag "cluster";
         get "/api/v1/openapi.json" => openapi, "getDescription", "Get this OpenAPI description",

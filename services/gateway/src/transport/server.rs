@@ -5,7 +5,7 @@ pub(crate) mod port;
 
 mod client_limits;
 mod request_limits;
-pub(super) mod routes;
+pub(crate) mod routes;
 
 mod health;
 pub(super) mod page;

@@ -1,42 +1,35 @@
 //! Files: docs/protocol.md, section 1.4. Uploads in parts are in `tus`.
 
-use aide::axum::ApiRouter;
 use aide::transform::TransformOperation;
-use axum::Json;
 use axum::body::{Body, HttpBody as _};
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use futures_util::{StreamExt as _, TryStreamExt as _};
-use proto::v1::{CreateFile, DeleteFile, GetFileRequest, GetFileResponse, command, outcome};
+use proto::v1::GetFileResponse;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::time::{Instant, sleep};
-use tonic::Code;
 
-use crate::features::files::Files;
+use crate::features::chat::Chat;
 use crate::features::files::metadata::Metadata;
-use crate::features::files::tus;
+use crate::features::files::records::{create, delete, find, received};
 use crate::features::files::upload::{Position, receive};
-use crate::features::files::{no_space, no_such_file};
+use crate::features::files::{Files, no_such_file, tus};
 use crate::shared::auth::{Auth, Identity};
 use crate::shared::convert;
-use crate::shared::describe::{ANY_TEXT, Created, Describe as _, LONG_ID, api_routes};
+use crate::shared::describe::{Describe as _, LONG_ID};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::{
     FILE_CHUNK_BYTES, FILE_READ_TIMEOUT, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT,
 };
 use crate::shared::replicas::with_retries;
-use crate::shared::state::SharedState;
-use frames::ErrorCode::{BadRequest, TooLarge};
-use frames::ids::{FileId, Slot, UserId};
+use crate::shared::routes::{Created, Routes, api_routes};
+use frames::ids::FileId;
 use frames::{ErrorCode, FileAnswer};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Files: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Chat> {
     let routes = api_routes! {
         tag "files";
         get "/api/v1/files/{id}" => download, "getFile", "Download a file", describe_download;
@@ -178,95 +171,11 @@ async fn upload_whole(
 
 async fn delete_after_outage(files: Files, position: Position) {
     let until = Instant::now() + FILE_STORE_TIMEOUT;
-    loop {
-        sleep(FILE_RETRY_DELAY).await;
-        match delete(&files, position.user, position.file).await {
-            Ok(()) => return,
-            Err(error) if error.is_temporary() && Instant::now() < until => {}
-            Err(error) => {
-                let file = position.file;
-                tracing::warn!(%file, %error, "cannot delete a failed upload; it expires in a day");
-                return;
-            }
-        }
+    let Position { user, file, .. } = position;
+    sleep(FILE_RETRY_DELAY).await;
+    if let Err(error) = with_retries(until, FILE_RETRY_DELAY, || delete(&files, user, file)).await {
+        tracing::warn!(%file, %error, "cannot delete a failed upload; it expires in a day");
     }
-}
-
-/// Deletes an upload that no message contains.
-pub(super) async fn delete(files: &Files, user: UserId, file: FileId) -> Result<(), Error> {
-    let body = command::Body::DeleteFile(DeleteFile { file: file.0 });
-    files.replicas.submit_once(user, body).await?;
-    Ok(())
-}
-
-pub(crate) async fn create(
-    files: &Files,
-    user: UserId,
-    size: u64,
-    new: Metadata,
-) -> Result<FileId, Error> {
-    let options = &files.config;
-    let bytes = |mib: u32| u64::from(mib) << 20;
-    if size > bytes(options.file_mib) {
-        let message = match options.file_mib {
-            0 => "file uploads are disabled on this server".to_owned(),
-            mib => format!("a file can be at most {mib} MiB"),
-        };
-        return Err(Error::new(ErrorCode::TooLarge, message));
-    }
-    if !files
-        .replicas
-        .cluster
-        .fresh_view()
-        .await
-        .has_space_for_files()
-    {
-        return Err(no_space());
-    }
-    let create = CreateFile {
-        name: content::file_name::tidy(&new.name),
-        size,
-        width: new.width,
-        height: new.height,
-        blurhash: new.blurhash,
-        account_bytes_max: bytes(options.account_files_mib),
-        total_bytes_max: bytes(options.files_mib),
-    };
-    let body = command::Body::CreateFile(create);
-    match files.replicas.submit_once(user, body).await? {
-        outcome::Result::FileCreated(created) => Ok(FileId(created.file)),
-        other => {
-            tracing::error!(?other, "unexpected result type for a file command");
-            Err(Error::internal("a replica returned an unexpected result"))
-        }
-    }
-}
-
-/// `latest`: as of now, for an upload that another gateway may have continued.
-pub(crate) async fn find(
-    files: &Files,
-    caller: &Identity,
-    file: FileId,
-    latest: bool,
-) -> Result<GetFileResponse, Error> {
-    let request = GetFileRequest {
-        user: caller.user.id.0,
-        file: file.0,
-        ..Default::default()
-    };
-    let reads = &files.replicas.reads;
-    if latest {
-        return reads.query_leader(request).await?.ok_or_else(no_such_file);
-    }
-    match reads.query_at(Slot(0), request).await {
-        Err(status) if status.code() == Code::NotFound => Err(no_such_file()),
-        found => Ok(found?),
-    }
-}
-
-/// How much of the file has arrived.
-pub(crate) fn received(found: &GetFileResponse) -> u64 {
-    found.chunks.iter().map(|chunk| u64::from(chunk.size)).sum()
 }
 
 pub(super) fn file_id(text: &str) -> Result<FileId, Error> {

@@ -12,7 +12,7 @@ use super::metadata::Metadata;
 use super::preview::conversion::{self, Picture, Purpose};
 use super::preview::run_process;
 use super::upload::{Position, receive};
-use super::{Files, http, media_type};
+use super::{Files, media_type, records};
 use crate::shared::errors::Error;
 use crate::shared::limits::{PICTURE_BODY_TIMEOUT, UPLOAD_WAIT_TIMEOUT};
 use frames::ErrorCode;
@@ -78,7 +78,7 @@ impl Files {
             ..Metadata::default()
         };
         let size = picture.content.len() as u64;
-        let file = http::create(self, user, size, metadata).await?;
+        let file = records::create(self, user, size, metadata).await?;
         let position = Position {
             user,
             file,
@@ -94,7 +94,7 @@ impl Files {
 
     /// Deletes a file unless a command has given it a place.
     pub(crate) async fn discard_upload(&self, user: UserId, file: FileId) {
-        if let Err(error) = http::delete(self, user, file).await {
+        if let Err(error) = records::delete(self, user, file).await {
             tracing::debug!(%file, %error, "cannot delete an unused image; it expires in a day");
         }
     }

@@ -4,6 +4,7 @@
 //! runs as a process of its own, one at a time.
 
 pub(crate) mod conversion;
+pub(crate) mod limits;
 pub(crate) mod process;
 
 use std::path::PathBuf;
@@ -23,12 +24,11 @@ use tokio::time::timeout;
 
 use self::conversion::Purpose;
 use super::{Files, download, media_type};
+use crate::features::files::preview::limits::PREVIEW_SOURCE_MAX;
 use crate::shared::convert;
 use crate::shared::errors::Error;
 use crate::shared::limits::shares::Shares;
-use crate::shared::limits::{
-    PREVIEW_SOURCE_MAX, PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX, SVG_PREVIEW_BYTES_MAX,
-};
+use crate::shared::limits::{PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX, SVG_PREVIEW_BYTES_MAX};
 use frames::ErrorCode;
 use frames::ids::{FileId, UserId};
 

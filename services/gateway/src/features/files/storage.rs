@@ -1,19 +1,19 @@
 //! The space that files take, for admins.
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::State;
 use proto::v1::GetStorageRequest;
 
-use crate::shared::describe::api_routes;
+use crate::features::chat::Chat;
 use crate::shared::errors::Error;
 use crate::shared::extract::Admin;
 use crate::shared::replicas::Replicas;
-use crate::shared::state::{Config, SharedState};
+use crate::shared::routes::{Routes, api_routes};
+use crate::shared::state::Config;
 use frames::ids::UserId;
 use frames::{AccountStorage, StorageAnswer};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "workspace";
         get "/api/v1/storage" => get, "getStorage", "Get file storage usage";

@@ -3,14 +3,14 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
-use aide::axum::ApiRouter;
 use aide::generate::GenContext;
 use aide::openapi::Operation;
 use aide::operation::ParamLocation;
 use aide::transform::TransformOperation;
 use aide::{OperationInput, OperationOutput};
+use axum::Router;
 use axum::body::Body;
-use axum::extract::{FromRef, FromRequestParts, Path, State};
+use axum::extract::{FromRequestParts, Path, State};
 use axum::handler::Handler;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
@@ -22,33 +22,26 @@ use proto::v1::GetFileResponse;
 use serde_json::json;
 use tower_http::set_header::SetResponseHeaderLayer;
 
-use super::http::{create, delete, file_id, find, received};
-use crate::features::files::Files;
+use super::http::file_id;
+use crate::features::chat::Chat;
 use crate::features::files::metadata::{format_metadata, parse_metadata};
-use crate::features::files::no_such_file;
+use crate::features::files::records::{create, delete, find, received};
 use crate::features::files::upload::{Position, receive};
+use crate::features::files::{Files, no_such_file};
 use crate::shared::auth::Identity;
-use crate::shared::describe::{Describe as _, LONG_ID, add_required, api_routes};
+use crate::shared::describe::{Describe as _, LONG_ID, add_required};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::UPLOAD_KEPT_FOR;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::{Config, SharedState};
 use frames::ErrorCode::{BadRequest, TooLarge};
 use frames::ids::NUMBER_MAX;
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Files: FromRef<S>,
-{
-    let method = json!({
-        "type": "string",
-        "enum": ["PATCH"],
-        "description": "Overrides the request method. `HEAD`, `DELETE` and `OPTIONS` run those \
-            operations instead.",
-    });
+pub(crate) fn routes() -> Routes<Chat> {
     let routes = api_routes! {
         tag "files";
-        post "/api/v1/uploads" => post_to_all::<S>,
+        post "/api/v1/uploads" => post_to_all,
             "createUpload", "Start a resumable upload",
             |op| op.extracts::<(Resumable, TrustedOrigin, Caller<WRITE>)>()
                 .header("Upload-Length", bytes("The file size in bytes."))
@@ -59,11 +52,11 @@ where
             "Get the supported tus upload features",
             |op| op.responds(204, "Done", &[]);
         patch "/api/v1/uploads/{id}" => resume, "continueUpload", "Continue an upload", describe_resume;
-        post "/api/v1/uploads/{id}" => post_to_one::<S>,
+        post "/api/v1/uploads/{id}" => post_to_one,
             "continueUploadByPost", "Continue an upload through a proxy that does not support PATCH",
             |op| op.extracts::<(Resumable, TrustedOrigin, Caller<WRITE>)>()
                 .with(describe_resume)
-                .header("X-HTTP-Method-Override", method)
+                .header("X-HTTP-Method-Override", method_override())
                 .fails_with(StatusCode::METHOD_NOT_ALLOWED, BadRequest);
         head "/api/v1/uploads/{id}" => progress, "headUpload", "Get the progress of an upload",
             |op| op.path_text("id", LONG_ID)
@@ -74,14 +67,17 @@ where
             "Get the supported tus upload features",
             |op| op.path_text("id", LONG_ID).responds(204, "Done", &[]);
     };
-    routes
-        // The manuals of tus clients write the endpoint with a final slash.
-        .route("/api/v1/uploads/", post(post_to_all::<S>).options(options))
-        // Every response must name the version of the protocol, also a refusal.
-        .layer(SetResponseHeaderLayer::overriding(
-            RESUMABLE,
-            HeaderValue::from_static(VERSION),
-        ))
+    // Every response must name the protocol version, even an error.
+    routes.with_header(RESUMABLE, VERSION)
+}
+
+/// The manuals of tus clients write the endpoint with a trailing slash.
+pub(crate) fn alias_routes(state: &Chat) -> Router {
+    let version = SetResponseHeaderLayer::overriding(RESUMABLE, HeaderValue::from_static(VERSION));
+    Router::new()
+        .route("/api/v1/uploads/", post(post_to_all).options(options))
+        .layer(version)
+        .with_state(state.clone())
 }
 
 const VERSION: &str = "1.0.0";
@@ -166,10 +162,7 @@ async fn options(State(config): State<Config>) -> Response {
 }
 
 /// `POST /api/v1/uploads`, as the method that `X-HTTP-Method-Override` names.
-async fn post_to_all<S: SharedState>(State(state): State<S>, mut request: Request<Body>) -> Response
-where
-    Files: FromRef<S>,
-{
+async fn post_to_all(State(state): State<Chat>, mut request: Request<Body>) -> Response {
     match override_method(&mut request) {
         Method::POST => Handler::call(begin, request, state).await,
         Method::OPTIONS => options(State(state.config().clone())).await,
@@ -183,10 +176,7 @@ where
 
 /// `POST /api/v1/uploads/{id}`, as the method that `X-HTTP-Method-Override` names. Some clients and
 /// proxies know only GET and POST.
-async fn post_to_one<S: SharedState>(State(state): State<S>, mut request: Request<Body>) -> Response
-where
-    Files: FromRef<S>,
-{
+async fn post_to_one(State(state): State<Chat>, mut request: Request<Body>) -> Response {
     match override_method(&mut request) {
         Method::HEAD => Handler::call(progress, request, state).await,
         Method::DELETE => Handler::call(end, request, state).await,
@@ -355,6 +345,14 @@ fn bytes(description: &str) -> serde_json::Value {
     json!({ "type": "integer", "minimum": 0, "maximum": NUMBER_MAX, "description": description })
 }
 
+fn method_override() -> serde_json::Value {
+    json!({
+        "type": "string",
+        "enum": ["PATCH"],
+        "description": "Overrides the request method. `HEAD`, `DELETE` and `OPTIONS` run those \
+            operations instead.",
+    })
+}
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -12,8 +12,7 @@ use futures_util::StreamExt as _;
 use futures_util::stream::FuturesOrdered;
 use proto::v1::{AppendFile, FileChunk, command};
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, sleep, timeout};
-use uuid::Uuid;
+use tokio::time::{Instant, timeout};
 
 use super::{media_type, no_such_file};
 use crate::features::files::Files;
@@ -22,9 +21,9 @@ use crate::shared::limits::{
     FILE_CHUNK_BYTES, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT,
     UPLOAD_WAIT_TIMEOUT, UPLOAD_WINDOW,
 };
-use crate::shared::replicas::router::accepted;
+use crate::shared::replicas::with_retries;
 use frames::ErrorCode;
-use frames::ids::{Cid, FileId, UserId};
+use frames::ids::{FileId, UserId};
 
 /// Where the content belongs.
 #[derive(Clone, Copy, Debug)]
@@ -166,21 +165,12 @@ impl Upload {
             media_type: self.media_type.to_owned(),
         };
         let until = Instant::now() + FILE_STORE_TIMEOUT;
-        loop {
-            let body = command::Body::AppendFile(append.clone());
-            let router = &self.files.replicas.router;
-            let outcome = router
-                .execute(self.position.user, Cid(Uuid::now_v7()), body)
-                .await;
-            match outcome.and_then(accepted) {
-                Ok(_) => break,
-                Err(error) if error.is_temporary() && Instant::now() < until => {
-                    sleep(FILE_RETRY_DELAY).await;
-                }
-                Err(error) if error.code == ErrorCode::NotFound => return Err(no_such_file()),
-                Err(error) => return Err(error),
-            }
-        }
+        let (replicas, user) = (&self.files.replicas, self.position.user);
+        let attempt = || replicas.submit_once(user, command::Body::AppendFile(append.clone()));
+        match with_retries(until, FILE_RETRY_DELAY, attempt).await {
+            Err(error) if error.code == ErrorCode::NotFound => return Err(no_such_file()),
+            result => result?,
+        };
         self.position.offset += size;
         Ok(())
     }

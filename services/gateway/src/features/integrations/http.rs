@@ -5,13 +5,11 @@ mod outgoing;
 
 use std::time::Duration;
 
-use aide::axum::ApiRouter;
-use axum::Json;
 use axum::body::Bytes;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, NoContent, Response};
-use axum::{Router, routing};
+use axum::{Json, Router, routing};
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, DeleteHook, GetHookRequest, ListHooksRequest, PostMessage, command};
 use serde_json::Value;
@@ -23,22 +21,19 @@ use uuid::Uuid;
 use crate::features::integrations::Integrations;
 use crate::features::integrations::incoming::{Dialect, body, read};
 use crate::shared::auth::secret_hash;
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use crate::shared::limits::{HOOK_PARSERS_MAX, HOOK_WAIT_MAX};
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::router::accepted;
+use crate::shared::routes::{Created, Routes, api_routes};
 use crate::shared::state::SharedState;
 use crate::shared::validate;
-use frames::ErrorCode::{NameTaken, NotFound, NotMember, RoomArchived};
 use frames::ids::{Cid, RoomId, UserId};
 use frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Integrations: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Integrations> {
     let routes = api_routes! {
         tag "workspace";
         get "/api/v1/hooks" => list, "getHooks", "List incoming webhooks";
@@ -50,15 +45,13 @@ where
 }
 
 /// The routes at which other programs post. They follow Slack's API, and are no part of ours.
-pub(crate) fn incoming_routes<S: SharedState>() -> Router<S>
-where
-    Integrations: FromRef<S>,
-{
+pub(crate) fn incoming_routes(state: &Integrations) -> Router {
     Router::new()
         .route("/hooks/{secret}", routing::post(post))
         .route("/hooks/{secret}/", routing::post(post))
         .route("/hooks/{secret}/{dialect}", routing::post(post))
         .route("/hooks/commands/{token}", routing::post(commands::answer))
+        .with_state(state.clone())
 }
 
 async fn list(
@@ -183,6 +176,7 @@ async fn receive(
     for post in message.posts(&hook.name, RoomId(hook.room), hook.calls_room) {
         // A flood waits a little: some senders come back only after minutes.
         while integrations
+            .auth
             .user_limiter
             .count_request(UserId(hook.hook))
             .is_err()

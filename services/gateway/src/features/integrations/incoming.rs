@@ -12,7 +12,7 @@ pub(crate) mod properties;
 use axum::http::{HeaderMap, header};
 
 pub(crate) use content::{Dialect, body};
-pub(crate) use message::{Message, read, shown_emoji};
+pub(crate) use message::{Message, read};
 
 /// For a webhook's address that names no dialect. Apprise builds that address itself, and reaches
 /// other hosts than Slack's only as a client of Mattermost.

@@ -14,7 +14,7 @@ pub(crate) mod properties;
 mod request;
 pub(crate) mod slash_commands;
 
-use proto::v1::{GetSettingsRequest, ListOutgoingHooksRequest, OutgoingHook};
+use proto::v1::{ListOutgoingHooksRequest, OutgoingHook};
 use uuid::Uuid;
 
 use crate::shared::errors::Error;
@@ -28,22 +28,6 @@ pub(crate) async fn hooks(replicas: &Replicas, user: UserId) -> Result<Vec<Outgo
         ..Default::default()
     };
     Ok(replicas.reads.query(request).await?.hooks)
-}
-
-/// The name of the team as Slack and Mattermost write it in addresses: `harbour-crew`.
-pub(crate) async fn team_domain(replicas: &Replicas) -> Result<String, Error> {
-    let settings = replicas.reads.query(GetSettingsRequest::default()).await?;
-    Ok(domain(&settings.team))
-}
-
-pub(crate) fn domain(team: &str) -> String {
-    let team = team.to_lowercase();
-    let words = team.split(|c: char| !c.is_alphanumeric());
-    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-    match words.is_empty() {
-        true => "chatterbox".to_owned(),
-        false => words.join("-"),
-    }
 }
 
 /// The same for the same content, so that a repeated command has no second effect.
@@ -62,18 +46,6 @@ fn new_cid() -> Cid {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn writes_teams_as_domains() {
-        for (team, expected) in [
-            ("Harbour Crew", "harbour-crew"),
-            (" Zoë & Co. ", "zoë-co"),
-            ("", "chatterbox"),
-            ("🚢", "chatterbox"),
-        ] {
-            assert_eq!(domain(team), expected);
-        }
-    }
 
     #[test]
     fn derives_valid_cids() {

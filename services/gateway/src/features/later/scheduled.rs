@@ -1,24 +1,21 @@
 //! The requests about the caller's scheduled messages. The job of reminders sends them.
 
-use aide::axum::ApiRouter;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{self, command, outcome};
 
+use crate::features::chat::Chat;
 use crate::shared::auth::Auth;
 use crate::shared::auth::tokens::parent_hash;
-use crate::shared::describe::{ANY_TEXT, Created, Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::router::accepted;
-use crate::shared::state::SharedState;
-use crate::shared::{convert, validate};
-use frames::ids::{Cid, MsgNo, RoomId, Seq, Slot};
-use frames::{
-    ChangeScheduled, ErrorCode, Posted, ScheduleMessage, ScheduledMessage, SendFailure,
-    SendScheduledNow,
-};
+use crate::shared::routes::{Created, Routes, api_routes};
+use crate::shared::validate;
+use frames::ids::{Cid, MsgNo, Seq, Slot};
+use frames::{ChangeScheduled, ErrorCode, Posted, ScheduleMessage, SendScheduledNow};
 
 /// The errors of posting a message.
 const REFUSALS: &[ErrorCode] = &[
@@ -28,7 +25,7 @@ const REFUSALS: &[ErrorCode] = &[
     ErrorCode::RateLimited,
 ];
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(super) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "account";
         post "/api/v1/later/scheduled" => schedule,
@@ -43,20 +40,6 @@ pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
             "sendScheduledMessage", "Send a scheduled message now",
             |op| op.path_text("id", ANY_TEXT).fails(REFUSALS);
     }
-}
-
-pub(super) fn from_wire(found: v1::ScheduledMessage) -> Result<ScheduledMessage, Error> {
-    let id = Cid::from_bytes(&found.id);
-    Ok(ScheduledMessage {
-        id: id.ok_or_else(|| Error::internal("a scheduled message has no valid id"))?,
-        failed: SendFailure::from_wire(found.failure()),
-        at_ms: found.at_ms,
-        room: RoomId(found.room),
-        body: found.body,
-        reply_to: (found.reply_to > 0).then_some(Seq(found.reply_to)),
-        also_in_room: found.also_in_room,
-        files: found.files.into_iter().map(convert::file).collect(),
-    })
 }
 
 fn scheduled_id(text: &str) -> Result<Vec<u8>, Error> {

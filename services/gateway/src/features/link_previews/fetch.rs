@@ -8,8 +8,8 @@ use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderName, LOCATION};
 use reqwest::{Response, Url};
 use tokio::time::{Instant, timeout_at};
 
-use super::links::is_plain_web_address;
-use crate::shared::limits::{LINK_REDIRECTS_MAX, LINK_RESPONSE_BYTES_MAX, LINK_TIMEOUT};
+use crate::features::files::preview::limits::LINK_RESPONSE_BYTES_MAX;
+use crate::shared::limits::{LINK_REDIRECTS_MAX, LINK_TIMEOUT};
 use crate::shared::outgoing::Outgoing;
 
 /// Only formats that the process of previews decodes, because some servers choose by this.
@@ -135,4 +135,11 @@ fn header(response: &Response, name: HeaderName) -> String {
     let value = response.headers().get(name);
     let text = value.map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned());
     text.unwrap_or_default()
+}
+
+/// `https://good.example@evil.example` is no link on the page, and its password is not ours to send.
+pub(crate) fn is_plain_web_address(url: &Url) -> bool {
+    matches!(url.scheme(), "http" | "https")
+        && url.username().is_empty()
+        && url.password().is_none()
 }

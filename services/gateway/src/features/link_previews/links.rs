@@ -3,6 +3,7 @@
 use linkify::{LinkFinder, LinkKind};
 use reqwest::Url;
 
+use crate::features::link_previews::fetch::is_plain_web_address;
 use frames::limits::{LINK_BYTES_MAX, LINK_PREVIEWS_MAX};
 
 /// The first links outside of code, each as it is written and as an address. `own`: the addresses
@@ -35,13 +36,6 @@ pub(super) fn find(text: &str, own: &[Url], call_url: &str) -> Vec<(String, Url)
         }
     }
     found
-}
-
-/// `https://good.example@evil.example` is no link on the page, and its password is not ours to send.
-pub(super) fn is_plain_web_address(url: &Url) -> bool {
-    matches!(url.scheme(), "http" | "https")
-        && url.username().is_empty()
-        && url.password().is_none()
 }
 
 /// `call_url`: the team's address for calls, with `{room}` in any of its parts or in none.

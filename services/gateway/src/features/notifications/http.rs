@@ -1,34 +1,33 @@
 //! What notifies the caller, and whether the caller's browser receives notifications while the page is
 //! closed.
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use axum::response::NoContent;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use proto::v1::{self, command};
+use proto::v1::{self, RecordTestMail, command};
 
+use super::mail::text;
 use crate::features::notifications::mail::link;
-use crate::features::notifications::mail::mailer::Mailer;
+use crate::features::notifications::mail::mailer::mail_address;
 use crate::features::notifications::preferences::read_with_key;
-use crate::features::notifications::push;
+use crate::features::notifications::{Notifications, push};
 use crate::shared::auth::Auth;
 use crate::shared::auth::tokens::require_no_end;
-use crate::shared::describe::api_routes;
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
+use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin};
 use crate::shared::limits::MAIL_QUESTION_PAUSE;
-use crate::shared::outgoing::Outgoing;
+use crate::shared::outgoing::Senders;
 use crate::shared::replicas::Replicas;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
 use crate::shared::validate;
-use frames::{ChangeNotifications, NotificationsAnswer, SetEmail, SubscribePush};
+use frames::{
+    ChangeNotifications, NotificationsAnswer, SendTestMail, SetEmail, SubscribePush, TestMailAnswer,
+};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Senders: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Notifications> {
     let routes = api_routes! {
         tag "account";
         get "/api/v1/me/notifications" => get, "getMyNotifications",
@@ -42,17 +41,10 @@ where
         put "/api/v1/me/email" => set_email,
             "setMyEmail", "Request a confirmation email for a new email address";
         delete "/api/v1/me/email" => remove_email, "deleteMyEmail", "Turn off email notifications";
+        post "/api/v1/jobs/test-mail" => send_test_mail, "sendTestMail", "Send a test email",
+            |op| op.tag("workspace");
     };
     routes.merge(link::routes())
-}
-
-/// The ways in which this gateway reaches users who are away.
-#[derive(Clone, Debug)]
-pub(crate) struct Senders {
-    /// `None`: this chat sends no mails.
-    pub(crate) mailer: Option<Mailer>,
-    /// Requests to addresses that users chose. `None`: this machine has no certificates for TLS.
-    pub(crate) outgoing: Option<Outgoing>,
 }
 
 async fn get(
@@ -158,7 +150,12 @@ async fn set_email(
     }
     let language = request.language;
     let link = link::confirm(&auth, &caller, &address, &language).await?;
-    match mailer.confirm(&address, &language, &link).await {
+    let words = text::of(&language);
+    let body = (words.confirm)(&mailer.link(&link));
+    match mailer
+        .send_text(&address, words.confirm_subject, body)
+        .await
+    {
         Ok(()) => Ok(NoContent),
         Err(_) => Err(Error::internal(
             "cannot send the email right now; try again later",
@@ -176,9 +173,27 @@ async fn remove_email(
     Ok(NoContent)
 }
 
-/// Checks the field `email` of a request.
-pub(crate) fn mail_address(typed: &str) -> Result<String, Error> {
-    let address: Result<lettre::Address, _> = typed.trim().parse();
-    let address = address.map_err(|_| Error::bad_request("email: is not a valid email address"))?;
-    Ok(address.to_string())
+/// The command comes first, so that no mail leaves without an entry in the audit log.
+async fn send_test_mail(
+    State(replicas): State<Replicas>,
+    State(senders): State<Senders>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    JsonBody(request): JsonBody<SendTestMail>,
+) -> Result<Json<TestMailAnswer>, Error> {
+    let email = mail_address(&request.email)?;
+    let result = match &senders.mailer {
+        Some(mailer) => {
+            let body = command::Body::RecordTestMail(RecordTestMail {});
+            replicas.submit(admin.user.id, request.cid, body).await?;
+            let words = text::of(&request.language);
+            let body = format!("{}\n\n{}\n", words.test, mailer.smtp.page);
+            mailer.send_text(&email, words.test_subject, body).await
+        }
+        None => Err("no mail server is configured: an operator must set smtp_url".to_owned()),
+    };
+    Ok(Json(TestMailAnswer {
+        sent: result.is_ok(),
+        error: result.err(),
+    }))
 }

@@ -6,7 +6,7 @@
 
 pub(crate) mod link;
 pub(crate) mod mailer;
-mod text;
+pub(super) mod text;
 mod unread;
 
 use std::collections::BTreeMap;

@@ -13,7 +13,7 @@ use proto::v1::PushSubscription;
 use reqwest::Url;
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
-use web_push_native::p256::ecdsa::signature::{Signer as _, Verifier as _};
+use web_push_native::p256::ecdsa::signature::Signer as _;
 use web_push_native::p256::ecdsa::{Signature, SigningKey};
 use web_push_native::{Auth, encrypt, p256};
 
@@ -61,17 +61,6 @@ pub(super) fn contact(options: &Options) -> String {
     })
 }
 
-/// A new key for a cluster.
-pub(crate) fn new_key() -> Vec<u8> {
-    loop {
-        let bytes: [u8; 32] = rand::random();
-        // One in 2^32 is no valid key.
-        if SigningKey::from_slice(&bytes).is_ok() {
-            return bytes.to_vec();
-        }
-    }
-}
-
 /// As browsers want it when they subscribe. `None`: the key is damaged.
 pub(crate) fn public_key(private_key: &[u8]) -> Option<String> {
     /// Every start of the web app asks for the key, and deriving it costs more than the rest of that request.
@@ -83,26 +72,6 @@ pub(crate) fn public_key(private_key: &[u8]) -> Option<String> {
         *latest = (private_key.to_vec(), Some(BASE64.encode(point.as_bytes())));
     }
     latest.1.clone()
-}
-
-/// Separates these signatures from those for push services.
-const SIGNED: &[u8] = b"chatterbox link v1\0";
-
-/// Signs a text of this cluster. `None`: the key is damaged.
-pub(crate) fn sign(private_key: &[u8], text: &[u8]) -> Option<Vec<u8>> {
-    let key = SigningKey::from_slice(private_key).ok()?;
-    let signature: Signature = key.sign(&[SIGNED, text].concat());
-    Some(signature.to_vec())
-}
-
-pub(crate) fn is_signed(private_key: &[u8], text: &[u8], signature: &[u8]) -> bool {
-    let key = SigningKey::from_slice(private_key);
-    let signature = Signature::from_slice(signature);
-    let (Ok(key), Ok(signature)) = (key, signature) else {
-        return false;
-    };
-    let text = [SIGNED, text].concat();
-    key.verifying_key().verify(&text, &signature).is_ok()
 }
 
 /// Whether a browser's public key is a point of the curve.
@@ -236,6 +205,7 @@ fn meaning(host: &str, status: StatusCode, headers: &HeaderMap) -> Answer {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::shared::cluster_key::new_key;
 
     #[test]
     fn understands_answers() {
@@ -289,18 +259,9 @@ mod tests {
     }
 
     #[test]
-    fn signs_texts() {
-        let (key, other) = (new_key(), new_key());
-        let signature = sign(&key, b"text").expect("a key");
-        assert!(is_signed(&key, b"text", &signature));
-        assert!(!is_signed(&key, b"test", &signature));
-        assert!(!is_signed(&other, b"text", &signature));
-        assert!(!is_signed(&key, b"text", b"short"));
-    }
-
-    #[test]
     fn proves_who_sends() {
         use web_push_native::p256::ecdsa::VerifyingKey;
+        use web_push_native::p256::ecdsa::signature::Verifier as _;
         let key = new_key();
         let outgoing = Outgoing::new(&[], None).expect("a client");
         let push = Push::new(outgoing, &key, "mailto:admin@example.org".to_owned());

@@ -11,10 +11,13 @@ use std::ops::Range;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
+use proto::v1::SearchRequest;
 
 use crate::shared::errors::Error;
 use crate::shared::limits::SEARCH_CHARS_MAX;
+use crate::shared::validate;
 use frames::ErrorCode;
+use frames::ids::UserId;
 
 /// A parsed query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -172,6 +175,26 @@ fn date(text: &str) -> Option<Date> {
     let (year, rest) = text.split_once('-')?;
     let (month, day) = rest.split_once('-')?;
     Date::new(year.parse().ok()?, month.parse().ok()?, day.parse().ok()?).ok()
+}
+
+/// The request for the text of a search, without `cursor` and `limit`.
+pub(crate) fn request(user: UserId, q: &str, time_zone: &str) -> Result<SearchRequest, Error> {
+    validate::time_zone(time_zone)?;
+    let zone = TimeZone::get(time_zone).unwrap_or(TimeZone::UTC);
+    let query = parse(q, &zone)?;
+    // On the wire, 0 stands for no limit.
+    let limit_ms = |ms: Option<u64>| ms.map_or(0, |ms| ms.max(1));
+    Ok(SearchRequest {
+        user: user.0,
+        words: query.words,
+        without: query.excluded,
+        from: query.from.unwrap_or_default(),
+        in_room: query.in_room.unwrap_or_default(),
+        before_ms: limit_ms(query.before_ms),
+        after_ms: limit_ms(query.after_ms),
+        has_file: query.has_file,
+        ..Default::default()
+    })
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use proto::v1::command::Body;
 use proto::v1::{ApplyIdentity, Grants, Provider, SignInMethod, outcome};
 
 use super::{NO_USER, SignIn};
-use crate::features::notifications::http::mail_address;
+use crate::features::notifications::mail::mailer::mail_address;
 use crate::shared::errors::Error;
 use frames::ErrorCode;
 use frames::ids::UserId;

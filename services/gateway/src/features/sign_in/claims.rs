@@ -1,8 +1,7 @@
 //! The links with which imported people claim their accounts. Each is a link for a new password.
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use futures_util::{StreamExt as _, stream};
 use proto::v1::command::Body;
 use proto::v1::restore_access::Change;
@@ -12,21 +11,18 @@ use proto::v1::{
 
 use super::{SignIn, mails, password_links};
 use crate::shared::auth::{Identity, Token, secret_hash};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
 use crate::shared::limits::CLAIM_LINKS_PARALLEL;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::ConfirmationNeeded;
 use frames::ids::UserId;
 use frames::{
     CLAIM_LINKS_MAX, ClaimLink, ClaimLinksAnswer, MakeClaimLinks, UnclaimedAnswer, UnclaimedPerson,
 };
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "workspace";
         get "/api/v1/unclaimed" => list, "getUnclaimed",

@@ -1,8 +1,7 @@
 //! Confirms a session before a sensitive change, so that an open browser or a stolen cookie is not enough
 //! to take the account.
 
-use aide::axum::ApiRouter;
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::NoContent;
 use proto::v1::command::Body;
@@ -12,20 +11,17 @@ use super::SignIn;
 use super::password::credentials_of;
 use super::sessions::FirstFactor;
 use crate::shared::auth::rate_limiter::AttemptedAccount;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Device, JsonBody, TrustedOrigin};
 use crate::shared::proxies::ClientAddress;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
 use crate::shared::telemetry::metrics::METRICS;
-use frames::ErrorCode::{Locked, NotAdmitted, ProviderFailed, WrongCredentials};
 use frames::ids::UserId;
 use frames::{ConfirmSession, PasskeyPurpose, Password};
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "account";
         post "/api/v1/me/confirm" => confirm,

@@ -3,8 +3,7 @@
 //! Must hold: only the mailbox learns the link, not even the admin. That is why the new account has this
 //! address confirmed.
 
-use aide::axum::ApiRouter;
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use axum::http::HeaderMap;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
@@ -12,19 +11,17 @@ use proto::v1::command::Body;
 use proto::v1::{CreateInvitation, CreateInvitationWithTerms, RevokeInvitation, outcome};
 
 use super::{SignIn, mails};
-use crate::features::notifications::http::mail_address;
+use crate::features::notifications::mail::mailer::mail_address;
 use crate::shared::auth::{Credentials, secret_hash};
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
+use crate::shared::routes::{Created, Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{NotFound, NotMember, RoomArchived, SignUpClosed};
+use frames::ErrorCode::SignUpClosed;
 use frames::{MailInvitation, MailInvitationAnswer};
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "workspace";
         post "/api/v1/invitations/mail" => invite, "mailInvitation", "Email a single-use invitation",

@@ -16,9 +16,8 @@ mod userinfo;
 
 use std::time::Duration;
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use ops::clock::now_ms;
@@ -36,19 +35,16 @@ use super::trouble::Trouble;
 use super::{NO_USER, SignIn};
 use crate::features::sealed::Content;
 use crate::shared::auth::cookies::{self, WithCookies, with_cookies};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{JsonBody, Params, TrustedOrigin, path_id};
 use crate::shared::limits::sign_in::{CLOCK_LEEWAY, FLOWS_PER_BROWSER_MAX, REDIRECT_FOR};
 use crate::shared::proxies::ClientAddress;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{
-    self, BadRequest, ConfirmationNeeded, Forbidden, ProviderFailed, Unauthenticated,
-};
-use frames::ids::{Cid, UserId};
-use frames::{ProviderProblem, RedirectAnswer, RedirectPurpose, StartRedirect};
-
 use exchange::{Secrets, Vouched};
+use frames::ids::{Cid, UserId};
+use frames::{ErrorCode, ProviderProblem, RedirectAnswer, RedirectPurpose, StartRedirect};
 
 /// Each flow has a cookie of its own, so that two tabs do not end each other's.
 const FLOW_COOKIE: &str = "chatterbox_flow_";
@@ -61,10 +57,7 @@ const OFFLINE_DENIALS: [&str; 4] = [
     "consent_required",
 ];
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "account";
         post "/api/v1/sign-in/providers/{id}" => start, "startRedirect",

@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::NoContent;
 use base64::Engine as _;
@@ -24,25 +23,20 @@ use super::second_factor::{factors_of, wrong_code};
 use crate::features::sealed::Content;
 use crate::shared::auth::Identity;
 use crate::shared::auth::rate_limiter::AttemptedAccount;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Confirmed, Device, JsonBody, TrustedOrigin, path_id};
 use crate::shared::limits::sign_in::REDIRECT_FOR;
 use crate::shared::proxies::ClientAddress;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{
-    NameTaken, NoQuorum, NotAdmitted, NotFound, ProviderFailed, WrongCredentials,
-};
 use frames::ids::{Cid, UserId};
 use frames::{
     AddPasskey, AddTotp, LinkDirectory, MySignIn, PasskeyChallenge, PasskeyEntry, RecoveryCodes,
     TotpOffer, WithSecret,
 };
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "account";
         get "/api/v1/me/sign-in" => get, "getMySignIn", "Get your sign-in methods", |op| op.fails(&[NoQuorum]);

@@ -4,8 +4,7 @@
 //! password of the chat never waits for a directory.
 
 use aide::OperationOutput;
-use aide::axum::ApiRouter;
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use proto::v1::apply_identity::Occasion;
@@ -21,23 +20,18 @@ use super::{NO_USER, Setup, SignIn};
 use crate::shared::auth::cookies::{WithCookies, with_cookies};
 use crate::shared::auth::rate_limiter::AttemptedAccount;
 use crate::shared::auth::{Auth, device_name};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{JsonBody, TrustedOrigin};
 use crate::shared::proxies::ClientAddress;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
 use crate::shared::telemetry::metrics::METRICS;
-use frames::ErrorCode::{
-    LinkNeeded, Locked, NotAdmitted, PasswordsOff, ProviderFailed, SecondFactorNeeded,
-    WrongCredentials,
-};
+use frames::ErrorCode::{PasswordsOff, ProviderFailed, SecondFactorNeeded};
 use frames::Password;
 use frames::ids::UserId;
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "account";
         post "/api/v1/sign-in" => sign_in, "signIn", "Sign in with a password", |op| op.fails(&[

@@ -5,9 +5,8 @@
 
 use std::sync::LazyLock;
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use axum::response::NoContent;
 use ops::clock::now_ms;
 use proto::v1::command::Body;
@@ -20,12 +19,13 @@ use uuid::Uuid;
 use super::password::credentials;
 use super::{NO_USER, SignIn, mails};
 use crate::shared::auth::{Token, passwords, secret_hash};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{JsonBody, TrustedOrigin};
 use crate::shared::limits::sign_in::LINK_MAILS_MAX;
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::router::for_client;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
 use frames::ErrorCode::NotFound;
 use frames::ids::Cid;
@@ -36,10 +36,7 @@ pub(super) const PURPOSE: &str = "password link";
 
 static MAILING: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(LINK_MAILS_MAX));
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "account";
         post "/api/v1/sign-in/forgot" => forgot,

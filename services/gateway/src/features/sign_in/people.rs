@@ -1,30 +1,31 @@
-//! The routes with which admins help others back in.
+//! The routes with which admins change or restore a user's access.
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::command::Body;
 use proto::v1::restore_access::Change;
-use proto::v1::{ListSignInsRequest, RestoreAccess};
+use proto::v1::{ListSignInsRequest, RestoreAccess, SetActive, SetRole};
 use uuid::Uuid;
 
 use super::{SignIn, password_links};
-use crate::shared::auth::{Identity, secret_hash};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::features::accounts::deactivate_self;
+use crate::shared::auth::{Auth, Identity, secret_hash};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
-use crate::shared::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin, path_id};
+use crate::shared::replicas::Replicas;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{ConfirmationNeeded, NotAdmitted, PasswordsOff};
 use frames::ids::{Cid, UserId};
-use frames::{PersonSignIn, WithSecret};
+use frames::{ChangePerson, Deactivate, PersonSignIn, WithSecret};
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "workspace";
+        patch "/api/v1/people/{id}" => change,
+            "changePerson", "Change a user's role, or deactivate or reactivate the account",
+            |op| op.fails(&[ConfirmationNeeded, WrongCredentials]);
         get "/api/v1/people/{id}/sign-in" => get, "getSignInOfPerson",
             "Get a user's sign-in methods";
         post "/api/v1/people/{id}/password-link" => make_link,
@@ -120,5 +121,38 @@ async fn restore(
     });
     state.replicas().submit(admin.user.id, cid, body).await?;
     state.auth.sessions.remove_all_of(UserId(user));
+    Ok(NoContent)
+}
+
+async fn change(
+    State(sign_in): State<SignIn>,
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller,
+    Path(id): Path<String>,
+    JsonBody(request): JsonBody<ChangePerson>,
+) -> Result<NoContent, Error> {
+    let user = path_id(&id, "person")?;
+    let body = match (request.role, request.active) {
+        (Some(role), None) => {
+            auth.require_confirmed_if_protected(&caller).await?;
+            let role = role.to_wire().into();
+            Body::SetRole(SetRole { user, role })
+        }
+        (None, Some(false)) if user == caller.user.id.0 => {
+            let request = Deactivate {
+                cid: request.cid,
+                current: request.current,
+            };
+            return deactivate_self(&auth, &sign_in, &caller, request).await;
+        }
+        (None, Some(active)) => Body::SetActive(SetActive { user, active }),
+        _ => return Err(Error::bad_request("send either role or active")),
+    };
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    // The log reports the change to all gateways a moment later, but this caller has the answer
+    // now.
+    auth.sessions.remove_all_of(UserId(user));
     Ok(NoContent)
 }

@@ -2,9 +2,8 @@
 //!
 //! Must hold: a wrong code gets its answer only once the cluster has counted it.
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use axum::http::HeaderMap;
 use ops::clock::now_ms;
 use proto::v1::get_credentials_request::Of;
@@ -15,24 +14,20 @@ use super::passkeys::{self, Site};
 use super::password::{credentials, credentials_of};
 use super::sessions::{NewSession, SignedIn};
 use super::{NO_USER, SignIn, codes};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{JsonBody, TrustedOrigin};
 use crate::shared::proxies::ClientAddress;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{
-    Behind, Locked, NoQuorum, NotAdmitted, PasswordsOff, Unauthenticated, WrongCredentials,
-};
+use frames::ErrorCode::WrongCredentials;
 use frames::ids::UserId;
 use frames::{
     CompleteSignIn, PasskeyAssertion, PasskeyChallenge, PasskeyPurpose, Password, PendingSignIn,
     RequestPasskeyChallenge, SignInWithPasskey,
 };
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "account";
         get "/api/v1/sign-in/pending" => pending,

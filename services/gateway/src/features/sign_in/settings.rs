@@ -1,9 +1,8 @@
 //! The routes for the team's policy and its providers: visitors read the ways in, admins the settings,
 //! and owners change and test them.
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::NoContent;
 use proto::v1::change_sign_in::Change;
@@ -15,22 +14,19 @@ use uuid::Uuid;
 use super::trouble::{Checks, Trouble};
 use super::{Setup, SignIn, directory, openid, passkeys, provider_settings};
 use crate::shared::auth::Identity;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use crate::shared::limits::sign_in::PROVIDER_TEST_TIMEOUT;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{Behind, ConfirmationNeeded, NotFound};
 use frames::ids::Cid;
 use frames::{
     AccountRole, ProviderName, ProviderStep, ProviderTest, SaveProvider, SecondFactorRule,
     SetSignInPolicy, SignInMethods, SignInPolicy, SignInSettings, SyncProvider, TestProvider,
 };
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    SignIn: FromRef<S>,
-{
+pub(super) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "workspace";
         get "/api/v1/sign-in/methods" => methods, "getSignInMethods",

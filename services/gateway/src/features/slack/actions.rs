@@ -3,9 +3,8 @@
 //! Must hold: a click counts only from a user who can read the message and write in its room, and the bot gets
 //! only values that it has put into the message itself.
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use proto::v1::read_messages_request::Which;
 use proto::v1::{BotCall, LinkedEvent};
 use serde_json::json;
@@ -14,22 +13,20 @@ use super::actor::Actor;
 use super::calls::call_of;
 use super::ephemeral::Proof;
 use super::{Slack, ids, objects};
-use crate::features::bots;
-use crate::features::rooms::{room_id, writable};
 use crate::shared::blocks::{Control, Layout};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::bots;
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
 use crate::shared::limits::slack::RELAYED_BYTES_MAX;
+use crate::shared::rooms::{room_id, writable};
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{NotFound, NotMember, RoomArchived};
+use frames::ErrorCode::NotFound;
 use frames::ids::{RoomId, Seq, UserId};
 use frames::{BlockAction, BlockActionAnswer, ProgramFailure};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Slack: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Slack> {
     api_routes! {
         tag "rooms";
         post "/api/v1/rooms/{room}/actions" => act,

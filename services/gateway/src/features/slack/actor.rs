@@ -31,7 +31,7 @@ pub(super) struct Actor {
 }
 
 /// Retries an idempotent call on transient errors, for at most [`OUTAGE_WAIT`].
-pub(super) async fn patiently<T, F: Future<Output = Result<T, Error>>>(
+pub(super) async fn retrying<T, F: Future<Output = Result<T, Error>>>(
     attempt: impl FnMut() -> F,
 ) -> Result<T, Error> {
     with_retries(Instant::now() + OUTAGE_WAIT, READ_RETRY_PAUSE, attempt).await
@@ -91,7 +91,7 @@ impl Actor {
     }
 
     pub(super) async fn query<Q: Query>(&self, request: Q) -> Result<Q::Response, Error> {
-        patiently(|| self.slack.replicas.reads.query(request.clone())).await
+        retrying(|| self.slack.replicas.reads.query(request.clone())).await
     }
 
     /// Asks the leader, too, before something counts as missing: another gateway may just have made it.
@@ -106,7 +106,7 @@ impl Actor {
             found => return found,
         }
         let reads = &self.slack.replicas.reads;
-        let found = patiently(|| reads.query_leader(request.clone())).await?;
+        let found = retrying(|| reads.query_leader(request.clone())).await?;
         Ok(found.and_then(pick))
     }
 

@@ -10,7 +10,7 @@ use proto::v1::record_bot::Step;
 use serde_json::{Value, json};
 
 use super::Slack;
-use super::actor::{Actor, patiently};
+use super::actor::{Actor, retrying};
 use super::address::Addresses;
 use super::arguments::Arguments;
 use super::failure::Failure;
@@ -111,7 +111,7 @@ async fn identify(
         return Err(Failure::new("not_authed", remedy));
     }
     let found = match Token::parse(text.trim()) {
-        Some(token) => patiently(|| slack.auth.identify(token.hash())).await?,
+        Some(token) => retrying(|| slack.auth.identify(token.hash())).await?,
         None => None,
     };
     let found = found.filter(|caller| !caller.user.second_factor_missing);

@@ -8,6 +8,7 @@ use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use content::body::lenient_json;
+use futures_util::future::BoxFuture;
 use proto::v1::record_bot::Step;
 use proto::v1::whisper::Kind;
 use proto::v1::{BotCall, BotInfo, BotProgress, BotReceipt};
@@ -18,7 +19,7 @@ use super::Slack;
 use super::actor::Actor;
 use super::arguments::Arguments;
 use super::responses::{Occasion, Responded};
-use crate::features::integrations::programs::slash_commands::channel_name;
+use crate::shared::bots::{BotCommands, channel_name};
 use crate::shared::errors::Error;
 use crate::shared::limits::SLASH_COMMAND_TIMEOUT;
 use crate::shared::limits::slack::{CALL_REPEAT_INTERVAL, CALLS_QUEUED_MAX};
@@ -105,7 +106,7 @@ impl Slack {
     }
 
     /// Runs a slash command of a bot for a user who can write in the room.
-    pub(crate) async fn run_command(
+    async fn run_command(
         &self,
         bot: BotInfo,
         user: &Me,
@@ -145,6 +146,19 @@ impl Slack {
             Err(failure) => answer.failure = Some(failure),
         }
         Ok(answer)
+    }
+}
+
+impl BotCommands for Slack {
+    fn run<'a>(
+        &'a self,
+        bot: BotInfo,
+        user: &'a Me,
+        room: &'a RoomSummary,
+        name: &'a str,
+        text: String,
+    ) -> BoxFuture<'a, Result<CommandAnswer, Error>> {
+        Box::pin(self.run_command(bot, user, room, name, text))
     }
 }
 

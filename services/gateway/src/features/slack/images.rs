@@ -3,8 +3,7 @@
 //! Must hold: no reader's browser contacts those servers. The gateway fetches only addresses that a message of the
 //! reader's rooms has, through the guard, and returns only pixels that it has encoded itself.
 
-use aide::axum::ApiRouter;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
@@ -18,9 +17,8 @@ use super::{Slack, actions, objects};
 use crate::features::files::download;
 use crate::features::files::preview::conversion::Purpose;
 use crate::features::link_previews::fetch::{Content, fetch};
-use crate::features::rooms::room_id;
 use crate::shared::blocks::Layout;
-use crate::shared::describe::{ANY_TEXT, Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, READ, path_id};
 use crate::shared::limits::LINK_TIMEOUT;
@@ -28,17 +26,15 @@ use crate::shared::limits::shares::Shares;
 use crate::shared::limits::slack::{
     IMAGE_FETCHES_MAX, IMAGE_FETCHES_PER_USER_MAX, IMAGE_RETRY_AFTER, IMAGES_CACHED_BYTES_MAX,
 };
-use crate::shared::state::SharedState;
-use frames::ErrorCode::{NotFound, NotMember};
+use crate::shared::rooms::room_id;
+use crate::shared::routes::{Routes, api_routes};
+use frames::ErrorCode::NotFound;
 use frames::ids::{Seq, UserId};
 
 /// How many pictures the cache is laid out for. It can have more.
 const IMAGES_EXPECTED: usize = 200;
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Slack: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Slack> {
     api_routes! {
         tag "rooms";
         get "/api/v1/rooms/{room}/messages/{seq}/images/{id}" => image,

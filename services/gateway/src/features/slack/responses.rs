@@ -14,7 +14,7 @@ use proto::v1::{BotCall, DeleteMessage, PostMessage, command};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::actor::{Actor, patiently};
+use super::actor::{Actor, retrying};
 use super::arguments::Arguments;
 use super::draft::{Content, Draft};
 use super::ephemeral::Place;
@@ -141,9 +141,9 @@ async fn respond(
             "a response_url expires after 30 minutes, or when its token expires or is revoked",
         )
     };
-    let opened = patiently(|| slack.key()).await?.open(token);
+    let opened = retrying(|| slack.key()).await?.open(token);
     let (ResponseUrl(token_hash, occasion), _) = opened.ok_or_else(expired)?;
-    let caller = patiently(|| slack.auth.identify(token_hash)).await?;
+    let caller = retrying(|| slack.auth.identify(token_hash)).await?;
     let bot = Actor::new(slack, &caller.ok_or_else(expired)?.user);
     bot.require_bot()?;
     bot.take_turn().await?;

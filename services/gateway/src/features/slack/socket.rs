@@ -25,7 +25,7 @@ use sha2::{Digest as _, Sha256};
 use std::time::Duration;
 
 use super::Slack;
-use super::actor::{Actor, patiently};
+use super::actor::{Actor, retrying};
 use super::address::Addresses;
 use super::failure::Failure;
 use super::methods::{Answer, Call};
@@ -65,7 +65,7 @@ pub(super) async fn open(call: &Call) -> Answer {
         api: call.addresses.api.clone(),
         page: call.addresses.page.clone(),
     };
-    let ticket = patiently(|| call.actor.slack.key()).await?.seal(&ticket)?;
+    let ticket = retrying(|| call.actor.slack.key()).await?.seal(&ticket)?;
     call.actor
         .record(Step::Ticket(Sha256::digest(&ticket).to_vec()))
         .await?;

@@ -1,23 +1,22 @@
 //! The routes for groups to mention.
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{self, DeleteGroup, ListGroupsRequest, command, outcome};
 
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::features::chat::Chat;
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, path_id,
 };
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use frames::ErrorCode::{NameTaken, NotFound};
+use crate::shared::routes::{Created, Routes, api_routes};
 use frames::ids::UserId;
 use frames::{ChangeGroup, CreateGroup, GroupAnswer, GroupEntry, GroupsAnswer};
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(super) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "workspace";
         get "/api/v1/groups" => list, "getGroups", "List the groups you can mention";

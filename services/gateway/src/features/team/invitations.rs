@@ -4,7 +4,6 @@
 //! gateway and the leader run. Released gateways refuse a request without `uses`, and released
 //! leaders refuse the command `CreateInvitationWithTerms`.
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
@@ -13,20 +12,20 @@ use proto::v1::{
     ListInvitationsRequest, RevokeInvitation, command, outcome,
 };
 
+use crate::features::chat::Chat;
 use crate::shared::auth::{Auth, secret_hash};
 use crate::shared::convert;
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
-use frames::ErrorCode::{Behind, NotFound, NotMember, RoomArchived};
+use crate::shared::routes::{Created, Routes, api_routes};
 use frames::{
     CheckInvitation, CreateInvitation, InvitationAnswer, InvitationCheck, InvitationsAnswer,
 };
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(super) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "workspace";
         get "/api/v1/invitations" => list, "getInvitations", "List valid invitations";

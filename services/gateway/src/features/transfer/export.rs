@@ -2,8 +2,7 @@
 
 use std::io::{self, BufWriter, Write};
 
-use aide::axum::ApiRouter;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
@@ -13,28 +12,26 @@ use serde_json::json;
 use transfer::export::{self, Own, Team};
 
 use super::link::{ADMINS, EVERYONE, Link, OWNERS};
-use super::{Pieces, Transfers, streamed};
+use super::{Pieces, Transfers, api_error, streamed};
 use crate::features::files::names::disposition;
-use crate::features::later;
 use crate::shared::auth::Identity;
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, Caller, Params, READ, path_id};
+use crate::shared::later;
 use crate::shared::limits::shares::Permit;
 use crate::shared::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT};
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::reads::Page;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{ConfirmationNeeded, ForbiddenOrigin, NotFound, NotMember, Overloaded};
+use frames::ErrorCode::ForbiddenOrigin;
 use frames::ids::{RoomId, Seq, Slot};
 
 const ZIP: &str = "application/zip";
 const PROBED: &str = "Response to `probe`: the download is allowed";
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Transfers: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Transfers> {
     api_routes! {
         tag "workspace";
         get "/api/v1/export" => team, "export",
@@ -202,8 +199,9 @@ impl Transfers {
         let begun =
             tokio::task::spawn_blocking(move || begin(&link).map(|begun| (begun, link, place)))
                 .await;
-        let ((name, begun), link, place) =
-            begun.map_err(|_| Error::internal("the export failed"))??;
+        let ((name, begun), link, place) = begun
+            .map_err(|_| Error::internal("the export failed"))?
+            .map_err(api_error)?;
         let (pieces, mut response) = streamed(media_type);
         if let Ok(value) = HeaderValue::try_from(disposition(&name, false)) {
             response

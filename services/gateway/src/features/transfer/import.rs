@@ -4,9 +4,8 @@ use std::fs::File;
 use std::path::PathBuf;
 use std::time::Instant;
 
-use aide::axum::ApiRouter;
 use axum::body::{Body, HttpBody as _};
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
 use futures_util::StreamExt as _;
@@ -18,24 +17,22 @@ use transfer::import::{self, Fetcher, Input, Mode, Options};
 use transfer::limits::MAPPING_BYTES_MAX;
 
 use super::link::{Link, OWNERS};
-use super::{Pieces, Transfers, streamed};
-use crate::shared::describe::{Describe as _, api_routes};
+use super::{Pieces, Transfers, api_error, streamed};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, Params, TrustedOrigin};
 use crate::shared::limits::{IMPORT_FINDINGS_MAX, IMPORT_PROGRESS_PAUSE, UPLOAD_STALL_TIMEOUT};
 use crate::shared::outgoing;
 use crate::shared::proxies::ClientAddress;
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{ConfirmationNeeded, Overloaded, TooLarge};
+use frames::ErrorCode::TooLarge;
 use frames::FindingReason::{DeletedHere, Event};
 use frames::{ImportFailure, ImportProgress, ImportReport, ImportUpdate};
 
 const MEDIA_TYPE: &str = "application/x-ndjson";
 
-pub(crate) fn upload_routes<S: SharedState>() -> ApiRouter<S>
-where
-    Transfers: FromRef<S>,
-{
+pub(crate) fn upload_routes() -> Routes<Transfers> {
     api_routes! {
         tag "workspace";
         post "/api/v1/import" => receive, "import",
@@ -113,7 +110,7 @@ async fn receive(
         )
     })?;
     let mut options = transfers.options(&params);
-    options.valid_source()?;
+    options.valid_source().map_err(api_error)?;
     let bytes_max = u64::from(transfers.config.import_mib) << 20;
     if bytes_max == 0
         || body
@@ -144,7 +141,7 @@ async fn receive(
             .and_then(|fetcher| run(&link, export, &Options { fetcher, ..options }, &pieces));
         // Before the last line, after which the client may begin the next import.
         drop(permit);
-        let update = match report.map_err(Error::from) {
+        let update = match report.map_err(api_error) {
             Ok(report) => ImportUpdate {
                 report: Some(report),
                 ..ImportUpdate::default()
@@ -196,7 +193,7 @@ async fn store(
     bytes_max: u64,
     options: &mut Options,
 ) -> Result<File, Error> {
-    let no_space = |error: std::io::Error| transfer::Error::Scratch(error.to_string());
+    let no_space = |error: std::io::Error| api_error(transfer::Error::Scratch(error.to_string()));
     let mut file =
         tokio::fs::File::from_std(tempfile::tempfile_in(&options.scratch).map_err(no_space)?);
     let (mut body, mut size) = (body.into_data_stream(), 0);

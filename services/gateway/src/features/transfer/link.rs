@@ -8,7 +8,7 @@ use proto::v1::{
     FileChunk, Refusal, RefusalCode, TransferRequest, outcome, transfer_request, transfer_response,
 };
 use tokio::runtime::Handle;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use transfer::limits::OUTAGE_MAX;
 use uuid::Uuid;
 
@@ -19,6 +19,7 @@ use crate::shared::limits::{COMMAND_RETRY_PAUSE, TRANSFER_RIGHT_KEPT_FOR};
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::for_client;
+use crate::shared::replicas::with_retries;
 use frames::AccountRole;
 use frames::ids::{Cid, FileId, RoomId, Seq, Slot, UserId};
 
@@ -77,15 +78,9 @@ impl Link {
         let (transfers, (reply, result)) = (self.transfers.clone(), std::sync::mpsc::channel());
         self.runtime.spawn(for_client(self.client, async move {
             let until = Instant::now() + OUTAGE_MAX;
-            loop {
-                let attempt = work(transfers.clone());
-                match attempt.await {
-                    Err(error) if error.is_temporary() && Instant::now() < until => {
-                        sleep(COMMAND_RETRY_PAUSE).await
-                    }
-                    result => return reply.send(result).unwrap_or_default(),
-                }
-            }
+            let attempt = move || work(transfers.clone());
+            let result = with_retries(until, COMMAND_RETRY_PAUSE, attempt).await;
+            reply.send(result).unwrap_or_default();
         }));
         let result = result.recv().map_err(|_| transfer::Error::Stopped)?;
         result.map_err(|error| transfer::Error::Cluster(error.message.into_owned()))

@@ -44,7 +44,7 @@ impl Identity {
 /// A handle for authentication. Clones share everything.
 #[derive(Clone, Debug)]
 pub(crate) struct Auth {
-    config: Config,
+    pub(crate) config: Config,
     /// The replicas, which hold the accounts and their sessions.
     pub(crate) replicas: Replicas,
     /// Sessions that a replica has confirmed recently. Dropping an entry costs one read.

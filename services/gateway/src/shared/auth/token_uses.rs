@@ -11,8 +11,9 @@ use proto::v1::{ReportTokenUse, command};
 use tokio::sync::Notify;
 use tokio::time::sleep;
 
-use crate::shared::limits::sign_in::{ACTIVE_SESSIONS_MAX, ACTIVITY_INTERVAL};
-use crate::shared::limits::{TOKEN_USE_INTERVAL, TOKEN_USES_MAX};
+use crate::shared::limits::{
+    ACTIVE_SESSIONS_MAX, ACTIVITY_INTERVAL, TOKEN_USE_INTERVAL, TOKEN_USES_MAX,
+};
 use crate::shared::replicas::Replicas;
 use frames::Me;
 use frames::ids::UserId;

@@ -10,14 +10,8 @@ pub(crate) const PENDING_FOR: Duration = Duration::from_secs(5 * 60);
 pub(crate) const REDIRECT_FOR: Duration = Duration::from_secs(10 * 60);
 /// Visits to providers that a browser has begun. Each has a cookie, and the head of a request is limited.
 pub(crate) const FLOWS_PER_BROWSER_MAX: usize = 4;
-/// The shortest time for which wrong codes lock further ones.
-pub(crate) const LOCKED_RETRY_MS: u32 = 60_000;
 /// Mails with a link for a new password that are on their way.
 pub(crate) const LINK_MAILS_MAX: usize = 64;
-/// Between two reports of the sessions that were active.
-pub(crate) const ACTIVITY_INTERVAL: Duration = Duration::from_secs(15);
-/// Sessions in these reports. Further ones are reported when they are active again.
-pub(crate) const ACTIVE_SESSIONS_MAX: usize = 20_000;
 
 /// By how much the clock of a provider may differ.
 pub(crate) const CLOCK_LEEWAY: Duration = Duration::from_secs(60);

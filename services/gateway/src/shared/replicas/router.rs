@@ -18,7 +18,7 @@ use std::sync::Arc;
 use ops::traces::Live;
 use proto::v1::{Command, Outcome, command, outcome};
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::shared::errors::Error;
 use crate::shared::limits::{COMMAND_RETRY_PAUSE, IN_FLIGHT_MAX, SUBMIT_QUEUE_MAX};
@@ -27,6 +27,7 @@ use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::markers::Markers;
 use crate::shared::replicas::online::Online;
 use crate::shared::replicas::seen::SeenSlot;
+use crate::shared::replicas::with_retries;
 use crate::shared::telemetry::overload::{self, Queue};
 use frames::SendState;
 use frames::ids::{Cid, Slot, UserId};
@@ -128,14 +129,8 @@ impl Router {
         body: command::Body,
         until: Instant,
     ) -> Result<Outcome, Error> {
-        loop {
-            match self.execute(author, cid, body.clone()).await {
-                Err(error) if error.is_temporary() && Instant::now() < until => {
-                    sleep(COMMAND_RETRY_PAUSE).await;
-                }
-                result => return result,
-            }
-        }
+        let attempt = || self.execute(author, cid, body.clone());
+        with_retries(until, COMMAND_RETRY_PAUSE, attempt).await
     }
 }
 

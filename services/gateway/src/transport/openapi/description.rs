@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use aide::axum::ApiRouter;
 use aide::openapi::OpenApi;
 use schemars::generate::{Contract, SchemaSettings};
 use serde_json::{Map, Value, json};
@@ -235,9 +236,13 @@ fn description() -> Value {
         context.schema.subschema_for::<ErrorAnswer>();
         context.schema.subschema_for::<ServerFrame>();
     });
+    let mut operations = json!({});
+    for (path, method, describe) in json_routes().merge(file_routes()).operations {
+        operations[path][method] = json!(describe());
+    }
+    // Collects the schemas that the operations refer to.
     let mut api = OpenApi::default();
-    let routes = json_routes().merge(file_routes());
-    drop(routes.finish_api(&mut api));
+    drop(ApiRouter::<()>::new().finish_api(&mut api));
     let mut api = serde_json::to_value(api).unwrap();
 
     let mut components = Components::default();
@@ -247,7 +252,7 @@ fn description() -> Value {
     }
     components.add_request(&mut request_schema::<ClientFrame>().to_value());
     let (mut paths, mut ids) = (Map::new(), BTreeSet::new());
-    for (path, methods) in api["paths"].as_object_mut().unwrap() {
+    for (path, methods) in operations.as_object_mut().unwrap() {
         for operation in methods.as_object_mut().unwrap().values_mut() {
             let id = operation["operationId"].to_string();
             assert!(ids.insert(id.clone()), "{id} names two routes");

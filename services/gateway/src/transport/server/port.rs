@@ -23,6 +23,7 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use ops::shutdown::Token as Stop;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
+use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 use tokio_util::task::TaskTracker;
 use tower::Service as _;
@@ -31,11 +32,9 @@ use crate::app::App;
 use crate::shared::config::Options;
 use crate::shared::extract::Encrypted;
 use crate::shared::limits::ACCEPT_PAUSE;
-use crate::shared::telemetry::metrics::{METRICS, Rejection};
-use crate::transport::server::routes;
-use crate::transport::task_group::TaskGroup;
-
 use crate::shared::proxies::TrustedProxies;
+use crate::shared::telemetry::metrics::{METRICS, Rejection};
+use crate::transport::task_group::TaskGroup;
 use connection_limiter::{ConnectionLimiter, Permit};
 use timeouts::{ConnectionPhase, RequestGuard, TimedStream, Timeouts};
 
@@ -55,10 +54,15 @@ pub(crate) struct Port {
 
 impl Port {
     /// Prepares to serve the app until `stop` is cancelled.
-    pub(crate) fn new(app: &Arc<App>, certificate: Option<Arc<tls::Public>>, stop: Stop) -> Self {
+    pub(crate) fn new(
+        app: &App,
+        service: Router,
+        certificate: Option<Arc<tls::Public>>,
+        stop: Stop,
+    ) -> Self {
         Self {
             connection_limiter: Arc::clone(&app.connection_limiter),
-            service: routes::router(Arc::clone(app)),
+            service,
             tasks: app.scheduler.http.clone(),
             http: http(&app.options),
             timeouts: Timeouts::new(&app.options),
@@ -70,7 +74,13 @@ impl Port {
     }
 
     /// Accepts connections until the stop, then waits for the requests in progress.
-    pub(crate) async fn serve(self, listener: TcpListener) {
+    ///
+    /// This is not an `async fn`, whose code would be compiled with the caller's optimisation level.
+    pub(crate) fn spawn(self, listener: TcpListener) -> JoinHandle<()> {
+        tokio::spawn(self.serve(listener))
+    }
+
+    async fn serve(self, listener: TcpListener) {
         let port = Arc::new(self);
         let connections = TaskTracker::new();
         loop {

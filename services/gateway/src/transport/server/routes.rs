@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use aide::axum::ApiRouter;
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
@@ -17,52 +16,49 @@ use tower_http::trace::{DefaultOnResponse, TraceLayer};
 use tracing::Level;
 
 use crate::app::App;
+use crate::features::files::tus;
 use crate::features::{
-    accounts, activity, audit, bots, cluster, files, integrations, jobs, later, link_previews, mcp,
-    notifications, pictures, reminders, retention, rooms, search, sign_in, slack, team, tokens,
-    transfer,
+    chat, integrations, link_previews, mcp, notifications, sign_in, slack, transfer,
 };
 use crate::shared::errors::Error;
 use crate::shared::extract::Encrypted;
 use crate::shared::limits::overload::COMPRESSED_BYTES_MIN;
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::router::for_client;
+use crate::shared::routes::Routes;
 use crate::transport::openapi;
 use crate::transport::server::client_limits::{limit_connections, limit_rate};
 use crate::transport::server::request_limits::{Group, RequestLimits, enforce};
 use crate::transport::server::{health, page};
-use crate::transport::socket::upgrade::upgrade;
+use crate::transport::socket::upgrade;
+use crate::wiring::Features;
 
 /// Everything that the public port serves. A route belongs into one of the groups, which gives it
 /// its limits. The last layer is the outermost.
-pub(super) fn router(app: Arc<App>) -> Router {
+pub(crate) fn router(app: &Arc<App>, features: &Arc<Features>) -> Router {
+    let hooks = integrations::http::incoming_routes(&features.integrations);
+    let files = file_routes()
+        .into_router(features)
+        .merge(tus::alias_routes(&features.chat));
+    let files = with_fallback(files).merge(slack::upload_routes(&features.slack));
+    let sockets = upgrade::routes(app).merge(slack::socket_routes(&features.slack));
     let groups = [
-        (Group::Api, api(&app)),
-        (
-            Group::Hooks,
-            with_fallback(integrations::http::incoming_routes()),
-        ),
-        (Group::Slack, slack::api_routes()),
-        (
-            Group::Files,
-            with_fallback(file_routes()).merge(slack::upload_routes()),
-        ),
-        (
-            Group::Sockets,
-            Router::new()
-                .route("/ws", get(upgrade))
-                .merge(slack::socket_routes()),
-        ),
-        (Group::Page, page_and_health()),
+        (Group::Api, api(app, features)),
+        (Group::Hooks, with_fallback(hooks)),
+        (Group::Slack, slack::api_routes(&features.slack)),
+        (Group::Files, files),
+        (Group::Sockets, sockets),
+        (Group::Page, page_and_health(app)),
     ];
     groups
         .into_iter()
-        .map(|(group, routes)| limited(&app, group, routes))
-        .fold(Router::<Arc<App>>::new(), |all, routes| all.merge(routes))
+        .map(|(group, routes)| limited(app, group, routes))
+        .fold(Router::new(), |all, routes| all.merge(routes))
         // Behind a proxy, connections are the proxy's, so the limit per address applies to
         // requests.
-        .layer(from_fn_with_state(Arc::clone(&app), limit_connections))
-        .with_state(Arc::clone(&app))
+        .layer(from_fn_with_state(Arc::clone(app), limit_connections))
+        // Builds the services once instead of for each request.
+        .with_state(())
         // Text shrinks to a quarter. Sockets are not affected, since an upgrade has no body.
         .layer(
             CompressionLayer::new()
@@ -75,7 +71,7 @@ pub(super) fn router(app: Arc<App>) -> Router {
                 ),
         )
         // On every answer, even errors: a page that an attacker smuggles in cannot run scripts.
-        .layer(from_fn_with_state(app, add_security_headers))
+        .layer(from_fn_with_state(Arc::clone(app), add_security_headers))
         // Outermost, so that it sees every request, whatever happens to it.
         .layer(
             TraceLayer::new_for_http()
@@ -90,7 +86,7 @@ pub(super) fn router(app: Arc<App>) -> Router {
         )
 }
 
-fn limited(app: &Arc<App>, group: Group, routes: Router<Arc<App>>) -> Router<Arc<App>> {
+fn limited(app: &Arc<App>, group: Group, routes: Router) -> Router {
     let body_timeout = Duration::from_millis(app.options.body_timeout_ms.into());
     let limits = Arc::new(RequestLimits::new(
         group,
@@ -106,43 +102,29 @@ fn limited(app: &Arc<App>, group: Group, routes: Router<Arc<App>>) -> Router<Arc
 }
 
 /// The routes of the API, except for the content of files.
-pub(crate) fn json_routes() -> ApiRouter<Arc<App>> {
-    ApiRouter::new()
-        .merge(accounts::routes())
-        .merge(activity::routes())
-        .merge(audit::routes())
-        .merge(bots::routes())
-        .merge(cluster::routes())
-        .merge(files::storage::routes())
-        .merge(integrations::http::routes())
-        .merge(jobs::routes())
-        .merge(link_previews::routes())
-        .merge(notifications::http::routes())
-        .merge(later::routes())
-        .merge(pictures::routes())
-        .merge(reminders::routes())
-        .merge(retention::routes())
-        .merge(rooms::routes())
-        .merge(search::routes())
-        .merge(sign_in::routes())
-        .merge(slack::actions::routes())
-        .merge(team::routes())
-        .merge(tokens::routes())
-        .merge(transfer::routes())
-        .merge(openapi::routes())
+pub(crate) fn json_routes() -> Routes<Features> {
+    Routes::<Features>::default()
+        .mount(chat::routes(), |all| &all.chat)
+        .mount(integrations::routes(), |all| &all.integrations)
+        .mount(link_previews::routes(), |all| &all.base)
+        .mount(notifications::http::routes(), |all| &all.notifications)
+        .mount(sign_in::routes(), |all| &all.sign_in)
+        .mount(slack::actions::routes(), |all| &all.slack)
+        .mount(transfer::routes(), |all| &all.transfers)
+        .mount(openapi::routes(), |all| &all.base)
 }
 
 /// The routes of the API that carry the content of files.
-pub(crate) fn file_routes() -> ApiRouter<Arc<App>> {
-    files::http::routes()
-        .merge(pictures::upload_routes())
-        .merge(slack::images::routes())
-        .merge(transfer::upload_routes())
+pub(crate) fn file_routes() -> Routes<Features> {
+    Routes::<Features>::default()
+        .mount(chat::file_routes(), |all| &all.chat)
+        .mount(slack::images::routes(), |all| &all.slack)
+        .mount(transfer::upload_routes(), |all| &all.transfers)
 }
 
-fn api(app: &Arc<App>) -> Router<Arc<App>> {
-    with_fallback(json_routes())
-        .merge(mcp::routes())
+fn api(app: &Arc<App>, features: &Arc<Features>) -> Router {
+    with_fallback(json_routes().into_router(features))
+        .merge(mcp::routes(&features.base))
         // Answers depend on the user and the moment, so no cache may keep them.
         .layer(SetResponseHeaderLayer::overriding(
             header::CACHE_CONTROL,
@@ -164,16 +146,17 @@ fn shown_path(path: &str) -> &str {
     begin.copied().unwrap_or(path)
 }
 
-fn page_and_health() -> Router<Arc<App>> {
+fn page_and_health(app: &Arc<App>) -> Router {
     Router::new()
         .route("/health/live", get(health::live))
         .route("/health/ready", get(health::ready))
         .fallback(page::serve)
+        .with_state(Arc::clone(app))
 }
 
 /// Answers other methods with an error of our protocol. axum adds the allowed methods.
-fn with_fallback(routes: impl Into<Router<Arc<App>>>) -> Router<Arc<App>> {
-    routes.into().method_not_allowed_fallback(async || {
+fn with_fallback(routes: Router) -> Router {
+    routes.method_not_allowed_fallback(async || {
         let error = Error::bad_request("method not allowed here");
         (StatusCode::METHOD_NOT_ALLOWED, error).into_response()
     })

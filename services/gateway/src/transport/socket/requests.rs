@@ -1,17 +1,17 @@
 //! Converts requests of clients into commands for the log, and outcomes into frames.
 
+use proto::v1::command::{self, Body};
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{
     AddMember, AddReaction, ArchiveRoom, CreateRoom, DeleteMessage, EditMessage, FollowThread,
     JoinRoom, LeaveRoom, MarkRead, MarkThreadRead, OpenDirectRoom, Outcome, PinMessage,
     RemoveMember, RemoveReaction, RenameRoom, SetRoomWishes, SetTopic, TakeAwayMessage,
-    UnpinMessage, command, command::Body,
+    UnpinMessage,
 };
 
-use crate::features::rooms::post_command;
 use crate::shared::convert;
 use crate::shared::errors::Error;
-use crate::shared::validate;
+use crate::shared::validate::{self, post_command};
 use frames::ids::{Cid, MsgNo, RoomId, Seq, Slot};
 use frames::{ClientFrame, ServerFrame};
 

@@ -2,28 +2,29 @@
 
 use std::sync::Arc;
 
+use axum::Router;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{WebSocket, WebSocketUpgrade};
 use axum::extract::{Extension, State};
 use axum::http::{HeaderMap, Uri, header};
 use axum::response::{IntoResponse, Response};
+use axum::routing::get;
 use futures_util::StreamExt as _;
 use tokio::time::{Instant, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
+use super::{CloseReason, session, writer};
 use crate::app::App;
 use crate::shared::auth::{Credentials, Identity, Token};
 use crate::shared::errors::Error;
 use crate::shared::extract::Proxied;
+use crate::shared::limits::user_limiter::SocketPermit;
 use crate::shared::limits::{
     CLOSE_TIMEOUT, FLUSH_BYTES_MAX, FRAME_BYTES_MAX, OUTBOX_BYTES_MAX, SOCKET_READ_BUFFER_BYTES,
 };
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::router::for_client;
 use frames::{ErrorCode, TokenScope};
-
-use super::{CloseReason, session, writer};
-use crate::shared::limits::user_limiter::SocketPermit;
 
 /// The only version of the protocol.
 pub(crate) const SUBPROTOCOL: &str = "chatterbox.v1.json";
@@ -53,8 +54,14 @@ impl Parameters {
     }
 }
 
+pub(crate) fn routes(app: &Arc<App>) -> Router {
+    Router::new()
+        .route("/ws", get(upgrade))
+        .with_state(Arc::clone(app))
+}
+
 /// `GET /ws`.
-pub(crate) async fn upgrade(
+async fn upgrade(
     State(app): State<Arc<App>>,
     client: ClientAddress,
     uri: Uri,

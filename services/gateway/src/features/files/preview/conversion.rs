@@ -7,7 +7,7 @@ use content::media_type::OF_BROWSERS;
 use image::{DynamicImage, ImageDecoder as _, ImageError};
 
 use super::process::{self, PIXELS_MAX, SIDE, SIDE_MAX};
-use crate::shared::limits::{
+use crate::features::files::preview::limits::{
     EMOJI_PICTURE_BYTES_MAX, EMOJI_SIDE, EMOJI_SOURCE_SIDE_MAX, LINK_RESPONSE_BYTES_MAX,
     PROFILE_PICTURE_BYTES_MAX, PROFILE_PICTURE_SIDE,
 };

@@ -17,7 +17,7 @@ use image::{
 use rustix::process::{Resource, Rlimit, setrlimit};
 
 use super::conversion::{self, Picture, Purpose};
-use crate::shared::limits::PREVIEW_SOURCE_MAX;
+use crate::features::files::preview::limits::PREVIEW_SOURCE_MAX;
 
 /// The first argument of this process.
 pub(crate) const COMMAND: &str = "preview";

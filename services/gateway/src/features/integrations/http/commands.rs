@@ -2,35 +2,30 @@
 
 use std::sync::Arc;
 
-use aide::axum::ApiRouter;
 use axum::Json;
 use axum::body::Bytes;
-use axum::extract::{FromRef, Path, State};
+use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 
-use crate::features::bots;
+use super::{Refused, read_body};
 use crate::features::integrations::Integrations;
 use crate::features::integrations::programs::answer::from_payload;
-use crate::features::integrations::programs::slash_commands::Program;
-use crate::features::integrations::programs::{hooks, late_answers, slash_commands};
-use crate::features::rooms::{room_id, writable};
-use crate::shared::describe::{Describe as _, api_routes};
+use crate::features::integrations::programs::slash_commands::{self, Program};
+use crate::features::integrations::programs::{hooks, late_answers};
+use crate::shared::bots;
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::MESSAGE_BYTES_MAX;
 use crate::shared::replicas::Replicas;
+use crate::shared::rooms::{room_id, writable};
+use crate::shared::routes::{Routes, api_routes};
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{NotMember, RoomArchived};
 use frames::ids::UserId;
 use frames::{CommandAnswer, CommandEntry, CommandsAnswer, ErrorCode, RunCommand};
 
-use super::{Refused, read_body};
-
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Integrations: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Integrations> {
     api_routes! {
         tag "workspace";
         get "/api/v1/commands" => list, "getCommands", "List custom slash commands";
@@ -66,7 +61,10 @@ async fn run(
     JsonBody(RunCommand { text }): JsonBody<RunCommand>,
 ) -> Result<Json<CommandAnswer>, Error> {
     let room = room_id(&room)?;
-    integrations.user_limiter.count_request(caller.user.id)?;
+    integrations
+        .auth
+        .user_limiter
+        .count_request(caller.user.id)?;
     if text.len() > MESSAGE_BYTES_MAX {
         return Err(Error::new(ErrorCode::TooLarge, "text: is too long"));
     }
@@ -91,8 +89,8 @@ async fn run(
                 slash_commands::run(integrations, hook, caller.user, room, text).await
             }
             Program::Bot(bot) => {
-                let (slack, user) = (&integrations.slack, &caller.user);
-                slack.run_command(bot, user, &room, &name, text).await
+                let (bots, user) = (&integrations.bots, &caller.user);
+                bots.run(bot, user, &room, &name, text).await
             }
         }
     });

@@ -1,28 +1,23 @@
 //! Slash commands and outgoing webhooks, as admins manage them.
 
-use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{FromRef, State};
+use axum::extract::State;
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, command};
 use reqwest::Url;
 
 use crate::features::integrations::Integrations;
 use crate::features::integrations::programs::{hooks, slash_commands};
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
+use crate::shared::routes::{Created, Routes, api_routes};
 use crate::shared::validate;
-use frames::ErrorCode::{NameTaken, NotFound, NotMember, RoomArchived};
 use frames::ids::{RoomId, UserId};
 use frames::{CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Integrations: FromRef<S>,
-{
+pub(crate) fn routes() -> Routes<Integrations> {
     api_routes! {
         tag "workspace";
         get "/api/v1/outgoing-hooks" => list,

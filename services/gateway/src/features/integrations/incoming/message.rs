@@ -1,6 +1,5 @@
 //! What a payload posts.
 
-use content::emoji::with_emoji;
 use content::links::with_hosts;
 use content::parts::split;
 use content::payload::{self, list, text};
@@ -9,7 +8,8 @@ use serde_json::Value;
 
 use super::Dialect;
 use super::mentions::with_placeholders;
-use crate::shared::limits::{EMOJI_BYTES_MAX, HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX};
+use crate::shared::bots::shown_emoji;
+use crate::shared::limits::{HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX};
 use crate::shared::validate;
 use frames::ids::RoomId;
 
@@ -55,20 +55,6 @@ pub(crate) fn read(payload: &Value, dialect: Dialect) -> Result<Message, &'stati
         emoji: shown_emoji(&text(payload, "icon_emoji")),
         texts: split(&with_hosts(&shown), HOOK_MESSAGES_MAX),
     })
-}
-
-/// `:fire:`, `fire` or the emoji itself. Another name may be that of a custom emoji, and stays in
-/// colons: the state machine drops it if there is none.
-pub(crate) fn shown_emoji(name: &str) -> String {
-    let found = with_emoji(&format!(":{}:", name.trim().trim_matches(':')));
-    let found = found.trim_matches(':');
-    if frames::limits::is_emoji_name(found) {
-        return format!(":{found}:");
-    }
-    if found.is_ascii() || found.len() > EMOJI_BYTES_MAX {
-        return String::new();
-    }
-    found.to_owned()
 }
 
 #[cfg(test)]

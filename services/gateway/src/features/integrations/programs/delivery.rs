@@ -15,6 +15,9 @@ use ops::clock::now_ms;
 use proto::v1::{JobKind, ListOutgoingHooksRequest, OutgoingHook, TailResponse, WebhookProgress};
 use tokio::time::Instant;
 
+use super::answer::{Answer, to_message};
+use super::request::{Failure, send};
+use super::{derived_cid, posts};
 use crate::shared::errors::Error;
 use crate::shared::jobs::{
     Attempt, Found, Freshness, Kind, Pace, Progress, Subscriber, has_message, room_events,
@@ -25,12 +28,8 @@ use crate::shared::limits::{
 use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::reads::Page;
+use crate::shared::team::team_domain;
 use frames::ids::{RoomId, Seq, Slot, UserId};
-
-use super::answer::{Answer, to_message};
-use super::request::{Failure, send};
-use super::{derived_cid, posts, team_domain};
-
 use message::Message;
 
 pub(crate) struct WebhookJob {

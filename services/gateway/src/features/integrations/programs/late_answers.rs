@@ -12,9 +12,10 @@ use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{MessagePosted, OpenDirectRoom, OutgoingHook, PostMessage, command};
 use tokio::time::Instant;
 
+use super::answer::Answer;
+use super::{derived_cid, hooks, new_cid, posts};
 use crate::features::integrations::Integrations;
-use crate::features::notifications::preferences::private_key;
-use crate::features::notifications::push;
+use crate::shared::cluster_key;
 use crate::shared::errors::Error;
 use crate::shared::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
 use crate::shared::replicas::Replicas;
@@ -22,9 +23,6 @@ use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::accepted;
 use frames::ids::{Cid, RoomId, Seq, Slot, UserId};
 use frames::{ErrorCode, EventKind};
-
-use super::answer::Answer;
-use super::{derived_cid, hooks, new_cid, posts};
 
 /// Separates these signatures from those of links in mails.
 const SIGNED: &[u8] = b"response_url\0";
@@ -92,9 +90,9 @@ pub(super) async fn address(
         until_ms: now_ms() + validity_ms,
         number: rand::random(),
     };
-    let key = private_key(&integrations.replicas, user).await?;
+    let key = cluster_key::get(&integrations.replicas).await?;
     let content = one.to_bytes();
-    let signature = push::sign(&key, &[SIGNED, &content].concat());
+    let signature = cluster_key::sign(&key, &[SIGNED, &content].concat());
     let signature = signature.ok_or_else(|| Error::internal("the cluster key is corrupt"))?;
     let token = BASE64.encode([content, signature].concat());
     Ok(Some(format!("{page}hooks/commands/{token}")))
@@ -109,8 +107,8 @@ pub(crate) async fn verify(replicas: &Replicas, token: &str) -> Result<Option<Us
     let Some(one) = Use::from_bytes(content) else {
         return Ok(None);
     };
-    let key = private_key(replicas, UserId(one.user)).await?;
-    let is_genuine = push::is_signed(&key, &[SIGNED, content].concat(), signature);
+    let key = cluster_key::get(replicas).await?;
+    let is_genuine = cluster_key::is_signed(&key, &[SIGNED, content].concat(), signature);
     Ok(Some(one).filter(|one| is_genuine && one.until_ms > now_ms()))
 }
 

@@ -4,16 +4,16 @@ use proto::v1::{BotInfo, OutgoingHook};
 use tokio::time::Instant;
 use uuid::Uuid;
 
-use crate::features::bots;
-use crate::features::integrations::Integrations;
-use crate::shared::errors::Error;
-use crate::shared::limits::{HOOK_WAIT_MAX, SLASH_COMMAND_TIMEOUT};
-use frames::ids::{Slot, UserId};
-use frames::{CommandAnswer, ErrorCode, Me, ProgramFailure, RoomKind, RoomSummary};
-
 use super::answer::{Answer, to_command};
 use super::request::{Failure, Field, send};
-use super::{hooks, late_answers, new_cid, posts, team_domain};
+use super::{hooks, late_answers, new_cid, posts};
+use crate::features::integrations::Integrations;
+use crate::shared::bots::{self, channel_name};
+use crate::shared::errors::Error;
+use crate::shared::limits::{HOOK_WAIT_MAX, SLASH_COMMAND_TIMEOUT};
+use crate::shared::team::team_domain;
+use frames::ids::{Slot, UserId};
+use frames::{CommandAnswer, ErrorCode, Me, ProgramFailure, RoomSummary};
 
 /// The commands of the page that a team cannot replace. A test compares them with
 /// `web/src/features/slash-commands/commands.ts`.
@@ -97,14 +97,6 @@ pub(crate) async fn run(
             },
             ..shown(&hook, None)
         }),
-    }
-}
-
-/// Slack's name for direct messages; theirs are lists of people here.
-pub(crate) fn channel_name(room: &RoomSummary) -> String {
-    match room.about.kind {
-        RoomKind::Direct => "directmessage".to_owned(),
-        _ => room.name.clone(),
     }
 }
 

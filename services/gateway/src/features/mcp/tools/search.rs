@@ -9,7 +9,7 @@ use crate::features::mcp::assistant::Assistant;
 use crate::features::mcp::directory::Directory;
 use crate::features::mcp::message::time;
 use crate::features::mcp::position::Position;
-use crate::features::search::request;
+use crate::features::search::query::request;
 use crate::shared::convert;
 use crate::shared::errors::Error;
 use crate::shared::extract::Limit;

@@ -10,10 +10,9 @@ use super::{Effect, Tool};
 use crate::features::mcp::assistant::Assistant;
 use crate::features::mcp::directory::RoomName;
 use crate::features::mcp::message::time;
-use crate::features::rooms::post_command;
 use crate::shared::errors::Error;
 use crate::shared::limits::MESSAGE_BYTES_MAX;
-use crate::shared::validate;
+use crate::shared::validate::{self, post_command};
 use frames::ids::{RoomId, Seq};
 
 /// Posts a message as the user, in a room or as a reply in a thread. The room's members see it

@@ -8,7 +8,6 @@
 //! of the profile, the password or the address. Otherwise the owner of a mailbox that the user has
 //! removed could subscribe to the user's messages again.
 
-use aide::axum::ApiRouter;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse as _, Response};
@@ -18,19 +17,19 @@ use ops::clock::now_ms;
 use proto::v1::{MailAddress, SetMailAddress, command};
 use serde::{Deserialize, Serialize};
 
-use crate::features::notifications::preferences::{private_key, read_with_key};
-use crate::features::notifications::push;
+use crate::features::notifications::Notifications;
+use crate::features::notifications::preferences::read_with_key;
 use crate::shared::auth::{Auth, Identity};
-use crate::shared::describe::{ANY_TEXT, Describe as _, api_routes};
+use crate::shared::cluster_key;
+use crate::shared::describe::Describe as _;
 use crate::shared::errors::Error;
 use crate::shared::limits::MAIL_LINK_VALIDITY;
 use crate::shared::replicas::Replicas;
-use crate::shared::state::SharedState;
+use crate::shared::routes::{Routes, api_routes};
 use frames::ErrorCode;
-use frames::ErrorCode::{ForbiddenOrigin, NoQuorum, NoSpace};
 use frames::ids::{Slot, UserId};
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes() -> Routes<Notifications> {
     api_routes! {
         tag "workspace";
         get "/api/v1/mail/{link}" => show, "showMailLink",
@@ -128,7 +127,7 @@ pub(crate) async fn confirm(
 
 /// The link that ends the mails to an address, below the address of the page.
 pub(super) async fn stop(replicas: &Replicas, to: &MailAddress) -> Result<String, Error> {
-    let key = private_key(replicas, UserId(to.user)).await?;
+    let key = cluster_key::get(replicas).await?;
     let content = Content {
         action: Action::Stop,
         user: to.user,
@@ -148,7 +147,7 @@ fn sign(key: &[u8], content: &Content) -> Result<String, Error> {
     let content =
         serde_json::to_vec(content).map_err(|_| Error::internal("cannot create the link"))?;
     let content = BASE64.encode(content);
-    let proof = push::sign(key, content.as_bytes());
+    let proof = cluster_key::sign(key, content.as_bytes());
     let proof = proof.ok_or_else(|| Error::internal("the cluster key is corrupt"))?;
     Ok(format!("{PREFIX}{content}.{}", BASE64.encode(proof)))
 }
@@ -166,7 +165,7 @@ async fn read(auth: &Auth, link: &str) -> Result<Option<Followed>, Error> {
         return Ok(None);
     };
     let settings = read_with_key(&auth.replicas, UserId(content.user)).await?;
-    let is_genuine = push::is_signed(&settings.private_key, signed.as_bytes(), &proof);
+    let is_genuine = cluster_key::is_signed(&settings.private_key, signed.as_bytes(), &proof);
     if !is_genuine || content.until <= now_ms() / 1000 {
         return Ok(None);
     }

@@ -12,7 +12,7 @@ use sha2::{Digest as _, Sha256};
 use tokio::time::{Instant, timeout};
 use uuid::Uuid;
 
-use crate::features::notifications::mail::text;
+use crate::shared::errors::Error;
 use crate::shared::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT};
 use crate::shared::smtp::Smtp;
 use frames::ids::UserId;
@@ -20,30 +20,30 @@ use frames::ids::UserId;
 /// Sends mails of this installation.
 #[derive(Clone, Debug)]
 pub(crate) struct Mailer {
-    pub(super) smtp: Smtp,
+    pub(crate) smtp: Smtp,
     /// When a user last had a mail sent to an address that is not confirmed.
     asked: Arc<Mutex<HashMap<UserId, Instant>>>,
 }
 
 /// A mail in plain text.
 #[derive(Default)]
-pub(super) struct Mail<'a> {
-    pub(super) to: &'a str,
-    pub(super) subject: &'a str,
-    pub(super) body: String,
+pub(crate) struct Mail<'a> {
+    pub(crate) to: &'a str,
+    pub(crate) subject: &'a str,
+    pub(crate) body: String,
     /// Mails with the same identity get the same `Message-ID`, by which mailboxes drop a repetition.
-    pub(super) identity: Option<String>,
+    pub(crate) identity: Option<String>,
     /// The link that ends these mails.
-    pub(super) stop: Option<String>,
+    pub(crate) stop: Option<String>,
 }
 
 /// Why a mail was not sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
     /// For admins: the cause and a remedy.
-    pub(super) error: String,
+    pub(crate) error: String,
     /// The server has answered 4xx or not in time, cannot be reached, or refuses the login.
-    pub(super) is_temporary: bool,
+    pub(crate) is_temporary: bool,
 }
 
 impl Mailer {
@@ -56,7 +56,7 @@ impl Mailer {
 
     /// `limit` is for the whole mail. The timeout of the transport covers only the setup of the TCP
     /// connection.
-    pub(super) async fn send(&self, mail: Mail<'_>, limit: Duration) -> Result<(), Failure> {
+    pub(crate) async fn send(&self, mail: Mail<'_>, limit: Duration) -> Result<(), Failure> {
         let message = self.message(mail).ok_or_else(|| Failure {
             error: "The recipient is not an email address.".to_owned(),
             is_temporary: false,
@@ -134,8 +134,13 @@ impl Mailer {
         }
     }
 
-    /// Sends a mail for which a request waits.
-    async fn send_now(&self, to: &str, subject: &str, body: String) -> Result<(), Failure> {
+    /// Sends an email while a request waits. The error is for an admin.
+    pub(crate) async fn send_text(
+        &self,
+        to: &str,
+        subject: &str,
+        body: String,
+    ) -> Result<(), String> {
         let mail = Mail {
             to,
             subject,
@@ -143,25 +148,8 @@ impl Mailer {
             ..Mail::default()
         };
         let sent = self.send(mail, MAIL_QUESTION_TIMEOUT).await;
-        sent.inspect_err(|failure| tracing::warn!(error = failure.error, "cannot send an email"))
-    }
-
-    /// Sends a mail that shows whether the settings work. The error is for an admin.
-    pub(crate) async fn send_test(&self, to: &str, language: &str) -> Result<(), String> {
-        let words = text::of(language);
-        let body = format!("{}\n\n{}\n", words.test, self.smtp.page);
-        self.send_text(to, words.test_subject, body).await
-    }
-
-    /// Sends a mail of another feature. The error is for an admin.
-    pub(crate) async fn send_text(
-        &self,
-        to: &str,
-        subject: &str,
-        body: String,
-    ) -> Result<(), String> {
-        let sent = self.send_now(to, subject, body).await;
         sent.map_err(|failure| failure.error)
+            .inspect_err(|error| tracing::warn!(error, "cannot send an email"))
     }
 
     /// The address of the page, followed by `rest`.
@@ -178,18 +166,13 @@ impl Mailer {
         asked.entry(user).or_insert_with(Instant::now);
         is_new
     }
+}
 
-    /// Asks the owner of an address whether it is the user's.
-    pub(crate) async fn confirm(
-        &self,
-        to: &str,
-        language: &str,
-        link: &str,
-    ) -> Result<(), Failure> {
-        let words = text::of(language);
-        let body = (words.confirm)(&self.link(link));
-        self.send_now(to, words.confirm_subject, body).await
-    }
+/// Checks the field `email` of a request.
+pub(crate) fn mail_address(typed: &str) -> Result<String, Error> {
+    let address: Result<lettre::Address, _> = typed.trim().parse();
+    let address = address.map_err(|_| Error::bad_request("email: is not a valid email address"))?;
+    Ok(address.to_string())
 }
 
 #[cfg(test)]
@@ -215,13 +198,8 @@ mod tests {
         assert!(sent.unwrap_err().is_temporary);
 
         // A user waits for the question, so it must not wait as long as other mails may.
-        let asking = mailer.confirm("ann@example.org", "en", "link");
+        let asking = mailer.send_text("ann@example.org", "Confirm", "link".to_owned());
         let asked = timeout(MAIL_SEND_TIMEOUT / 2, asking).await.unwrap();
-        assert!(
-            asked
-                .unwrap_err()
-                .error
-                .contains("did not respond within 8 s")
-        );
+        assert!(asked.unwrap_err().contains("did not respond within 8 s"));
     }
 }

@@ -2,28 +2,28 @@
 
 /// Unread messages of a room.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct UnreadRoom {
+pub(crate) struct UnreadRoom {
     /// `None`: a direct room.
-    pub(super) room: Option<String>,
-    pub(super) count: u32,
+    pub(crate) room: Option<String>,
+    pub(crate) count: u32,
     /// The latest ones.
-    pub(super) messages: Vec<UnreadMessage>,
+    pub(crate) messages: Vec<UnreadMessage>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct UnreadMessage {
-    pub(super) author: String,
-    pub(super) body: String,
+pub(crate) struct UnreadMessage {
+    pub(crate) author: String,
+    pub(crate) body: String,
     /// The address of a reply, relative to the page, because opening the room does not show it.
-    pub(super) address: Option<String>,
+    pub(crate) address: Option<String>,
 }
 
-pub(super) struct Words {
-    pub(super) confirm_subject: &'static str,
-    pub(super) confirm: fn(link: &str) -> String,
-    pub(super) reminder_subject: fn(count: u32) -> String,
-    pub(super) test_subject: &'static str,
-    pub(super) test: &'static str,
+pub(crate) struct Words {
+    pub(crate) confirm_subject: &'static str,
+    pub(crate) confirm: fn(link: &str) -> String,
+    pub(crate) reminder_subject: fn(count: u32) -> String,
+    pub(crate) test_subject: &'static str,
+    pub(crate) test: &'static str,
     direct: &'static str,
     open: &'static str,
     stop: &'static str,
@@ -71,7 +71,7 @@ const GERMAN: Words = Words {
     stop: "Diese E-Mails abbestellen",
 };
 
-pub(super) fn of(language: &str) -> &'static Words {
+pub(crate) fn of(language: &str) -> &'static Words {
     match language.starts_with("de") {
         true => &GERMAN,
         false => &ENGLISH,
@@ -79,7 +79,7 @@ pub(super) fn of(language: &str) -> &'static Words {
 }
 
 impl Words {
-    pub(super) fn reminder(&self, unread: &[UnreadRoom], page: &str, stop: &str) -> String {
+    pub(crate) fn reminder(&self, unread: &[UnreadRoom], page: &str, stop: &str) -> String {
         let mut text = String::new();
         for UnreadRoom {
             room,
@@ -110,7 +110,7 @@ impl Words {
     }
 
     /// For a user who hides who wrote what. It names no room either.
-    pub(super) fn reminder_without_text(&self, count: u32, page: &str, stop: &str) -> String {
+    pub(crate) fn reminder_without_text(&self, count: u32, page: &str, stop: &str) -> String {
         let summary = (self.reminder_subject)(count);
         format!("{summary}\n\n{}", self.links(page, stop))
     }

@@ -5,12 +5,12 @@ use proto::v1::{DeleteMessage, PostMessage, command};
 use serde_json::{Value, json};
 
 use super::{Answer, Call};
-use crate::features::integrations::incoming::shown_emoji;
 use crate::features::slack::draft::{Content, Draft};
 use crate::features::slack::ephemeral::Place;
 use crate::features::slack::failure::{Failure, NO_CHANNEL};
 use crate::features::slack::ids::{self, Channel, Ts};
 use crate::features::slack::objects;
+use crate::shared::bots::shown_emoji;
 use crate::shared::{convert, validate};
 
 impl Call {

@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 
 use super::upload::UploadUrl;
 use super::{Answer, Call};
-use crate::features::files::http::{create, find, received};
 use crate::features::files::metadata::Metadata;
-use crate::features::slack::actor::patiently;
+use crate::features::files::records::{create, find, received};
+use crate::features::slack::actor::retrying;
 use crate::features::slack::draft::{Content, Draft};
 use crate::features::slack::failure::{Failure, NO_CHANNEL};
 use crate::features::slack::ids::{self, Channel, TEAM};
@@ -22,9 +22,9 @@ pub(super) async fn begin(call: &Call) -> Answer {
     let name = call.arguments.required("filename")?;
     let size = call.arguments.required("length")?.parse();
     let size: u64 = size.map_err(|_| Failure::invalid("length must be the number of bytes"))?;
-    let key = patiently(|| slack.key()).await?;
+    let key = retrying(|| slack.key()).await?;
     // An attempt of unknown outcome leaves at worst an empty upload, which expires.
-    let created = patiently(|| {
+    let created = retrying(|| {
         let metadata = Metadata {
             name: name.clone(),
             ..Metadata::default()
@@ -133,6 +133,6 @@ pub(super) async fn info(call: &Call) -> Answer {
 
 async fn file(call: &Call, id: &str) -> Result<GetFileResponse, Failure> {
     let id = FileId(ids::number(id, "F").unwrap_or_default());
-    let found = patiently(|| find(&call.actor.slack.files, &call.caller, id, true)).await;
+    let found = retrying(|| find(&call.actor.slack.files, &call.caller, id, true)).await;
     found.map_err(|error| Failure::from(error).renamed(NO_CHANNEL, "file_not_found"))
 }

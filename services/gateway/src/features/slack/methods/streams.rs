@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::{Answer, Call};
-use crate::features::slack::actor::{Actor, patiently};
+use crate::features::slack::actor::{Actor, retrying};
 use crate::features::slack::draft::{Content, Draft, NO_TEXT};
 use crate::features::slack::failure::{Failure, NO_CHANNEL};
 use crate::features::slack::ids::{self, Channel, Ts};
@@ -140,7 +140,7 @@ async fn write(
     let request = bot.reading(room, Which::One(key));
     for _ in 0..=WAITING_CALLS_MAX {
         // The leader answers, because the last piece may have passed another gateway.
-        let found = patiently(|| bot.slack.replicas.reads.query_leader(request)).await?;
+        let found = retrying(|| bot.slack.replicas.reads.query_leader(request)).await?;
         let found = found
             .filter(|found| !found.messages.is_empty())
             .ok_or_else(Failure::no_message)?;

@@ -14,11 +14,11 @@ use multer::{Constraints, Multipart, SizeLimit};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
-use crate::features::files::http::{find, received};
+use crate::features::files::records::{find, received};
 use crate::features::files::upload::{self, Position};
 use crate::features::sealed::Content;
 use crate::features::slack::Slack;
-use crate::features::slack::actor::patiently;
+use crate::features::slack::actor::retrying;
 use crate::features::slack::failure::{EXPIRED, Failure, NO_CHANNEL};
 use crate::shared::limits::UPLOAD_STALL_TIMEOUT;
 use crate::shared::limits::slack::{UPLOAD_FORM_BYTES_MAX, UPLOAD_VALIDITY};
@@ -58,12 +58,12 @@ async fn store(
             "an upload_url expires after an hour, or when its token expires or is revoked",
         )
     };
-    let opened = patiently(|| slack.key()).await?.open(token);
+    let opened = retrying(|| slack.key()).await?.open(token);
     let (UploadUrl(token_hash, file), _) = opened.ok_or_else(expired)?;
-    let caller = patiently(|| slack.auth.identify(token_hash))
+    let caller = retrying(|| slack.auth.identify(token_hash))
         .await?
         .ok_or_else(expired)?;
-    let found = patiently(|| find(&slack.files, &caller, FileId(file), true)).await?;
+    let found = retrying(|| find(&slack.files, &caller, FileId(file), true)).await?;
     let position = Position {
         user: caller.user.id,
         file: FileId(file),

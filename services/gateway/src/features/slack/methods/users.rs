@@ -4,10 +4,10 @@ use proto::v1::{FindPersonRequest, GetSettingsRequest};
 use serde_json::json;
 
 use super::{Answer, Call};
-use crate::features::integrations::programs::domain;
 use crate::features::slack::failure::Failure;
 use crate::features::slack::ids::{self, TEAM};
 use crate::features::slack::objects;
+use crate::shared::team::domain;
 use frames::{AccountRole, PersonEntry};
 
 async fn team_name(call: &Call) -> Result<String, Failure> {

@@ -11,13 +11,13 @@ use tokio::sync::mpsc;
 use tokio::time::timeout;
 
 use super::Connection;
-use crate::features::integrations::programs::team_domain;
 use crate::features::slack::failure::Failure;
 use crate::features::slack::ids::{self, Channel, TEAM, Ts};
 use crate::features::slack::objects;
 use crate::features::slack::responses::{Occasion, ResponseUrl};
 use crate::shared::limits::SLASH_COMMAND_TIMEOUT;
 use crate::shared::limits::slack::{CALLS_REMEMBERED, RELAYED_BYTES_MAX};
+use crate::shared::team::team_domain;
 
 const ENVELOPE_PREFIX: &str = "call-";
 

@@ -1,0 +1,71 @@
+//! Creates the state of each feature, and connects the features to the core and to each other.
+
+use std::sync::Arc;
+
+use crate::app::App;
+use crate::features::chat::Chat;
+use crate::features::files::Files;
+use crate::features::integrations::Integrations;
+use crate::features::notifications::Notifications;
+use crate::features::notifications::mail::mailer::Mailer;
+use crate::features::sign_in::SignIn;
+use crate::features::slack::Slack;
+use crate::features::transfer::Transfers;
+use crate::shared::jobs::Jobs;
+use crate::shared::outgoing::{self, Senders};
+use crate::shared::smtp::Smtp;
+use crate::shared::state::BaseState;
+
+/// The state of all features. There is one per process.
+pub(crate) struct Features {
+    pub(crate) base: BaseState,
+    pub(crate) chat: Chat,
+    pub(crate) integrations: Integrations,
+    pub(crate) notifications: Notifications,
+    pub(crate) sign_in: SignIn,
+    pub(crate) slack: Slack,
+    pub(crate) transfers: Transfers,
+    /// The background jobs, which one gateway runs for the whole cluster.
+    pub(crate) jobs: Jobs,
+}
+
+impl Features {
+    /// Creates the state and starts the features' background tasks.
+    pub(crate) fn start(app: &App) -> Arc<Self> {
+        let App {
+            options,
+            replicas,
+            auth,
+            presence,
+            ..
+        } = app;
+        let outgoing = outgoing::guard(options).inspect_err(|error| {
+            tracing::warn!(%error, "cannot set up TLS, so push notifications are disabled");
+        });
+        let outgoing = outgoing.ok();
+        let smtp = Smtp::new(&options.smtp_url, &options.mail_from, &options.public_url);
+        let senders = Senders {
+            mailer: smtp.map(Mailer::new),
+            outgoing: outgoing.clone(),
+        };
+        let files = Files::new(replicas.clone(), options.clone());
+        let sign_in = SignIn::new(auth, options, &senders);
+        let jobs = crate::jobs::start(options, replicas, &files, presence, &senders, &sign_in);
+        let shutdown = (app.stopping.clone(), app.sockets.clone());
+        let slack = Slack::start(auth, options, &files, presence, outgoing.clone(), shutdown);
+        let bots = Arc::new(slack.clone());
+        Arc::new(Self {
+            base: BaseState(auth.clone()),
+            chat: Chat::new(auth, &files, &senders),
+            integrations: Integrations::new(auth, options.clone(), outgoing, bots),
+            notifications: Notifications {
+                auth: auth.clone(),
+                senders,
+            },
+            sign_in,
+            slack,
+            transfers: Transfers::new(auth, options, &files),
+            jobs,
+        })
+    }
+}
