@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import openapiTS, { astToString } from "./lint/node_modules/openapi-typescript/dist/index.mjs";
 
-const source = new URL("../services/gateway/src/transport/openapi.json", import.meta.url);
+const source = new URL("../services/gateway/src/openapi.json", import.meta.url);
 const target = new URL("../web/src/generated/api.ts", import.meta.url);
 const command = "node tests/api-types.mjs";
 

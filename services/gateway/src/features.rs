@@ -1,27 +1,72 @@
-//! The middle floor: one folder per feature, with its routes and jobs.
+//! Creates the state of each feature, and connects the features to the core and to each other.
 
-pub(crate) mod accounts;
-pub(crate) mod activity;
-pub(crate) mod audit;
-pub(crate) mod bots;
-pub(crate) mod chat;
-pub(crate) mod cluster;
-pub(crate) mod files;
-pub(crate) mod integrations;
-pub(crate) mod jobs;
-pub(crate) mod later;
-pub(crate) mod link_previews;
-pub(crate) mod mcp;
-pub(crate) mod notifications;
-pub(crate) mod pictures;
-pub(crate) mod presence;
-pub(crate) mod reminders;
-pub(crate) mod retention;
-pub(crate) mod rooms;
-mod sealed;
-pub(crate) mod search;
-pub(crate) mod sign_in;
-pub(crate) mod slack;
-pub(crate) mod team;
-pub(crate) mod tokens;
-pub(crate) mod transfer;
+use std::sync::Arc;
+
+use gateway_chat::Chat;
+use gateway_core::app::App;
+use gateway_core::jobs::Jobs;
+use gateway_core::smtp::Smtp;
+use gateway_core::state::BaseState;
+use gateway_integrations::Integrations;
+use gateway_notifications::Notifications;
+use gateway_shared::files::Files;
+use gateway_shared::mailer::Mailer;
+use gateway_shared::outgoing;
+use gateway_shared::outgoing::Senders;
+use gateway_sign_in::SignIn;
+use gateway_slack::Slack;
+use gateway_transfer::Transfers;
+
+/// The state of all features. There is one per process.
+pub(crate) struct Features {
+    pub(crate) base: BaseState,
+    pub(crate) chat: Chat,
+    pub(crate) integrations: Integrations,
+    pub(crate) notifications: Notifications,
+    pub(crate) sign_in: SignIn,
+    pub(crate) slack: Slack,
+    pub(crate) transfers: Transfers,
+    /// The background jobs, which one gateway runs for the whole cluster.
+    pub(crate) jobs: Jobs,
+}
+
+impl Features {
+    /// Creates the state and starts the features' background tasks.
+    pub(crate) fn start(app: &App) -> Arc<Self> {
+        let App {
+            options,
+            replicas,
+            auth,
+            presence,
+            ..
+        } = app;
+        let outgoing = outgoing::guard(options).inspect_err(|error| {
+            tracing::warn!(%error, "cannot set up TLS, so push notifications are disabled");
+        });
+        let outgoing = outgoing.ok();
+        let smtp = Smtp::new(&options.smtp_url, &options.mail_from, &options.public_url);
+        let senders = Senders {
+            mailer: smtp.map(Mailer::new),
+            outgoing: outgoing.clone(),
+        };
+        let files = Files::new(replicas.clone(), options.clone());
+        let sign_in = SignIn::new(auth, options, &senders);
+        let jobs = crate::jobs::start(options, replicas, &files, presence, &senders, &sign_in);
+        let shutdown = (app.stopping.clone(), app.sockets.clone());
+        let slack = Slack::start(auth, options, &files, presence, outgoing.clone(), shutdown);
+        let bots = Arc::new(slack.clone());
+        Arc::new(Self {
+            base: BaseState(auth.clone()),
+            chat: Chat::new(auth, &files, &senders),
+            integrations: Integrations::new(auth, options.clone(), outgoing, bots),
+            notifications: Notifications {
+                auth: auth.clone(),
+                senders,
+            },
+            sign_in,
+            slack,
+            transfers: Transfers::new(auth, options, &files),
+            jobs,
+        })
+    }
+}

@@ -2,21 +2,21 @@
 
 use std::sync::Arc;
 
-use crate::features::files::Files;
-use crate::features::integrations::programs::delivery::WebhookJob;
-use crate::features::link_previews::job::LinkPreviewJob;
-use crate::features::notifications::job::PushJob;
-use crate::features::notifications::mail::MailJob;
-use crate::features::presence::PresenceService;
-use crate::features::reminders::job::ReminderJob;
-use crate::features::retention::job::RetentionJob;
-use crate::features::sign_in::SignIn;
-use crate::features::sign_in::expiry::ExpiryJob;
-use crate::features::sign_in::sync::SyncJob;
-use crate::shared::config::Options;
-use crate::shared::jobs::Jobs;
-use crate::shared::outgoing::{Senders, for_link_previews};
-use crate::shared::replicas::Replicas;
+use gateway_chat::reminders::job::ReminderJob;
+use gateway_chat::retention::job::RetentionJob;
+use gateway_core::config::Options;
+use gateway_core::jobs::Jobs;
+use gateway_core::presence::PresenceService;
+use gateway_core::replicas::Replicas;
+use gateway_integrations::programs::delivery::WebhookJob;
+use gateway_notifications::job::PushJob;
+use gateway_notifications::mail::MailJob;
+use gateway_previews::job::LinkPreviewJob;
+use gateway_shared::files::Files;
+use gateway_shared::outgoing::{Senders, for_link_previews};
+use gateway_sign_in::SignIn;
+use gateway_sign_in::expiry::ExpiryJob;
+use gateway_sign_in::sync::SyncJob;
 
 /// Starts the runner. Without `outgoing` or `mailer`, the kinds that need it are left out.
 pub(crate) fn start(

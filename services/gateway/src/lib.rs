@@ -5,21 +5,22 @@
 //! of the replicated log on to the clients that may see them. It keeps nothing that must survive a
 //! restart, and never decides the order of messages. docs/protocol.md describes what clients see.
 //!
-//! The code has three floors, and each imports only those below it: `transport` receives a request, one
-//! of the `features` handles it, and `shared` takes it to the replicas. `app`, `jobs` and `service`
-//! wire them.
-
-mod app;
-mod jobs;
-mod service;
-mod wiring;
+//! This crate wires the crates in `features/` to `gateway-core`, adds the HTTP middleware and embeds
+//! the web app. ARCHITECTURE.md describes the layers.
 
 mod features;
-mod shared;
-mod transport;
+mod jobs;
+mod openapi;
+mod server;
+mod service;
 
-#[cfg(any(test, fuzzing))]
-pub mod fuzzing;
-
+pub use gateway_core::config;
 pub use service::{Error, main, run};
-pub use shared::config;
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn config_manual_is_up_to_date() -> std::io::Result<()> {
+        ops::config::check_manual::<super::config::Options>()
+    }
+}

@@ -10,14 +10,15 @@ use ops::shutdown::Token as Stop;
 use tokio::net::TcpListener;
 use tokio::time::timeout;
 
-use crate::app::App;
-use crate::features::files::preview::process as preview_process;
-use crate::shared::config::Options;
-use crate::shared::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
-use crate::shared::telemetry::metrics::{self, Snapshot};
-use crate::transport::server::port::Port;
-use crate::transport::server::routes;
-use crate::wiring::Features;
+use crate::features::Features;
+use crate::server::routes;
+use gateway_core::app::App;
+use gateway_core::config::Options;
+use gateway_core::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
+use gateway_core::port::Port;
+use gateway_core::telemetry::metrics;
+use gateway_core::telemetry::metrics::Snapshot;
+use gateway_images::process as preview_process;
 
 /// Why the gateway could not start or continue.
 #[derive(Debug, thiserror::Error)]

@@ -9,7 +9,9 @@ import { gatewaySource } from "./surface.mjs";
 
 /** @typedef {import("./readers.mjs").Account} Account */
 
-const WINDOW = Number(/EVENTS_IN_FLIGHT_MAX: usize = (\d+)/.exec(gatewaySource("shared/limits/slack.rs"))[1]);
+const WINDOW = Number(
+  /EVENTS_IN_FLIGHT_MAX: usize = (\d+)/.exec(gatewaySource("features/slack/src/limits.rs"))[1],
+);
 
 /** @type {(bot: Account) => Promise<string | undefined>} */
 const socketUrl = async (bot) => (await bot.slack("apps.connections.open")).url;

@@ -17,7 +17,7 @@ import path from "node:path";
  * @property {string} [mediaType] of a route's request body
  */
 
-const GATEWAY = path.resolve(import.meta.dirname, "../../../services/gateway/src");
+const GATEWAY = path.resolve(import.meta.dirname, "../../../services/gateway");
 
 /** @type {(file: string) => string} */
 export const gatewaySource = (file) => readFileSync(path.join(GATEWAY, file), "utf8");
@@ -63,7 +63,7 @@ function describedOperations({ paths, components: { schemas } }) {
  * @type {(described: Operation[]) => Operation[]}
  */
 function undescribedRoutes(described) {
-  const files = readdirSync(GATEWAY, { recursive: true }).filter((file) => file.endsWith(".rs"));
+  const files = readdirSync(GATEWAY, { recursive: true }).filter((file) => /\bsrc\/.*\.rs$/.test(file));
   const source = files.map(gatewaySource).join("\n");
   const calls = [
     ...source.matchAll(/\.(route|route_service|nest|nest_service)\(\s*(?:"([^"]+)")?([^;]*?)\)\s*[;\n]/g),
@@ -87,6 +87,7 @@ function undescribedRoutes(described) {
   for (const { name, prefix } of described.filter((one) => one.prefix))
     assert.ok(missing.delete(name.replace(" ", ` ${prefix}`)), `cannot find ${name} in the source`);
   assert.equal(source.match(/\.api_route(_with)?\(/g).length, 1, "declare routes with api_routes!");
+  assert.equal(source.match(/Router::route\(/g).length, 1, "only Routes may add a computed path");
   routes.push(...missing.values());
   // The router's fallback serves the web app.
   routes.push({ route: "/", methods: ["get"] });
@@ -108,7 +109,7 @@ function undescribedRoutes(described) {
 
 /** @returns {Operation[]} */
 function slackMethods() {
-  const [, table] = /^methods! \{(.*?)^\}/ms.exec(gatewaySource("features/slack/methods.rs"));
+  const [, table] = /^methods! \{(.*?)^\}/ms.exec(gatewaySource("features/slack/src/methods.rs"));
   const row = /"([\w.]+)",\s*(\w+),\s*[\w:]+,\s*"([^"]*)",\s*"(?:[^"\\]|\\.)*";/gs;
   assert.equal(table.replace(row, "").trim(), "", "teach surface.mjs to read these Slack methods");
   return [...table.matchAll(row), ["", "api.test", "Read", ""]].map(([, method, access, names]) => ({

@@ -2,4 +2,4 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::file_name(input));
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway_shared::fuzzing::file_name(input));

@@ -2,4 +2,4 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::program_answer(input));
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway_integrations::fuzzing::program_answer(input));

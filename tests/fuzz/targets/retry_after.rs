@@ -2,4 +2,4 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::retry_after(input));
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway_integrations::fuzzing::retry_after(input));

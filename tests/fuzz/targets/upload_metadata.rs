@@ -2,4 +2,4 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::upload_metadata(input));
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway_shared::fuzzing::upload_metadata(input));

@@ -2,4 +2,4 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::webhook_markup(input));
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway_integrations::fuzzing::webhook_markup(input));

@@ -1,6 +1,7 @@
 //! What the tests of every crate share: ports that no other test takes, a disk that fills up, servers
 //! that fail on request, and the report of a test that cannot run on this machine.
 
+mod fuzz_seeds;
 pub mod http;
 mod not_run;
 pub mod ports;
@@ -8,6 +9,7 @@ mod preload;
 pub mod s3;
 mod small_disk;
 
+pub use fuzz_seeds::replay_fuzz_seeds;
 pub use not_run::not_run;
 pub use preload::preloadable;
 pub use small_disk::SmallDisk;

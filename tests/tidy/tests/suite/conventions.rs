@@ -138,12 +138,7 @@ fn dependencies_point_one_way() -> Result<()> {
             ],
         ),
         ("frames", &["proto"]),
-        (
-            "gateway",
-            &[
-                "frames", "proto", "ops", "tls", "content", "outgoing", "transfer",
-            ],
-        ),
+        // gateway_layers.rs checks the gateway's crates.
         ("membership", &["proto", "ops", "tls"]),
         (
             "chatterctl",
@@ -255,7 +250,7 @@ fn planted_bugs_match_the_sources() -> Result<()> {
 /// Where each program declares its settings.
 const SETTINGS: [(&str, &str); 3] = [
     ("REPLICA", "services/replica/src/config.rs"),
-    ("GATEWAY", "services/gateway/src/shared/config.rs"),
+    ("GATEWAY", "services/gateway/core/src/config.rs"),
     ("MEMBERSHIP", "services/membership/src/config.rs"),
 ];
 

@@ -2,7 +2,7 @@
 
 mod conventions;
 mod features;
-mod floors;
+mod gateway_layers;
 mod links;
 mod machine_layers;
 mod tiers;

@@ -30,7 +30,7 @@ test("recognises the refusals as the state machine words them", () => {
 });
 
 test("recognises an upgrade by the answers of a new and of a released gateway", () => {
-  const messages = source("gateway/src/shared/errors.rs").match(/(?<=")this feature needs [^"]+/g) ?? [];
+  const messages = source("gateway/core/src/errors.rs").match(/(?<=")this feature needs [^"]+/g) ?? [];
   assert.ok(messages.length >= 2);
   for (const message of [...messages, "there is no such address"])
     assert.equal(problemIn(message), "upgrade");

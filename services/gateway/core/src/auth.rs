@@ -1,0 +1,244 @@
+//! Authentication: session tokens, passwords and the origin of requests.
+//!
+//! In: the headers of a request. Out: its session token, if any.
+//! Must hold: a token travels only in the cookie or the `Authorization` header, and the replicas
+//! get only its SHA-256. A cookie alone is never enough to change something or to open a socket:
+//! the `Origin` must match, too, because browsers attach cookies to the requests of any website.
+
+mod callers;
+pub mod cookies;
+pub mod origin;
+pub mod passwords;
+pub mod rate_limiter;
+pub(crate) mod session_cache;
+mod tickets;
+pub(crate) mod token_uses;
+pub mod tokens;
+
+use axum::http::{HeaderMap, header};
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use rand::Rng as _;
+use sha2::{Digest as _, Sha256};
+
+use crate::errors::Error;
+use crate::limits::DEVICE_BYTES_MAX;
+use crate::validate;
+use frames::ids::Cid;
+
+pub use callers::{Auth, Identity};
+use cookies::SessionCookies;
+
+/// 32 bytes in base64url, without padding.
+const TOKEN_CHARS: usize = 43;
+/// Some programs for Slack accept only tokens that begin with one of these.
+const SLACK_PREFIXES: [&str; 3] = ["xoxb-", "xapp-", "xoxp-"];
+
+/// The secret of a session. It has no `Debug`, so that it cannot get into a log.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Token(String);
+
+impl Token {
+    pub fn random() -> Self {
+        let mut bytes = [0; 32];
+        rand::rng().fill(&mut bytes);
+        Self(URL_SAFE_NO_PAD.encode(bytes))
+    }
+
+    /// The token for a sign-up or sign-in with a client's secret. Repeating the request gives the
+    /// same session, through any gateway.
+    pub fn from_secret(cid: Cid, secret: &str) -> Self {
+        let digest = Sha256::new()
+            .chain_update(b"chatterbox session v1\0")
+            .chain_update(cid.0.as_bytes())
+            .chain_update(secret.as_bytes())
+            .finalize();
+        Self(URL_SAFE_NO_PAD.encode(digest))
+    }
+
+    /// The token of the session that a sign-up or sign-in asks for.
+    pub fn for_request(cid: Cid, secret: Option<&str>) -> Self {
+        secret.map_or_else(Self::random, |secret| Self::from_secret(cid, secret))
+    }
+
+    /// Parses the value of a header; `None` if it cannot be a token of ours.
+    pub fn parse(text: &str) -> Option<Self> {
+        let prefixed = SLACK_PREFIXES.iter().find_map(|one| text.strip_prefix(one));
+        let text = prefixed
+            .filter(|rest| rest.len() == TOKEN_CHARS)
+            .unwrap_or(text);
+        let is_digit = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+        let is_token = text.len() == TOKEN_CHARS && text.bytes().all(is_digit);
+        is_token.then(|| Self(text.to_owned()))
+    }
+
+    /// To show it to its owner.
+    pub fn into_text(self) -> String {
+        self.0
+    }
+
+    /// What the replicas store instead of the token.
+    pub fn hash(&self) -> [u8; 32] {
+        Sha256::digest(self.0.as_bytes()).into()
+    }
+}
+
+/// What the replicas store of the secret at the end of an address. `purpose`: so that no address serves as
+/// another.
+pub fn secret_hash(purpose: &str, secret: &str) -> Result<Vec<u8>, Error> {
+    validate::secret(secret)?;
+    let digest = Sha256::new()
+        .chain_update(format!("chatterbox {purpose} v1\0"))
+        .chain_update(secret.as_bytes())
+        .finalize();
+    Ok(digest.to_vec())
+}
+
+/// How a request authenticates.
+pub enum Credentials {
+    /// The browser's cookies. Browsers attach them whichever website caused the request.
+    Cookies(Vec<Token>),
+    /// The `Authorization` header, which another website cannot make the browser send.
+    Bearer(Token),
+    /// No token, or one that cannot be ours.
+    None,
+}
+
+impl Credentials {
+    /// The header takes precedence over the cookie.
+    pub fn from_headers(headers: &HeaderMap, cookies: &SessionCookies) -> Self {
+        let bearer = headers
+            .get(header::AUTHORIZATION)
+            .and_then(|value| value.to_str().ok())
+            .and_then(|value| value.split_once(' '))
+            .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"))
+            .and_then(|(_, token)| Token::parse(token.trim()));
+        if let Some(token) = bearer {
+            return Self::Bearer(token);
+        }
+        let tokens = cookies.tokens(headers);
+        if tokens.is_empty() {
+            Self::None
+        } else {
+            Self::Cookies(tokens)
+        }
+    }
+
+    /// The first one whose session exists counts.
+    pub fn tokens(&self) -> &[Token] {
+        match self {
+            Self::Cookies(tokens) => tokens,
+            Self::Bearer(token) => std::slice::from_ref(token),
+            Self::None => &[],
+        }
+    }
+}
+
+/// The name of a session in the user's list: browser and system, as far as the header tells.
+pub fn device_name(headers: &HeaderMap) -> String {
+    let agent = headers.get(header::USER_AGENT);
+    let agent = agent.and_then(|value| value.to_str().ok()).unwrap_or("");
+    // The order matters: most browsers also claim to be the ones below them.
+    let browser = [
+        ("Edg", "Edge"),
+        ("OPR/", "Opera"),
+        ("Firefox/", "Firefox"),
+        ("Chrome/", "Chrome"),
+        ("Safari/", "Safari"),
+    ];
+    let system = [
+        ("Android", "Android"),
+        ("iPhone", "iOS"),
+        ("iPad", "iPadOS"),
+        ("Windows", "Windows"),
+        ("Mac OS X", "macOS"),
+        ("CrOS", "ChromeOS"),
+        ("Linux", "Linux"),
+    ];
+    let find = |known: &[(&str, &'static str)]| {
+        let found = known.iter().find(|(mark, _)| agent.contains(mark));
+        found.map(|(_, name)| *name)
+    };
+    match (find(&browser), find(&system)) {
+        (Some(browser), Some(system)) => format!("{browser}, {system}"),
+        (Some(name), None) | (None, Some(name)) => name.to_owned(),
+        (None, None) => agent
+            .chars()
+            .take_while(|c| c.is_ascii_alphanumeric() || "-_. ".contains(*c))
+            .take(DEVICE_BYTES_MAX)
+            .collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::HeaderValue;
+
+    use super::*;
+
+    pub(crate) fn headers(pairs: &[(&'static str, &str)]) -> HeaderMap {
+        let mut headers = HeaderMap::new();
+        for (name, value) in pairs {
+            headers.append(*name, HeaderValue::from_str(value).unwrap());
+        }
+        headers
+    }
+
+    #[test]
+    fn encodes_tokens_in_base64url_without_padding() {
+        let cid = Cid::parse("019aaf3e-6b7c-7a00-8000-000000000001").unwrap();
+        let token = Token::from_secret(cid, "secret").into_text();
+        assert_eq!(token, "ZnxOHI_UEK9VXLOB54PRXK3FU7GpeDr7ym71_g8V2AY");
+        assert_eq!(Token::random().0.len(), TOKEN_CHARS);
+    }
+
+    #[test]
+    fn derives_the_same_token_only_from_the_same_secret() {
+        let cid = Cid::parse("019aaf3e-6b7c-7a00-8000-000000000001").unwrap();
+        let token = Token::from_secret(cid, "one");
+        assert!(token == Token::from_secret(cid, "one"));
+        assert!(token != Token::from_secret(cid, "two"));
+    }
+
+    #[test]
+    fn finds_tokens_in_cookies_and_headers() {
+        let token = Token::random();
+        let find = |headers: HeaderMap| {
+            let found = Credentials::from_headers(&headers, &SessionCookies::new("0f8c"));
+            (
+                matches!(found, Credentials::Cookies(_)),
+                found.tokens().to_vec(),
+            )
+        };
+        let text = &token.0;
+        let cookie = headers(&[("cookie", &format!("a=b; chatterbox_session={text}; c=d"))]);
+        assert!(find(cookie) == (true, vec![token.clone()]));
+        let bearer = headers(&[("authorization", &format!("Bearer {text}"))]);
+        assert!(find(bearer) == (false, vec![token.clone()]));
+        let prefixed = headers(&[("authorization", &format!("Bearer xoxb-{text}"))]);
+        assert!(find(prefixed) == (false, vec![token.clone()]));
+        for invalid in [
+            headers(&[]),
+            headers(&[("cookie", "chatterbox_session=short")]),
+            headers(&[("authorization", "Basic abc")]),
+        ] {
+            assert!(find(invalid).1.is_empty());
+        }
+    }
+
+    #[test]
+    fn names_sessions_after_browser_and_system() {
+        let firefox = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
+        let edge = "Mozilla/5.0 (Windows NT 10.0) AppleWebKit/537.36 (KHTML, like Gecko) \
+                    Chrome/140.0 Safari/537.36 Edg/140.0";
+        for (agent, wanted) in [
+            (firefox, "Firefox, Linux"),
+            (edge, "Edge, Windows"),
+            ("chatterctl/0.1", "chatterctl"),
+            ("", ""),
+            (&*"x".repeat(500), &*"x".repeat(DEVICE_BYTES_MAX)),
+        ] {
+            assert_eq!(device_name(&headers(&[("user-agent", agent)])), wanted);
+        }
+    }
+}

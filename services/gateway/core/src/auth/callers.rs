@@ -1,0 +1,189 @@
+//! Finds out who sends a request, and holds the limits on what a caller may do.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU32;
+
+use axum::http::{HeaderMap, header};
+
+use super::Credentials;
+use super::cookies::SessionCookies;
+use super::origin::check_origin;
+use super::passwords::Passwords;
+use super::rate_limiter::RateLimiter;
+use super::session_cache::SessionCache;
+use super::token_uses::TokenUses;
+use crate::errors::Error;
+use crate::limits::user_limiter::UserLimiter;
+use crate::proxies::TrustedProxies;
+use crate::replicas::Replicas;
+use crate::replicas::reads::unless_ended;
+use crate::state::Config;
+use crate::telemetry::logs::ProxyWarnings;
+use frames::ids::Slot;
+use frames::{ErrorCode, Me};
+use proto::v1::GetSessionRequest;
+
+/// An authenticated user, and the session that proves it.
+#[derive(Clone, Debug)]
+pub struct Identity {
+    pub user: Me,
+    pub token_hash: [u8; 32],
+}
+
+impl Identity {
+    /// Rejects an access token, for what only a person may do.
+    pub fn require_device(&self) -> Result<(), Error> {
+        let message = "this request needs a signed-in session, not an access token: sign in first";
+        match self.user.scope {
+            None => Ok(()),
+            Some(_) => Err(Error::new(ErrorCode::Forbidden, message)),
+        }
+    }
+}
+
+/// A handle for authentication. Clones share everything.
+#[derive(Clone, Debug)]
+pub struct Auth {
+    pub config: Config,
+    /// The replicas, which hold the accounts and their sessions.
+    pub replicas: Replicas,
+    /// Sessions that a replica has confirmed recently. Dropping an entry costs one read.
+    pub sessions: Arc<SessionCache>,
+    /// Access tokens whose use is not reported yet. Losing them makes a token look unused for longer.
+    pub token_uses: Arc<TokenUses>,
+    /// Limits sockets and requests per user. Each socket holds a permit and returns it on drop.
+    pub user_limiter: Arc<UserLimiter>,
+    /// Hashes and verifies passwords on a bounded number of threads.
+    pub passwords: Arc<Passwords>,
+    /// Counts password attempts and HTTP requests per account and per address.
+    pub rate_limiter: Arc<RateLimiter>,
+    /// Finds the address of a client behind a proxy, for the limits per address.
+    pub trusted_proxies: Arc<TrustedProxies>,
+    /// Throttles the warnings about misconfigured proxies, which every request would repeat.
+    pub proxy_warnings: Arc<ProxyWarnings>,
+}
+
+impl Auth {
+    /// `connections` counts the open sockets, for the membership service.
+    pub fn new(config: Config, replicas: Replicas, connections: Arc<AtomicU32>) -> Self {
+        Self {
+            replicas,
+            sessions: Arc::default(),
+            token_uses: Arc::default(),
+            user_limiter: Arc::new(UserLimiter::new(&config, connections)),
+            passwords: Arc::new(Passwords::new(
+                config.argon2_memory_kib,
+                config.argon2_passes,
+            )),
+            rate_limiter: Arc::new(RateLimiter::new(&config)),
+            trusted_proxies: Arc::new(TrustedProxies::new(&config)),
+            proxy_warnings: Arc::new(ProxyWarnings::new()),
+            config,
+        }
+    }
+
+    /// The user whose session token the request carries.
+    pub async fn authenticate(&self, headers: &HeaderMap) -> Result<Identity, Error> {
+        for token in Credentials::from_headers(headers, &self.cookies()).tokens() {
+            if let Some(identity) = self.identify(token.hash()).await? {
+                return Ok(identity);
+            }
+        }
+        Err(Error::unauthenticated())
+    }
+
+    /// The user of a token that is being used. `None`: there is no such session.
+    pub async fn identify(&self, token_hash: [u8; 32]) -> Result<Option<Identity>, Error> {
+        let user = match self.sessions.get(&token_hash) {
+            Some(user) => Some(user),
+            None => self.find_session(token_hash, Slot(0)).await?,
+        };
+        let user = user.inspect(|user| self.token_uses.note(user, token_hash));
+        Ok(user.map(|user| Identity { user, token_hash }))
+    }
+
+    /// The names of this cluster's session cookies.
+    pub fn cookies(&self) -> SessionCookies {
+        SessionCookies::new(&self.replicas.cluster.view().cluster_id)
+    }
+
+    /// Looks a session up at the replicas, bypassing the cache, in a state that contains
+    /// `min_slot`. `None`: there is no such session.
+    pub async fn find_session(
+        &self,
+        token_hash: [u8; 32],
+        min_slot: Slot,
+    ) -> Result<Option<Me>, Error> {
+        let lookup = self.sessions.begin_lookup();
+        let found = self
+            .replicas
+            .reads
+            .find_session(token_hash, min_slot)
+            .await?;
+        if let Some(user) = &found {
+            self.sessions.insert(lookup, token_hash, user.clone());
+        }
+        Ok(found)
+    }
+
+    /// Checks again that the session of a request exists, after work that took long enough for it
+    /// to have ended. Commands in the log carry no session, so the state machine cannot check this.
+    pub async fn require_session(&self, caller: &Identity) -> Result<(), Error> {
+        let found = self.find_session(caller.token_hash, Slot(0)).await?;
+        found.map(drop).ok_or_else(Error::unauthenticated)
+    }
+
+    /// Whether the caller has proved to be there within the last minutes. Only the leader may deny it,
+    /// because that may just have happened through another gateway.
+    pub async fn is_confirmed(&self, caller: &Identity) -> Result<bool, Error> {
+        let is_confirmed = |user: &Me| user.terms.confirmed_until_ms > ops::clock::now_ms();
+        if is_confirmed(&caller.user) || caller.user.scope.is_some() {
+            return Ok(is_confirmed(&caller.user));
+        }
+        let request = GetSessionRequest {
+            token_hash: caller.token_hash.to_vec(),
+            ..Default::default()
+        };
+        let found = self.replicas.reads.query_leader(request).await?;
+        Ok(is_confirmed(
+            &found
+                .and_then(unless_ended)
+                .ok_or_else(Error::unauthenticated)?,
+        ))
+    }
+
+    /// Rejects a sensitive change unless the session of a device is confirmed.
+    pub async fn require_confirmed(&self, caller: &Identity) -> Result<(), Error> {
+        caller.require_device()?;
+        let message = "confirm your identity with POST /api/v1/me/confirm, then retry the request";
+        match self.is_confirmed(caller).await? {
+            true => Ok(()),
+            false => Err(Error::new(ErrorCode::ConfirmationNeeded, message)),
+        }
+    }
+
+    /// For sensitive routes of the releases. Their clients know no confirmation, so it is asked only of
+    /// devices whose account has a second factor, which no such client can sign in to.
+    pub async fn require_confirmed_if_protected(&self, caller: &Identity) -> Result<(), Error> {
+        match caller.user.terms.has_second_factor {
+            true => self.require_confirmed(caller).await,
+            false => Ok(()),
+        }
+    }
+
+    /// Rejects requests that another website made the browser send: see [`check_origin`].
+    pub fn check_origin(&self, headers: &HeaderMap) -> Result<(), Error> {
+        let credentials = Credentials::from_headers(headers, &self.cookies());
+        check_origin(headers, &credentials, &self.config.public_origins).inspect_err(|_| {
+            if self.proxy_warnings.origin.due() {
+                tracing::warn!(
+                    origin = ?headers.get(header::ORIGIN),
+                    host = ?headers.get(header::HOST),
+                    forwarded_host = ?headers.get("x-forwarded-host"),
+                    "rejected a cross-origin request. If the origin is yours, configure the \
+                     proxy to forward the Host header, or add the origin to public_origins"
+                );
+            }
+        })
+    }
+}

@@ -1,0 +1,196 @@
+//! The cookies that hold a session.
+//!
+//! Browsers send a host's cookies to all of its ports, so two clusters on one host would overwrite
+//! each other's session. Each cluster therefore has a cookie of its own, named after its id.
+//! The shared cookie of the first release is set beside it: programs read their token from it, and
+//! so does a gateway of that release during an upgrade.
+
+use std::time::Duration;
+
+use aide::OperationOutput;
+use aide::generate::GenContext;
+use aide::openapi::Operation;
+use axum::http::{HeaderMap, HeaderValue, header};
+use axum::response::{AppendHeaders, IntoResponse, Response};
+
+use super::Token;
+use super::origin::is_secure;
+
+/// The cookie that all clusters of a host share.
+const SHARED: &str = "chatterbox_session";
+/// 400 days, the longest that browsers keep a cookie.
+const AGE_S: u32 = 400 * 24 * 60 * 60;
+/// Characters of the cluster's id in the name of its own cookie.
+const ID_CHARS: usize = 12;
+
+/// The session cookies of one cluster.
+pub struct SessionCookies {
+    /// `None` until the cluster's id is known.
+    own: Option<String>,
+}
+
+impl SessionCookies {
+    pub fn new(cluster_id: &str) -> Self {
+        let id = cluster_id.chars().filter(char::is_ascii_alphanumeric);
+        let id: String = id.take(ID_CHARS).collect();
+        let own = (!id.is_empty()).then(|| format!("{SHARED}_{id}"));
+        Self { own }
+    }
+
+    /// The tokens of a request, the one of this cluster's own cookie first. The session of the
+    /// first may have ended, and the second may be that of another cluster.
+    pub fn tokens(&self, headers: &HeaderMap) -> Vec<Token> {
+        let own = self.own.as_deref().and_then(|name| find(headers, name));
+        let shared = find(headers, SHARED).filter(|token| own.as_ref() != Some(token));
+        own.into_iter().chain(shared).collect()
+    }
+
+    /// The cookies of a new session.
+    pub fn signed_in(&self, headers: &HeaderMap, token: &Token) -> Vec<HeaderValue> {
+        // The shared one comes first: some programs read only one.
+        let names = [Some(SHARED), self.own.as_deref()].into_iter().flatten();
+        names
+            .filter_map(|name| cookie(name, &token.0, AGE_S, headers))
+            .collect()
+    }
+
+    /// Makes the browser delete the cookies of a session that has ended, but not the shared one if
+    /// another cluster has replaced it.
+    pub fn signed_out(&self, headers: &HeaderMap, hash: &[u8; 32]) -> Vec<HeaderValue> {
+        let is_ours = find(headers, SHARED).is_none_or(|token| token.hash() == *hash);
+        let names = [is_ours.then_some(SHARED), self.own.as_deref()];
+        names
+            .into_iter()
+            .flatten()
+            .filter_map(|name| cookie(name, "", 0, headers))
+            .collect()
+    }
+
+    /// This cluster's own cookie, for a browser that proved its session with the shared one.
+    pub fn missing(&self, headers: &HeaderMap, hash: &[u8; 32]) -> Option<HeaderValue> {
+        let name = self.own.as_deref()?;
+        let token = find(headers, SHARED).filter(|token| token.hash() == *hash)?;
+        let has_own = find(headers, name).as_ref() == Some(&token);
+        (!has_own)
+            .then(|| cookie(name, &token.0, AGE_S, headers))
+            .flatten()
+    }
+}
+
+fn pairs(headers: &HeaderMap) -> impl Iterator<Item = (&str, &str)> {
+    headers
+        .get_all(header::COOKIE)
+        .iter()
+        .filter_map(|value| value.to_str().ok())
+        .flat_map(|value| value.split(';'))
+        .filter_map(|pair| pair.trim().split_once('='))
+}
+
+fn find(headers: &HeaderMap, name: &str) -> Option<Token> {
+    let mut named = pairs(headers).filter(|(found, _)| *found == name);
+    named.find_map(|(_, value)| Token::parse(value))
+}
+
+/// The names of all cookies of a request.
+pub fn names(headers: &HeaderMap) -> impl Iterator<Item = &str> {
+    pairs(headers).map(|(name, _)| name)
+}
+
+pub fn value<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    pairs(headers).find_map(|(found, value)| (found == name).then_some(value))
+}
+
+/// A cookie for the time between two steps of a sign-in.
+pub fn lasting(name: &str, value: &str, age: Duration, headers: &HeaderMap) -> Option<HeaderValue> {
+    cookie(name, value, u32::try_from(age.as_secs()).ok()?, headers)
+}
+
+pub fn removal(name: &str, headers: &HeaderMap) -> Option<HeaderValue> {
+    cookie(name, "", 0, headers)
+}
+
+fn cookie(name: &str, value: &str, age_s: u32, headers: &HeaderMap) -> Option<HeaderValue> {
+    let secure = if is_secure(headers) { "; Secure" } else { "" };
+    let text = format!("{name}={value}; Path=/; Max-Age={age_s}; HttpOnly; SameSite=Lax{secure}");
+    HeaderValue::from_str(&text).ok()
+}
+
+/// A response that also sets or removes cookies.
+pub struct WithCookies<R>(pub R, pub Vec<HeaderValue>);
+
+pub fn with_cookies<R>(
+    response: R,
+    cookies: impl IntoIterator<Item = HeaderValue>,
+) -> WithCookies<R> {
+    WithCookies(response, cookies.into_iter().collect())
+}
+
+impl<R: IntoResponse> IntoResponse for WithCookies<R> {
+    fn into_response(self) -> Response {
+        let cookies = self.1.into_iter().map(|one| (header::SET_COOKIE, one));
+        (AppendHeaders(cookies), self.0).into_response()
+    }
+}
+
+impl<R: OperationOutput> OperationOutput for WithCookies<R> {
+    type Inner = R::Inner;
+
+    fn inferred_responses(
+        context: &mut GenContext,
+        operation: &mut Operation,
+    ) -> Vec<(Option<u16>, aide::openapi::Response)> {
+        R::inferred_responses(context, operation)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn request(cookies: &[(&str, &Token)]) -> HeaderMap {
+        let pairs = cookies
+            .iter()
+            .map(|(name, token)| format!("{name}={}", token.0));
+        let text = pairs.collect::<Vec<_>>().join("; ");
+        HeaderMap::from_iter([(header::COOKIE, HeaderValue::from_str(&text).unwrap())])
+    }
+
+    fn names(cookies: &[HeaderValue]) -> Vec<&str> {
+        let texts = cookies.iter().filter_map(|cookie| cookie.to_str().ok());
+        texts.filter_map(|text| text.split('=').next()).collect()
+    }
+
+    /// Signing in to one cluster leaves the session of the other one on the same host.
+    #[test]
+    fn separates_the_clusters_of_a_host() {
+        let (first, second) = (SessionCookies::new("0f8c-1"), SessionCookies::new("77aa-2"));
+        let (ours, theirs) = (Token::random(), Token::random());
+        let signed_in = first.signed_in(&HeaderMap::new(), &ours);
+        assert_eq!(names(&signed_in), [SHARED, "chatterbox_session_0f8c1"]);
+        // The second cluster has replaced the shared cookie.
+        let both = request(&[
+            (SHARED, &theirs),
+            ("chatterbox_session_0f8c1", &ours),
+            ("chatterbox_session_77aa2", &theirs),
+        ]);
+        assert!(first.tokens(&both) == [ours.clone(), theirs.clone()]);
+        assert!(second.tokens(&both) == [theirs.clone()]);
+        let signed_out = first.signed_out(&both, &ours.hash());
+        assert_eq!(names(&signed_out), ["chatterbox_session_0f8c1"]);
+        let signed_out = second.signed_out(&both, &theirs.hash());
+        assert_eq!(names(&signed_out), [SHARED, "chatterbox_session_77aa2"]);
+    }
+
+    /// A browser that signed in before each cluster had a cookie gets one, once.
+    #[test]
+    fn replaces_the_shared_cookie() {
+        let (cookies, token) = (SessionCookies::new("0f8c"), Token::random());
+        let old = request(&[(SHARED, &token)]);
+        assert!(cookies.tokens(&old) == [token.clone()]);
+        let added = cookies.missing(&old, &token.hash());
+        assert_eq!(names(&Vec::from_iter(added)), ["chatterbox_session_0f8c"]);
+        assert_eq!(cookies.missing(&old, &Token::random().hash()), None);
+        let new = request(&[(SHARED, &token), ("chatterbox_session_0f8c", &token)]);
+        assert_eq!(cookies.missing(&new, &token.hash()), None);
+    }
+}

@@ -1,0 +1,262 @@
+//! Rate limits: password attempts and HTTP requests, each per account and per address.
+//!
+//! In: the account that is tried, and the client's address. Out: permission, or the time to wait.
+//! Must hold: an account that does not exist is limited like one that does, so that the limit does
+//! not reveal which names exist; memory is bounded.
+
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+use std::sync::{Mutex, PoisonError};
+
+use tokio::time::Instant;
+
+use crate::config::Options;
+use crate::errors::Error;
+use crate::limits::RATE_LIMITER_KEYS_MAX;
+use crate::limits::token_bucket::{Rate, TokenBucket};
+use crate::proxies::ClientAddress;
+use crate::telemetry::logs::{LogThrottle, over_limit};
+use crate::telemetry::metrics::{METRICS, Rejection};
+use crate::telemetry::overload::limit_reached;
+use frames::ids::UserId;
+
+/// What an attempt or a request counts for.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+enum Key {
+    Account(UserId),
+    /// A name without an account, in lower case.
+    Name(String),
+    /// Password attempts from an address: an IPv4 address, or an IPv6 /64, which one customer has.
+    AttemptsFrom(ClientAddress),
+    /// Anonymous HTTP requests from such an address.
+    RequestsFrom(ClientAddress),
+    /// Signed-in HTTP requests.
+    RequestsOf(UserId),
+    /// Checks of invitations from such an address, which must not use up its password attempts.
+    InvitationChecksFrom(ClientAddress),
+}
+
+/// One token bucket per account and address.
+#[derive(Debug)]
+pub struct RateLimiter {
+    attempts_per_account: Rate,
+    attempts_per_address: Rate,
+    requests_per_address: Rate,
+    requests_per_account: Rate,
+    buckets: Mutex<HashMap<Key, TokenBucket>>,
+    attempts_log: LogThrottle,
+    requests_log: LogThrottle,
+}
+
+/// The account whose password is tried.
+#[derive(Clone, Debug)]
+pub enum AttemptedAccount<'a> {
+    Known(UserId),
+    /// A name that no account has.
+    Unknown(&'a str),
+}
+
+impl RateLimiter {
+    pub fn new(options: &Options) -> Self {
+        let per_minute = |count: u32| Rate {
+            burst: count,
+            per_second: f64::from(count) / 60.0,
+        };
+        let per_second = |count: u32| Rate {
+            burst: count.saturating_mul(2),
+            per_second: f64::from(count),
+        };
+        Self {
+            attempts_per_account: per_minute(options.sign_ins_per_minute),
+            attempts_per_address: per_minute(options.sign_ins_per_minute_address),
+            requests_per_address: per_second(options.requests_per_second_address),
+            requests_per_account: per_second(match options.requests_per_second_account {
+                0 => options.requests_per_second_address,
+                count => count,
+            }),
+            buckets: Mutex::default(),
+            attempts_log: LogThrottle::default(),
+            requests_log: LogThrottle::default(),
+        }
+    }
+
+    /// Counts a password attempt from this address.
+    pub fn attempt_from(&self, client: ClientAddress) -> Result<(), Error> {
+        self.take(Key::AttemptsFrom(client.prefix()))
+            .inspect_err(|_| {
+                METRICS.limited_sign_ins.inc();
+                over_limit(&self.attempts_log, client, "sign_ins_per_minute_address");
+            })
+    }
+
+    /// Takes back an attempt that has succeeded, so that a whole office can sign in.
+    pub fn refund_attempt(&self, client: ClientAddress) {
+        self.adjust(&Key::AttemptsFrom(client.prefix()), 1.0);
+    }
+
+    /// Counts the check of an invitation from this address.
+    pub fn invitation_check_from(&self, client: ClientAddress) -> Result<(), Error> {
+        self.take(Key::InvitationChecksFrom(client.prefix()))
+            .inspect_err(|_| over_limit(&self.attempts_log, client, "sign_ins_per_minute_address"))
+    }
+
+    /// Counts an HTTP request from this address.
+    pub fn request_from(&self, client: ClientAddress) -> Result<(), Error> {
+        self.take(Key::RequestsFrom(client.prefix()))
+            .inspect_err(|_| {
+                METRICS.rejected(Rejection::Requests);
+                over_limit(&self.requests_log, client, "requests_per_second_address");
+            })
+    }
+
+    /// Fails if this address is over its limit, but counts nothing.
+    pub fn check_request_from(&self, client: ClientAddress) -> Result<(), Error> {
+        self.request_from(client)
+            .map(|()| self.adjust(&Key::RequestsFrom(client.prefix()), 1.0))
+    }
+
+    /// Counts a request that was already served. The bucket goes into debt, so parallel requests cannot evade it.
+    pub fn charge_request_from(&self, client: ClientAddress) {
+        self.adjust(&Key::RequestsFrom(client.prefix()), -1.0);
+    }
+
+    /// Counts a signed-in HTTP request.
+    pub fn request_of(&self, user: UserId) -> Result<(), Error> {
+        self.take(Key::RequestsOf(user))
+            .inspect_err(|_| limit_reached("requests_per_second_account"))
+    }
+
+    /// Counts a password attempt for this account.
+    pub fn attempt_on(&self, account: AttemptedAccount<'_>) -> Result<(), Error> {
+        let key = match account {
+            AttemptedAccount::Known(user) => Key::Account(user),
+            AttemptedAccount::Unknown(name) => Key::Name(name.trim().to_lowercase()),
+        };
+        self.take(key).inspect_err(|_| {
+            limit_reached("sign_ins_per_minute");
+            METRICS.limited_sign_ins.inc();
+        })
+    }
+
+    fn rate(&self, key: &Key) -> Rate {
+        let (rate, client) = match key {
+            Key::Account(_) | Key::Name(_) => return self.attempts_per_account,
+            Key::RequestsOf(_) => return self.requests_per_account,
+            Key::AttemptsFrom(client) | Key::InvitationChecksFrom(client) => {
+                (self.attempts_per_address, client)
+            }
+            Key::RequestsFrom(client) => (self.requests_per_address, client),
+        };
+        let factor = client.limit_factor();
+        Rate {
+            burst: rate.burst.saturating_mul(factor),
+            per_second: rate.per_second * f64::from(factor),
+        }
+    }
+
+    fn adjust(&self, key: &Key, tokens: f64) {
+        let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(bucket) = buckets.get_mut(key) {
+            bucket.adjust(self.rate(key), tokens);
+        }
+    }
+
+    fn take(&self, key: Key) -> Result<(), Error> {
+        let (now, rate) = (Instant::now(), self.rate(&key));
+        let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);
+        if buckets.len() >= RATE_LIMITER_KEYS_MAX {
+            buckets.retain(|key, bucket| !bucket.is_full(self.rate(key), now));
+        }
+        let full = buckets.len() >= RATE_LIMITER_KEYS_MAX;
+        let bucket = match buckets.entry(key) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            // With the memory full, letting new keys pass would let an attacker evade the limits.
+            Entry::Vacant(_) if full => {
+                return Err(Error::rate_limited("server busy; try again shortly", 1000));
+            }
+            Entry::Vacant(entry) => entry.insert(TokenBucket::new(rate, now)),
+        };
+        bucket
+            .take_and_report(rate, now)
+            .map_err(|ms| Error::rate_limited("too many attempts; try again later", ms))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::limits::SHARED_ADDRESS_FACTOR;
+
+    fn limiter(attempts_per_account: u32, attempts_per_address: u32) -> RateLimiter {
+        RateLimiter::new(&Options {
+            sign_ins_per_minute: attempts_per_account,
+            sign_ins_per_minute_address: attempts_per_address,
+            ..Options::default()
+        })
+    }
+
+    /// Each account and each unknown name has its own limit; names ignore case.
+    #[test]
+    fn limits_each_account_on_its_own() {
+        let limiter = limiter(2, 100);
+        for account in [
+            AttemptedAccount::Known(UserId(1)),
+            AttemptedAccount::Unknown("nobody"),
+        ] {
+            limiter.attempt_on(account.clone()).unwrap();
+            limiter.attempt_on(account.clone()).unwrap();
+            let error = limiter.attempt_on(account).unwrap_err();
+            assert!(error.retry_ms.is_some_and(|ms| ms > 10_000), "{error:?}");
+        }
+        limiter
+            .attempt_on(AttemptedAccount::Unknown(" NOBODY "))
+            .unwrap_err();
+        limiter
+            .attempt_on(AttemptedAccount::Known(UserId(2)))
+            .unwrap();
+    }
+
+    /// A client over its request limit learns how long to wait, and can still try a password.
+    #[test]
+    fn limits_requests_apart_from_attempts() {
+        let limiter = RateLimiter::new(&Options {
+            requests_per_second_address: 5,
+            ..Options::default()
+        });
+        let from = |text: &str| ClientAddress::single(text.parse().unwrap());
+        for _ in 0..10 {
+            limiter.request_from(from("192.0.2.1")).unwrap();
+        }
+        let error = limiter.request_from(from("192.0.2.1")).unwrap_err();
+        assert!(error.retry_ms.is_some_and(|ms| ms <= 200), "{error:?}");
+        limiter.attempt_from(from("192.0.2.1")).unwrap();
+        limiter.request_from(from("192.0.2.2")).unwrap();
+    }
+
+    /// All addresses of one customer count as one, for IPv6 too.
+    #[test]
+    fn limits_each_address_on_its_own() {
+        let limiter = limiter(100, 1);
+        let from = |text: &str| limiter.attempt_from(ClientAddress::single(text.parse().unwrap()));
+        from("192.0.2.1").unwrap();
+        from("::ffff:192.0.2.1").unwrap_err();
+        from("192.0.2.2").unwrap();
+        from("2001:db8::1").unwrap();
+        from("2001:db8::2").unwrap_err();
+        from("2001:db8:0:1::1").unwrap();
+    }
+
+    /// A proxy that names no client is limited as well, but less, since many people may share it.
+    #[test]
+    fn allows_more_for_a_shared_address() {
+        let limiter = limiter(100, 2);
+        let proxy = ClientAddress {
+            address: "10.0.0.1".parse().unwrap(),
+            shared: true,
+        };
+        for _ in 0..2 * SHARED_ADDRESS_FACTOR {
+            limiter.attempt_from(proxy).unwrap();
+        }
+        limiter.attempt_from(proxy).unwrap_err();
+    }
+}

@@ -1,0 +1,417 @@
+//! Converts the messages of replicas (protobuf) into those of clients (JSON).
+
+use proto::v1;
+
+use crate::blocks::Layout;
+use crate::errors::Error;
+use frames::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot, UserId, UserSeq};
+use frames::{
+    About, AccountRole, ClusterEvent, Edit, Event, EventKind, EventsAnswer, File, InvitationEntry,
+    Joined, LastReply, Me, MentionsAnswer, MessagesAnswer, NotificationLevel, NotificationSettings,
+    Person, Reaction, RoomKind, RoomSummary, SearchAnswer, SearchHit, SettingsAnswer, SignUpMode,
+    SnippetPiece, Thread, ThreadsAnswer,
+};
+
+pub fn event(event: v1::RoomEvent) -> Result<Event, Error> {
+    let (room, seq) = (event.room, event.seq);
+    let broken = || {
+        tracing::error!(room, seq, "received an unknown event type");
+        Error::internal("this gateway version does not support the event type")
+    };
+    let kind = match event.kind.ok_or_else(broken)? {
+        v1::room_event::Kind::Message(message) => self::message(message).ok_or_else(broken)?,
+        v1::room_event::Kind::Edited(edited) => EventKind::Edited {
+            of: Seq(edited.target),
+            body: edited.body,
+            mentions: edited.mentions.into_iter().map(UserId).collect(),
+            blocks: Layout::of(&edited.blocks).blocks,
+        },
+        v1::room_event::Kind::Deleted(deleted) => EventKind::Deleted {
+            of: Seq(deleted.target),
+            expired: deleted.expired.into_iter().map(Seq).collect(),
+        },
+        v1::room_event::Kind::ReactionAdded(reaction) => EventKind::ReactionAdded {
+            of: Seq(reaction.target),
+            emoji: reaction.emoji,
+        },
+        v1::room_event::Kind::ReactionRemoved(reaction) => EventKind::ReactionRemoved {
+            of: Seq(reaction.target),
+            emoji: reaction.emoji,
+        },
+        v1::room_event::Kind::Pinned(pin) => EventKind::Pinned {
+            of: Seq(pin.target),
+        },
+        v1::room_event::Kind::Unpinned(pin) => EventKind::Unpinned {
+            of: Seq(pin.target),
+        },
+        v1::room_event::Kind::Created(_) => EventKind::Created,
+        v1::room_event::Kind::Joined(_) => EventKind::Joined,
+        v1::room_event::Kind::Left(_) => EventKind::Left,
+        v1::room_event::Kind::Added(added) => EventKind::Added {
+            by: UserId(added.by),
+        },
+        v1::room_event::Kind::Removed(removed) => EventKind::Removed {
+            by: UserId(removed.by),
+        },
+        v1::room_event::Kind::Renamed(renamed) => EventKind::Renamed { name: renamed.name },
+        v1::room_event::Kind::Topic(topic) => EventKind::Topic { topic: topic.topic },
+        v1::room_event::Kind::Archived(archived) => match archived.archived {
+            true => EventKind::Archived,
+            false => EventKind::Restored,
+        },
+        v1::room_event::Kind::Notice(event) => EventKind::ClusterEvent {
+            event: cluster_event(event).ok_or_else(broken)?,
+        },
+    };
+    Ok(Event {
+        seq: Seq(seq),
+        slot: Slot(event.slot),
+        ts: event.timestamp_ms,
+        author: person(event.author, event.author_name),
+        kind,
+    })
+}
+
+/// The text of a frame. Sharing it between sockets is cheap.
+pub fn serialise(frame: &frames::ServerFrame) -> Option<axum::extract::ws::Utf8Bytes> {
+    match serde_json::to_string(frame) {
+        Ok(text) => Some(text.into()),
+        Err(error) => {
+            tracing::error!(%error, "cannot serialise a frame");
+            None
+        }
+    }
+}
+
+/// `None` if the message has no valid `cid`.
+fn message(message: v1::MessageEvent) -> Option<EventKind> {
+    let state = message.state.unwrap_or_default();
+    let known = |seq: u64| (seq > 0).then_some(Seq(seq));
+    let reactor = |one: v1::Reactor| person(one.user, one.name);
+    let reaction = |reaction: v1::Reaction| Reaction {
+        emoji: reaction.emoji,
+        people: reaction.people.into_iter().map(reactor).collect(),
+    };
+    Some(EventKind::Message {
+        msg_no: MsgNo(message.msg_no),
+        cid: Cid::from_bytes(&message.cid)?,
+        later: message
+            .later
+            .map(frames::LaterNote::from_wire)
+            .map(Box::new),
+        body: message.body,
+        reply_to: known(message.reply_to),
+        also_in_room: message.also_in_room,
+        thread_only: message.thread_only,
+        following: message.following,
+        deleted: message.deleted,
+        removed_by: (state.taken_away_by > 0).then_some(UserId(state.taken_away_by)),
+        rev: known(state.rev),
+        edited: known(state.edited_seq).map(|seq| Edit {
+            seq,
+            ts: state.edited_ms,
+        }),
+        pinned: known(state.pinned_seq),
+        replies: state.replies,
+        reactions: state.reactions.into_iter().map(reaction).collect(),
+        mentions: message.mentions.into_iter().map(UserId).collect(),
+        files: message.files.into_iter().map(file).collect(),
+        previews: state.link_previews.into_iter().map(Into::into).collect(),
+        shown_name: message.shown_name,
+        shown_emoji: message.shown_emoji,
+        imported: message.imported,
+        missing_files: message.missing_files.into_iter().map(Into::into).collect(),
+        expired: message.expired,
+        none_before: message.none_before,
+        blocks: Layout::of(&message.blocks).blocks,
+    })
+}
+
+pub fn file(file: v1::File) -> File {
+    File {
+        id: FileId(file.file),
+        name: file.name,
+        size: file.size,
+        media_type: file.media_type,
+        width: file.width,
+        height: file.height,
+        blurhash: file.blurhash,
+    }
+}
+
+pub fn person(id: u64, name: String) -> Person {
+    let id = UserId(id);
+    Person { id, name }
+}
+
+/// `None` for a kind that a later version has added.
+fn cluster_event(event: v1::Notice) -> Option<ClusterEvent> {
+    let nodes = |nodes: Vec<u64>| nodes.into_iter().map(NodeId).collect();
+    let known = |node: u64| (node > 0).then_some(NodeId(node));
+    let measured = |ms: u64| (ms > 0).then_some(ms);
+    Some(match event.kind? {
+        v1::notice::Kind::Elected(elected) => ClusterEvent::LeaderElected {
+            node: NodeId(elected.node),
+            ballot: format!("{}.{}", elected.round, elected.node),
+            epoch: elected.epoch,
+            previous: known(elected.previous),
+            gap_ms: measured(elected.gap_ms),
+        },
+        v1::notice::Kind::Silent(silent) => ClusterEvent::VoterUnreachable {
+            node: NodeId(silent.node),
+            for_ms: silent.for_ms,
+        },
+        v1::notice::Kind::Heard(heard) => ClusterEvent::VoterReachable {
+            node: NodeId(heard.node),
+            after_ms: measured(heard.after_ms),
+        },
+        v1::notice::Kind::Voters(changed) => ClusterEvent::VotersChanged {
+            epoch: changed.epoch,
+            voters: nodes(changed.voters),
+            added: nodes(changed.added),
+            removed: nodes(changed.removed),
+        },
+        v1::notice::Kind::Skipped(step) => ClusterEvent::StepSkipped { slot: step.slot },
+        v1::notice::Kind::Finding(_) => ClusterEvent::SharedFinding,
+    })
+}
+
+pub(crate) fn events(page: v1::GetHistoryResponse) -> Result<EventsAnswer, Error> {
+    let head = Seq(page.head);
+    let events = page
+        .events
+        .into_iter()
+        .map(event)
+        .collect::<Result<_, _>>()?;
+    let slot = Slot(page.applied);
+    Ok(EventsAnswer { events, head, slot })
+}
+
+pub fn messages(found: v1::ListMessagesResponse) -> Result<MessagesAnswer, Error> {
+    let events = found.events.into_iter().map(event);
+    Ok(MessagesAnswer {
+        events: events.collect::<Result<_, _>>()?,
+        more: found.more,
+        thread: found.thread.map(thread_state),
+    })
+}
+
+pub fn search(found: v1::SearchResponse) -> SearchAnswer {
+    SearchAnswer {
+        lags: found.indexed < found.applied,
+        next: cursor(found.next),
+        hits: found.hits.into_iter().map(hit).collect(),
+    }
+}
+
+pub fn mentions(found: v1::ListMentionsResponse) -> MentionsAnswer {
+    MentionsAnswer {
+        hits: found.hits.into_iter().map(hit).collect(),
+        next: cursor(found.next),
+    }
+}
+
+pub fn threads(found: v1::ListThreadsResponse) -> Result<ThreadsAnswer, Error> {
+    Ok(ThreadsAnswer {
+        threads: found
+            .threads
+            .into_iter()
+            .map(thread)
+            .collect::<Result<_, _>>()?,
+        next: cursor(found.next),
+    })
+}
+
+fn cursor(next: u64) -> Option<u64> {
+    (next > 0).then_some(next)
+}
+
+fn hit(hit: v1::SearchHit) -> SearchHit {
+    let piece = |piece: v1::SnippetPiece| SnippetPiece {
+        text: piece.text,
+        hit: piece.hit,
+    };
+    SearchHit {
+        room: RoomId(hit.room),
+        room_name: hit.room_name,
+        seq: Seq(hit.seq),
+        ts: hit.timestamp_ms,
+        author: person(hit.author, hit.author_name),
+        snippet: hit.snippet.into_iter().map(piece).collect(),
+        reply_to: (hit.reply_to > 0).then_some(Seq(hit.reply_to)),
+        thread_only: hit.thread_only,
+        unread: hit.unread,
+    }
+}
+
+fn thread(thread: v1::Thread) -> Result<Thread, Error> {
+    let message = thread
+        .message
+        .ok_or_else(|| Error::internal("the thread's first message is missing"))?;
+    let room = RoomId(message.room);
+    let message = event(message)?;
+    let replies = match &message.kind {
+        EventKind::Message { replies, .. } => *replies,
+        _ => 0,
+    };
+    Ok(Thread {
+        room,
+        room_name: thread.room_name,
+        message,
+        replies,
+        state: thread.state.map(thread_state),
+        last: LastReply {
+            seq: Seq(thread.last_seq),
+            ts: thread.last_ms,
+            author: person(thread.last_author, thread.last_author_name),
+        },
+    })
+}
+
+pub(crate) fn thread_state(state: v1::ThreadState) -> frames::ThreadState {
+    frames::ThreadState {
+        room: RoomId(state.room),
+        thread: Seq(state.thread),
+        read: Seq(state.read_seq),
+        following: state.following,
+        unread: state.unread,
+        mentions: state.mentions,
+        head: Seq(state.head),
+    }
+}
+
+pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
+    Joined {
+        level: level(room.level()),
+        favourite: room.favourite,
+        muted_until_ms: room.muted_until_ms,
+        id: RoomId(room.room),
+        name: room.name,
+        head: Seq(room.head),
+        members: room.members,
+        system: room.system,
+        last_ms: room.last_ms,
+        read: Seq(room.read_seq),
+        unread: room.unread,
+        unread_more: room.unread_more,
+        mentions: room.mentions,
+        without_threads: room.without_threads.map(|counts| frames::UnreadCounts {
+            unread: counts.unread,
+            unread_more: counts.unread_more,
+            mentions: counts.mentions,
+        }),
+        threads: room.threads.into_iter().map(thread_state).collect(),
+        threads_more: room.threads_more,
+        about: About {
+            kind: kind(room.kind),
+            topic: room.topic,
+            archived: room.archived,
+            people: room.people.into_iter().map(UserId).collect(),
+        },
+    }
+}
+
+pub(crate) fn notification_settings(settings: v1::RoomWishes) -> NotificationSettings {
+    NotificationSettings {
+        room: RoomId(settings.room),
+        level: level(settings.level()),
+        favourite: settings.favourite,
+        muted_until_ms: settings.muted_until_ms,
+    }
+}
+
+/// Levels that a later version has added are read as the default.
+fn level(level: v1::NotificationLevel) -> NotificationLevel {
+    match level {
+        v1::NotificationLevel::Unspecified => NotificationLevel::Mentions,
+        v1::NotificationLevel::All => NotificationLevel::All,
+        v1::NotificationLevel::Nothing => NotificationLevel::Nothing,
+    }
+}
+
+pub(crate) fn level_to_wire(level: NotificationLevel) -> v1::NotificationLevel {
+    match level {
+        NotificationLevel::Mentions => v1::NotificationLevel::Unspecified,
+        NotificationLevel::All => v1::NotificationLevel::All,
+        NotificationLevel::Nothing => v1::NotificationLevel::Nothing,
+    }
+}
+
+pub fn summary(room: v1::RoomSummary) -> RoomSummary {
+    RoomSummary {
+        id: RoomId(room.room),
+        name: room.name,
+        members: room.members,
+        joined: room.joined,
+        head: Seq(room.head),
+        about: About {
+            kind: kind(room.kind),
+            topic: room.topic,
+            archived: room.archived,
+            people: room.people.into_iter().map(UserId).collect(),
+        },
+    }
+}
+
+/// Kinds that a later version has added are treated as the most private one.
+fn kind(kind: i32) -> RoomKind {
+    match v1::RoomKind::try_from(kind) {
+        Ok(v1::RoomKind::Public) => RoomKind::Public,
+        Ok(v1::RoomKind::Direct) => RoomKind::Direct,
+        Ok(v1::RoomKind::Private | v1::RoomKind::Unspecified) | Err(_) => RoomKind::Private,
+    }
+}
+
+/// What a session starts from.
+pub struct UserState {
+    pub user: Me,
+    pub(crate) user_seq: UserSeq,
+    pub rooms: Vec<Joined>,
+    /// The other rooms of the user, which the client has in their current state.
+    pub unchanged: Vec<RoomId>,
+    pub team: Option<String>,
+    /// The slot at which the replica read this state.
+    pub applied: Slot,
+}
+
+pub fn user_state(state: v1::GetUserStateResponse) -> UserState {
+    UserState {
+        user: Me::from_wire(state.user, state.name, state.profile),
+        user_seq: UserSeq(state.useq),
+        rooms: state.rooms.into_iter().map(joined).collect(),
+        unchanged: state.unchanged.into_iter().map(RoomId).collect(),
+        team: team(state.team),
+        applied: Slot(state.applied),
+    }
+}
+
+fn team(name: String) -> Option<String> {
+    (!name.is_empty()).then_some(name)
+}
+
+/// Modes that a later version has added are treated as the strictest one.
+pub fn settings(settings: v1::GetSettingsResponse) -> SettingsAnswer {
+    SettingsAnswer {
+        sign_up: match settings.sign_up() {
+            v1::SignUpMode::Open => SignUpMode::Open,
+            v1::SignUpMode::Invitation => SignUpMode::Invitation,
+            v1::SignUpMode::Closed | v1::SignUpMode::Unspecified => SignUpMode::Closed,
+        },
+        has_accounts: settings.has_accounts,
+        team: team(settings.team),
+    }
+}
+
+pub fn invitation(invitation: v1::InvitationInfo) -> InvitationEntry {
+    InvitationEntry {
+        id: invitation.invitation,
+        role: AccountRole::from_wire(invitation.role()),
+        created_by: invitation.created_by,
+        created_ms: invitation.created_ms,
+        uses_left: invitation.uses_left,
+        unlimited: invitation.unlimited,
+        until_ms: invitation.until_ms,
+        room: (invitation.room > 0).then_some(RoomId(invitation.room)),
+        email: Some(invitation.address).filter(|address| !address.is_empty()),
+    }
+}

@@ -1,0 +1,362 @@
+//! Everything that can go wrong for a client, as one type, and the only place that translates the
+//! errors of replicas into those of the client protocol.
+//!
+//! In: refusals of the state machine, rejections and gRPC statuses of replicas. Out: HTTP answers
+//! and `err` frames as in docs/protocol.md, section 5.
+
+use std::borrow::Cow;
+
+use axum::Json;
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use proto::v1::not_accepted::Reason;
+use proto::v1::{Refusal, RefusalCode};
+use tonic::Code;
+
+use crate::limits::overload::OVERLOAD_RETRY_MS;
+use crate::limits::{HTTP_RETRY_MS, LOCKED_RETRY_MS};
+use crate::telemetry::overload;
+use crate::telemetry::overload::Queue;
+use frames::ids::Cid;
+use frames::{ErrorAnswer, ErrorBody, ErrorCode, ServerFrame};
+
+/// Part of the message with which a replica rejects a read of a slot that it has not applied.
+const BEHIND: &str = "behind";
+
+/// An error of the client protocol.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{code:?}: {message}")]
+pub struct Error {
+    pub code: ErrorCode,
+    /// Text for people. Programs use the code.
+    pub message: Cow<'static, str>,
+    /// How long to wait before trying again.
+    pub retry_ms: Option<u32>,
+}
+
+impl Error {
+    pub fn new(code: ErrorCode, message: impl Into<Cow<'static, str>>) -> Self {
+        Self {
+            code,
+            message: message.into(),
+            retry_ms: None,
+        }
+    }
+
+    /// The message names the field and what is allowed.
+    pub fn bad_request(message: impl Into<Cow<'static, str>>) -> Self {
+        Self::new(ErrorCode::BadRequest, message)
+    }
+
+    /// `what` is a noun, such as `room`.
+    pub fn no_such(what: &str) -> Self {
+        Self::new(ErrorCode::NotFound, format!("there is no such {what}"))
+    }
+
+    /// A command got the outcome of an earlier one with the same `cid`.
+    pub fn reused_cid() -> Self {
+        Self::bad_request("cid: already used for another kind of request")
+    }
+
+    pub fn role_too_low() -> Self {
+        Self::new(ErrorCode::Forbidden, "your role does not allow that")
+    }
+
+    pub fn unauthenticated() -> Self {
+        Self::new(
+            ErrorCode::Unauthenticated,
+            "not signed in, or the session has ended",
+        )
+    }
+
+    /// One text for both cases, so that the answer does not reveal which names exist.
+    pub fn wrong_credentials() -> Self {
+        Self::new(ErrorCode::WrongCredentials, "wrong name or password")
+    }
+
+    pub fn rate_limited(message: impl Into<Cow<'static, str>>, retry_ms: u32) -> Self {
+        Self {
+            retry_ms: Some(retry_ms),
+            ..Self::new(ErrorCode::RateLimited, message)
+        }
+    }
+
+    pub fn overloaded(message: impl Into<Cow<'static, str>>, retry_ms: u32) -> Self {
+        Self {
+            retry_ms: Some(retry_ms),
+            ..Self::new(ErrorCode::Overloaded, message)
+        }
+    }
+
+    /// Counts and logs the overload. The retry time is random, so that rejected clients do not return together.
+    pub fn queue_full(queue: Queue) -> Self {
+        overload::queue_full(queue);
+        Self::overloaded(
+            "the server is overloaded; try again shortly",
+            rand::random_range(OVERLOAD_RETRY_MS),
+        )
+    }
+
+    pub fn no_quorum() -> Self {
+        Self::new(
+            ErrorCode::NoQuorum,
+            "no quorum; the request may not have been committed",
+        )
+    }
+
+    /// A bug or an outage. The details belong in the log, not in the answer.
+    pub fn internal(message: impl Into<Cow<'static, str>>) -> Self {
+        Self::new(ErrorCode::Internal, message)
+    }
+
+    pub fn behind() -> Self {
+        Self::new(
+            ErrorCode::Behind,
+            "no replica has caught up with this client yet",
+        )
+    }
+
+    /// Whether the same request may succeed later.
+    pub fn is_temporary(&self) -> bool {
+        matches!(
+            self.code,
+            ErrorCode::RateLimited
+                | ErrorCode::NoQuorum
+                | ErrorCode::Overloaded
+                | ErrorCode::Behind
+                | ErrorCode::NoSpace
+                | ErrorCode::Internal
+        )
+    }
+
+    /// As in the table of docs/protocol.md, section 5.
+    pub fn status(&self) -> StatusCode {
+        match self.code {
+            ErrorCode::BadRequest => StatusCode::BAD_REQUEST,
+            ErrorCode::Unauthenticated | ErrorCode::WrongCredentials => StatusCode::UNAUTHORIZED,
+            ErrorCode::ForbiddenOrigin
+            | ErrorCode::Forbidden
+            | ErrorCode::NotMember
+            | ErrorCode::SignUpClosed
+            | ErrorCode::SecondFactorNeeded
+            | ErrorCode::SecondFactorMissing
+            | ErrorCode::ConfirmationNeeded
+            | ErrorCode::PasswordsOff
+            | ErrorCode::LinkNeeded
+            | ErrorCode::NotAdmitted
+            | ErrorCode::RoomArchived => StatusCode::FORBIDDEN,
+            ErrorCode::NotFound => StatusCode::NOT_FOUND,
+            ErrorCode::NameTaken => StatusCode::CONFLICT,
+            ErrorCode::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
+            ErrorCode::RateLimited | ErrorCode::Locked => StatusCode::TOO_MANY_REQUESTS,
+            ErrorCode::ProviderFailed => StatusCode::BAD_GATEWAY,
+            ErrorCode::NoQuorum | ErrorCode::Overloaded | ErrorCode::Behind => {
+                StatusCode::SERVICE_UNAVAILABLE
+            }
+            ErrorCode::NoSpace => StatusCode::INSUFFICIENT_STORAGE,
+            ErrorCode::Internal => StatusCode::INTERNAL_SERVER_ERROR,
+        }
+    }
+
+    /// Scripts wait for as long as the answer says, so those that may be repeated always say it. The page has
+    /// a longer pause for each attempt, so frames leave it out.
+    fn http_retry_ms(&self) -> Option<u32> {
+        let passes = matches!(
+            self.status(),
+            StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE
+        );
+        let usual_ms = if self.code == ErrorCode::Locked {
+            LOCKED_RETRY_MS
+        } else {
+            HTTP_RETRY_MS
+        };
+        self.retry_ms.or_else(|| passes.then_some(usual_ms))
+    }
+
+    /// The frame that answers the request `reference`.
+    pub fn frame(&self, reference: Option<Cid>) -> ServerFrame {
+        ServerFrame::Err {
+            reference,
+            code: self.code,
+            message: self.message.clone().into_owned(),
+            temporary: self.is_temporary(),
+            retry_ms: self.retry_ms,
+        }
+    }
+
+    /// The state machine refused a command.
+    pub fn from_refusal(refusal: &Refusal) -> Self {
+        let code = match refusal.code() {
+            RefusalCode::BadRequest => ErrorCode::BadRequest,
+            RefusalCode::NotFound => ErrorCode::NotFound,
+            RefusalCode::NotMember => ErrorCode::NotMember,
+            RefusalCode::NameTaken => ErrorCode::NameTaken,
+            RefusalCode::Forbidden => ErrorCode::Forbidden,
+            RefusalCode::Unauthenticated => ErrorCode::Unauthenticated,
+            RefusalCode::PasswordChanged => ErrorCode::WrongCredentials,
+            RefusalCode::SignUpClosed => ErrorCode::SignUpClosed,
+            RefusalCode::RoomArchived => ErrorCode::RoomArchived,
+            RefusalCode::TooLarge => ErrorCode::TooLarge,
+            RefusalCode::SecondFactorNeeded => ErrorCode::SecondFactorNeeded,
+            RefusalCode::ConfirmationNeeded => ErrorCode::ConfirmationNeeded,
+            RefusalCode::Locked => ErrorCode::Locked,
+            RefusalCode::PasswordsOff => ErrorCode::PasswordsOff,
+            RefusalCode::LinkNeeded => ErrorCode::LinkNeeded,
+            RefusalCode::NotAdmitted => ErrorCode::NotAdmitted,
+            // `features::files::tus` answers it with a status of its own.
+            RefusalCode::FileOffset => ErrorCode::BadRequest,
+            // Gateways open no producer sessions, so these cannot answer a command of theirs.
+            RefusalCode::SequenceGap
+            | RefusalCode::SequenceUsed
+            | RefusalCode::SenderSessionClosed => {
+                tracing::error!(
+                    ?refusal,
+                    "received a producer session error, but this gateway opened no producer \
+                     session"
+                );
+                ErrorCode::Internal
+            }
+            RefusalCode::Unspecified => {
+                tracing::error!(
+                    ?refusal,
+                    "a replica rejected a command with an unknown error code"
+                );
+                ErrorCode::Internal
+            }
+        };
+        Self::new(code, refusal.message.clone())
+    }
+
+    /// A command timed out, or can never be accepted. `reason` is the latest rejection by a
+    /// replica, if there was one.
+    pub(crate) fn from_rejection(reason: Option<Reason>, retry_ms: u32, quorum: bool) -> Self {
+        match reason {
+            Some(Reason::TooLarge) => Self::new(
+                ErrorCode::TooLarge,
+                "the command is too large for the replicas",
+            ),
+            Some(Reason::Upgrading) => Self::overloaded(
+                "this feature needs the new version on all replicas: finish the upgrade and \
+                 make sure that every replica is running",
+                crate::limits::UPGRADE_RETRY_MS,
+            ),
+            Some(Reason::NoSpace) => Self::new(ErrorCode::NoSpace, "the replicas' disks are full"),
+            _ if !quorum => Self::no_quorum(),
+            Some(Reason::Overloaded) => Self::overloaded(
+                "the leader is overloaded; try again shortly",
+                retry_ms.max(1),
+            ),
+            _ => Self::internal("the leader did not respond in time"),
+        }
+    }
+
+    /// A replica answered a read with an error status.
+    pub fn from_status(status: &tonic::Status) -> Self {
+        let message = || status.message().to_owned();
+        match status.code() {
+            Code::NotFound => Self::no_such("room"),
+            Code::PermissionDenied => Self::new(ErrorCode::NotMember, "join the room first"),
+            Code::InvalidArgument => Self::bad_request(message()),
+            Code::Unavailable if status.message().contains(BEHIND) => Self::behind(),
+            Code::ResourceExhausted | Code::DeadlineExceeded => Self::queue_full(Queue::Reads),
+            Code::Unimplemented => {
+                Self::internal("this feature needs a newer replica version: finish the upgrade")
+            }
+            _ => Self::internal("a replica did not respond"),
+        }
+    }
+
+    /// As [`Self::from_status`], for a read that only admins may do.
+    pub fn from_admin_status(status: &tonic::Status) -> Self {
+        match status.code() {
+            Code::PermissionDenied => Self::role_too_low(),
+            _ => Self::from_status(status),
+        }
+    }
+}
+
+/// Whether it makes sense to try the same read at another replica.
+pub(crate) fn another_replica_may_answer(status: &tonic::Status) -> bool {
+    !matches!(
+        status.code(),
+        Code::NotFound
+            | Code::PermissionDenied
+            | Code::InvalidArgument
+            | Code::ResourceExhausted
+            | Code::DeadlineExceeded
+    )
+}
+
+impl From<tonic::Status> for Error {
+    fn from(status: tonic::Status) -> Self {
+        Self::from_status(&status)
+    }
+}
+
+impl IntoResponse for Error {
+    fn into_response(self) -> Response {
+        let retry_ms = self.http_retry_ms();
+        let body = ErrorBody {
+            code: self.code,
+            message: self.message.clone().into_owned(),
+            temporary: self.is_temporary(),
+            retry_ms,
+        };
+        let mut response = (self.status(), Json(ErrorAnswer { error: body })).into_response();
+        if self.status() == StatusCode::UNAUTHORIZED {
+            // RFC 9110 requires it. Browsers show no dialog of their own for this scheme.
+            let bearer = HeaderValue::from_static("Bearer");
+            response
+                .headers_mut()
+                .insert(header::WWW_AUTHENTICATE, bearer);
+        }
+        if let Some(retry_ms) = retry_ms {
+            let seconds = HeaderValue::from(retry_ms.div_ceil(1000));
+            response.headers_mut().insert(header::RETRY_AFTER, seconds);
+        }
+        response
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reports_a_missing_quorum_before_other_reasons() {
+        let code = |reason, quorum| Error::from_rejection(reason, 5, quorum).code;
+        assert_eq!(code(None, false), ErrorCode::NoQuorum);
+        assert_eq!(code(Some(Reason::NotLeader), false), ErrorCode::NoQuorum);
+        assert_eq!(code(Some(Reason::Overloaded), false), ErrorCode::NoQuorum);
+        assert_eq!(code(Some(Reason::Overloaded), true), ErrorCode::Overloaded);
+        assert_eq!(code(None, true), ErrorCode::Internal);
+        assert_eq!(code(Some(Reason::NoSpace), true), ErrorCode::NoSpace);
+        assert_eq!(code(Some(Reason::TooLarge), true), ErrorCode::TooLarge);
+    }
+
+    #[test]
+    fn says_when_to_repeat_a_request() {
+        for (error, seconds) in [
+            (Error::rate_limited("too many requests", 1001), Some("2")),
+            (Error::no_quorum(), Some("1")),
+            (Error::behind(), Some("1")),
+            (Error::bad_request("name: is empty"), None),
+        ] {
+            let answer = error.into_response();
+            let found = answer.headers().get(header::RETRY_AFTER);
+            assert_eq!(found.map(|value| value.to_str().unwrap()), seconds);
+        }
+    }
+
+    #[test]
+    fn tells_a_replica_that_is_behind_from_one_that_is_gone() {
+        let behind = tonic::Status::unavailable("behind: applied 5, wanted 9");
+        assert_eq!(Error::from_status(&behind).code, ErrorCode::Behind);
+        let gone = tonic::Status::unavailable("connection refused");
+        assert_eq!(Error::from_status(&gone).code, ErrorCode::Internal);
+        assert!(another_replica_may_answer(&gone) && another_replica_may_answer(&behind));
+        assert!(!another_replica_may_answer(&tonic::Status::not_found(
+            "room"
+        )));
+    }
+}

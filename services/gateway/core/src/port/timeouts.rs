@@ -1,0 +1,324 @@
+//! Timeouts for a connection: for the head of a request, between two requests, for a client that
+//! does not read an answer, and for closing.
+//!
+//! Must hold: a slow trickle of bytes does not extend the time for a request's head. WebSockets
+//! have no timeout here, since their sessions have their own.
+
+use std::io;
+use std::pin::Pin;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::{Context, Poll, Waker, ready};
+use std::time::Duration;
+
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::time::{Instant, Sleep, sleep_until};
+
+use crate::config::Options;
+use crate::limits::LINGER_TIMEOUT;
+use crate::port::connection_limiter::Permit;
+use crate::telemetry::metrics::{METRICS, Rejection};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Phase {
+    /// Reading the head of a request, or waiting for the first one.
+    Head,
+    /// Processing a request. The HTTP layers limit its time.
+    InProgress,
+    /// Waiting for the next request.
+    Idle,
+    Upgraded,
+}
+
+#[derive(Debug)]
+struct PhaseState {
+    state: Phase,
+    since: Instant,
+    /// The task that reads while a request is processed. hyper polls the stream only when bytes
+    /// arrive, so this wakes it when a deadline begins.
+    reader: Option<Waker>,
+}
+
+/// The phase of a connection, shared by its stream and its HTTP service.
+#[derive(Debug)]
+pub(super) struct ConnectionPhase(Mutex<PhaseState>);
+
+impl ConnectionPhase {
+    /// For a new connection, which must send a request.
+    pub(super) fn new() -> Arc<Self> {
+        Arc::new(Self(Mutex::new(PhaseState {
+            state: Phase::Head,
+            since: Instant::now(),
+            reader: None,
+        })))
+    }
+
+    fn lock(&self) -> MutexGuard<'_, PhaseState> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn set(&self, state: Phase) {
+        self.lock().enter(state);
+    }
+
+    /// A request has arrived. It is in progress until the guard is dropped with the end of the
+    /// answer.
+    pub(super) fn begin(self: &Arc<Self>) -> RequestGuard {
+        self.set(Phase::InProgress);
+        RequestGuard(Arc::clone(self))
+    }
+
+    /// The connection has become a WebSocket.
+    pub(super) fn upgraded(&self) {
+        self.set(Phase::Upgraded);
+    }
+}
+
+impl PhaseState {
+    fn enter(&mut self, state: Phase) {
+        (self.state, self.since) = (state, Instant::now());
+    }
+}
+
+/// Marks a request as in progress.
+#[derive(Debug)]
+pub(super) struct RequestGuard(Arc<ConnectionPhase>);
+
+impl Drop for RequestGuard {
+    fn drop(&mut self) {
+        let mut phase = self.0.lock();
+        if phase.state == Phase::InProgress {
+            phase.enter(Phase::Idle);
+            if let Some(reader) = phase.reader.take() {
+                reader.wake();
+            }
+        }
+    }
+}
+
+/// The timeouts of a connection.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Timeouts {
+    pub(super) head: Duration,
+    idle: Duration,
+    stall: Duration,
+    /// How long a client can go on sending after the last answer. Many clients read the refusal of a
+    /// body only when they have sent all of it, so they get the time that a body has.
+    linger: Duration,
+}
+
+impl Timeouts {
+    pub(super) fn new(options: &Options) -> Self {
+        let ms = |ms: u32| Duration::from_millis(ms.into());
+        Self {
+            head: ms(options.head_timeout_ms),
+            idle: ms(options.idle_timeout_ms),
+            stall: ms(options.stall_timeout_ms),
+            linger: ms(options.body_timeout_ms).max(LINGER_TIMEOUT),
+        }
+    }
+
+    /// For a connection of a trusted proxy. If the gateway closed it first, it could do so at the
+    /// moment when the proxy sends a request, which would then fail.
+    pub(super) fn for_proxy(options: &Options) -> Self {
+        let timeouts = Self::new(options);
+        let idle = Duration::from_millis(options.proxy_idle_timeout_ms.into());
+        Self {
+            idle: timeouts.idle.max(idle),
+            ..timeouts
+        }
+    }
+}
+
+type Deadline = Option<Pin<Box<Sleep>>>;
+
+/// A stream with timeouts.
+#[derive(Debug)]
+pub(super) struct TimedStream<S> {
+    stream: S,
+    phase: Arc<ConnectionPhase>,
+    timeouts: Timeouts,
+    reading: Deadline,
+    writing: Deadline,
+    /// Set when the last answer was sent: what the client still sends is discarded until then.
+    lingering: Deadline,
+    /// Each byte that arrives postpones `lingering`, but not beyond this time.
+    linger_end: Option<Instant>,
+    /// Returned when the connection closes, even if it has become a WebSocket.
+    permit: Arc<Permit>,
+    /// Whether the connection may be evicted: its last response is written, and no request has begun.
+    is_idle: bool,
+}
+
+impl<S> TimedStream<S> {
+    pub(super) fn new(
+        stream: S,
+        phase: Arc<ConnectionPhase>,
+        timeouts: Timeouts,
+        permit: Arc<Permit>,
+    ) -> Self {
+        Self {
+            stream,
+            phase,
+            timeouts,
+            reading: None,
+            writing: None,
+            lingering: None,
+            linger_end: None,
+            permit,
+            is_idle: false,
+        }
+    }
+
+    fn set_idle(&mut self, is_idle: bool) {
+        if std::mem::replace(&mut self.is_idle, is_idle) != is_idle {
+            self.permit.set_idle(is_idle);
+        }
+    }
+
+    /// Called when no bytes are available. Returns whether the deadline of the phase has passed.
+    fn is_overdue(&mut self, context: &mut Context<'_>) -> bool {
+        let mut phase = self.phase.lock();
+        let state = phase.state;
+        let until = match state {
+            Phase::Head => phase.since + self.timeouts.head,
+            Phase::Idle => phase.since + self.timeouts.idle,
+            Phase::InProgress => {
+                phase.reader = Some(context.waker().clone());
+                return false;
+            }
+            Phase::Upgraded => {
+                // Freed for good: the timers of ten thousand idle sockets would take much memory.
+                self.reading = None;
+                return false;
+            }
+        };
+        drop(phase);
+        let overdue = has_passed(&mut self.reading, until, context);
+        if overdue && state == Phase::Head {
+            METRICS.rejected(Rejection::SlowHead);
+        }
+        overdue
+    }
+
+    /// Starts the timeout when the client stops reading, and stops it when it continues.
+    fn check_stall<T>(
+        &mut self,
+        written: Poll<io::Result<T>>,
+        context: &mut Context<'_>,
+    ) -> Poll<io::Result<T>> {
+        if written.is_ready() || self.phase.lock().state == Phase::Upgraded {
+            self.writing = None;
+            return written;
+        }
+        let until = match &self.writing {
+            Some(deadline) => deadline.deadline(),
+            None => Instant::now() + self.timeouts.stall,
+        };
+        if has_passed(&mut self.writing, until, context) {
+            METRICS.rejected(Rejection::Stalled);
+            return Poll::Ready(Err(io::ErrorKind::TimedOut.into()));
+        }
+        Poll::Pending
+    }
+}
+
+/// Whether the time has passed. If not, the task is woken then.
+fn has_passed(deadline: &mut Deadline, until: Instant, context: &mut Context<'_>) -> bool {
+    let sleep = deadline.get_or_insert_with(|| Box::pin(sleep_until(until)));
+    if sleep.deadline() != until {
+        sleep.as_mut().reset(until);
+    }
+    sleep.as_mut().poll(context).is_ready()
+}
+
+impl<S: AsyncRead + Unpin> AsyncRead for TimedStream<S> {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        let before = buffer.filled().len();
+        let read = Pin::new(&mut self.stream).poll_read(context, buffer);
+        if buffer.filled().len() > before {
+            self.set_idle(false);
+            let mut phase = self.phase.lock();
+            if phase.state == Phase::Idle {
+                phase.enter(Phase::Head);
+            }
+        }
+        if read.is_pending() && self.is_overdue(context) {
+            return Poll::Ready(Err(io::ErrorKind::TimedOut.into()));
+        }
+        read
+    }
+}
+
+impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for TimedStream<S> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        let written = Pin::new(&mut self.stream).poll_write(context, bytes);
+        self.check_stall(written, context)
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        slices: &[io::IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        let written = Pin::new(&mut self.stream).poll_write_vectored(context, slices);
+        self.check_stall(written, context)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.stream.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        let flushed = Pin::new(&mut self.stream).poll_flush(context);
+        let is_idle = flushed.is_ready() && self.phase.lock().state == Phase::Idle;
+        self.set_idle(is_idle);
+        self.check_stall(flushed, context)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        if self.lingering.is_none() {
+            let shut = Pin::new(&mut self.stream).poll_shutdown(context);
+            ready!(self.check_stall(shut, context))?;
+        }
+        self.poll_linger(context).map(Ok)
+    }
+}
+
+impl<S: AsyncRead + Unpin> TimedStream<S> {
+    /// Reads and discards, as RFC 9112 recommends in section 9.6, so that the client gets the
+    /// answer.
+    fn poll_linger(&mut self, context: &mut Context<'_>) -> Poll<()> {
+        let now = Instant::now();
+        let latest = now + self.timeouts.linger;
+        let end = *self.linger_end.get_or_insert(latest);
+        if now >= end {
+            return Poll::Ready(());
+        }
+        let after_pause = end.min(now + LINGER_TIMEOUT);
+        let mut until = match &self.lingering {
+            Some(deadline) => deadline.deadline(),
+            None => after_pause,
+        };
+        let mut bytes = [0; 4096];
+        loop {
+            let mut discarded = ReadBuf::new(&mut bytes);
+            match Pin::new(&mut self.stream).poll_read(context, &mut discarded) {
+                Poll::Ready(Ok(())) if !discarded.filled().is_empty() => until = after_pause,
+                Poll::Ready(_) => return Poll::Ready(()),
+                Poll::Pending => break,
+            }
+        }
+        match has_passed(&mut self.lingering, until, context) {
+            true => Poll::Ready(()),
+            false => Poll::Pending,
+        }
+    }
+}

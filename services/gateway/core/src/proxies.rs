@@ -1,0 +1,233 @@
+//! The client's address for the limits per address, even behind proxies.
+//!
+//! Must hold: only a trusted proxy can name another address than its own, and every request counts
+//! for some address.
+
+pub mod forwarded;
+
+use std::net::IpAddr;
+
+use axum::http::header::FORWARDED;
+use axum::http::{HeaderMap, HeaderName};
+use ipnet::IpNet;
+
+use crate::config::{Options, parse_header, parse_network};
+use crate::limits::SHARED_ADDRESS_FACTOR;
+
+/// The proxies that may name their clients, and how they do it.
+#[derive(Clone, Debug)]
+pub struct TrustedProxies {
+    networks: Vec<IpNet>,
+    /// Any other header could be the client's own: proxies pass on those that they do not know.
+    pub header: HeaderName,
+}
+
+/// The address that a request counts for.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ClientAddress {
+    pub address: IpAddr,
+    /// It is the address of a trusted proxy that did not name its client. Many users may share it,
+    /// so its limits are [`SHARED_ADDRESS_FACTOR`] times higher.
+    pub shared: bool,
+}
+
+impl ClientAddress {
+    /// The address of a single client.
+    pub(crate) fn single(address: IpAddr) -> Self {
+        Self {
+            address,
+            shared: false,
+        }
+    }
+
+    /// The network that counts as one address: the address itself, or for IPv6 the /64 that one
+    /// customer gets.
+    pub(crate) fn prefix(self) -> Self {
+        let address = match self.address.to_canonical() {
+            IpAddr::V6(v6) => IpAddr::V6((u128::from(v6) >> 64 << 64).into()),
+            v4 => v4,
+        };
+        Self { address, ..self }
+    }
+
+    /// How many times higher the limits per address are.
+    pub(crate) const fn limit_factor(self) -> u32 {
+        if self.shared {
+            SHARED_ADDRESS_FACTOR
+        } else {
+            1
+        }
+    }
+}
+
+impl TrustedProxies {
+    /// Expects validated settings.
+    pub fn new(options: &Options) -> Self {
+        let networks = options.trusted_proxies.iter();
+        let header = parse_header(&options.client_address_header);
+        Self {
+            networks: networks.filter_map(|text| parse_network(text)).collect(),
+            header: header.unwrap_or(HeaderName::from_static("x-forwarded-for")),
+        }
+    }
+
+    /// Whether this is the address of a trusted proxy.
+    pub fn contains(&self, address: IpAddr) -> bool {
+        let address = address.to_canonical();
+        self.networks
+            .iter()
+            .any(|network| network.contains(&address))
+    }
+
+    /// The client of a request that arrived from `peer`.
+    pub fn client(&self, peer: IpAddr, headers: &HeaderMap) -> ClientAddress {
+        // Each proxy appends the address of its own peer, so the last one that is not a trusted
+        // proxy is the client. Everything before it was written by the client and cannot be
+        // trusted. Commas within quotes are not respected: a client could hide the proxy's entry
+        // behind a quote that it never closes.
+        let lines = headers.get_all(&self.header).iter().rev();
+        let mut entries = lines.flat_map(|line| line.as_bytes().rsplit(|byte| *byte == b','));
+        let mut address = peer;
+        while self.contains(address) {
+            match entries.next().and_then(|entry| self.parse_entry(entry)) {
+                Some(previous) => address = previous,
+                // This proxy names no client. The entries before it cannot be trusted either: a
+                // client could write another address with each request.
+                None => {
+                    return ClientAddress {
+                        address,
+                        shared: true,
+                    };
+                }
+            }
+        }
+        ClientAddress::single(address)
+    }
+
+    fn parse_entry(&self, entry: &[u8]) -> Option<IpAddr> {
+        let entry = str::from_utf8(entry).ok()?;
+        forwarded::address(match self.header == FORWARDED {
+            true => forwarded::parameter(entry, "for")?,
+            false => entry,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::HeaderValue;
+
+    use super::*;
+
+    /// The client's address, with `*` if it is shared.
+    fn client(peer: &str, lines: &[&[u8]]) -> String {
+        client_by("X-Forwarded-For", peer, lines)
+    }
+
+    fn client_by(header: &str, peer: &str, lines: &[&[u8]]) -> String {
+        let proxies = TrustedProxies::new(&Options {
+            trusted_proxies: vec!["10.0.0.0/8".to_owned(), "fd00::1".to_owned()],
+            client_address_header: header.to_owned(),
+            ..Options::default()
+        });
+        let mut headers = HeaderMap::new();
+        for line in lines {
+            let name = parse_header(header).unwrap();
+            headers.append(name, HeaderValue::from_bytes(line).unwrap());
+        }
+        let client = proxies.client(peer.parse().unwrap(), &headers);
+        format!("{}{}", client.address, if client.shared { "*" } else { "" })
+    }
+
+    #[test]
+    fn counts_the_address_that_a_trusted_proxy_names() {
+        for (peer, lines, wanted) in [
+            ("192.0.2.1", vec!["198.51.100.7"], "192.0.2.1"),
+            ("10.1.2.3", vec!["198.51.100.7"], "198.51.100.7"),
+            ("::ffff:10.1.2.3", vec!["198.51.100.7"], "198.51.100.7"),
+            ("fd00::1", vec!["1.1.1.1, 198.51.100.7"], "198.51.100.7"),
+            ("10.1.2.3", vec!["1.1.1.1", "198.51.100.7"], "198.51.100.7"),
+            ("10.1.2.3", vec!["198.51.100.7, 10.9.9.9"], "198.51.100.7"),
+            ("10.1.2.3", vec!["198.51.100.7:51234"], "198.51.100.7"),
+            (
+                "10.1.2.3",
+                vec!["198.51.100.7:1, 10.9.9.9:2"],
+                "198.51.100.7",
+            ),
+            (
+                "10.1.2.3",
+                vec!["::ffff:198.51.100.7"],
+                "::ffff:198.51.100.7",
+            ),
+            ("10.1.2.3", vec!["fe80::7%eth0"], "fe80::7"),
+            ("10.1.2.3", vec!["2001:db8::7"], "2001:db8::7"),
+            ("10.1.2.3", vec!["[2001:db8::7]"], "2001:db8::7"),
+            ("10.1.2.3", vec!["[2001:db8::7]:443"], "2001:db8::7"),
+            ("10.1.2.3", vec!["\"[2001:db8::7]:443\""], "2001:db8::7"),
+        ] {
+            let bytes: Vec<_> = lines.iter().map(|line| line.as_bytes()).collect();
+            assert_eq!(client(peer, &bytes), wanted, "{peer} {lines:?}");
+        }
+    }
+
+    /// If a proxy names no client, its own address counts, and never one that the client wrote.
+    #[test]
+    fn counts_the_proxy_that_names_no_client() {
+        for (line, wanted) in [
+            (None, "10.1.2.3*"),
+            (Some(""), "10.1.2.3*"),
+            (Some("unknown"), "10.1.2.3*"),
+            (Some("1.1.1.1, unknown"), "10.1.2.3*"),
+            (Some("1.1.1.1,"), "10.1.2.3*"),
+            (Some("1.1.1.1, unknown, 10.9.9.9"), "10.9.9.9*"),
+            (Some("10.8.8.8, 10.9.9.9"), "10.8.8.8*"),
+            (Some("1.1.1.1:99999"), "10.1.2.3*"),
+        ] {
+            let lines: Vec<_> = line.iter().map(|line| line.as_bytes()).collect();
+            assert_eq!(client("10.1.2.3", &lines), wanted, "{line:?}");
+        }
+    }
+
+    /// A client cannot hide its address by sending a header that is not text.
+    #[test]
+    fn finds_the_address_in_a_malformed_header() {
+        let line: &[u8] = b"\xff\xfe, 198.51.100.7";
+        assert_eq!(client("10.1.2.3", &[line]), "198.51.100.7");
+    }
+
+    /// The examples of RFC 7239, and what a client could write to hide its address.
+    #[test]
+    fn reads_the_standard_header() {
+        for (line, wanted) in [
+            ("for=192.0.2.60;proto=http;by=203.0.113.43", "192.0.2.60"),
+            ("for=192.0.2.43, for=198.51.100.17", "198.51.100.17"),
+            ("For=\"[2001:db8:cafe::17]:4711\"", "2001:db8:cafe::17"),
+            ("for=192.0.2.43;by=10.9.9.9, for=10.9.9.9", "192.0.2.43"),
+            ("for=unknown", "10.1.2.3*"),
+            ("for=\"_gazonk\"", "10.1.2.3*"),
+            ("proto=https", "10.1.2.3*"),
+            ("for=1.1.1.1;x=\"open, for=192.0.2.43", "192.0.2.43"),
+            ("for=1.1.1.1, for=_hidden", "10.1.2.3*"),
+        ] {
+            let found = client_by("Forwarded", "10.1.2.3", &[line.as_bytes()]);
+            assert_eq!(found, wanted, "{line}");
+        }
+        assert_eq!(
+            client_by("CF-Connecting-IP", "10.1.2.3", &[b"192.0.2.43"]),
+            "192.0.2.43"
+        );
+    }
+
+    #[test]
+    fn parses_networks_and_addresses() {
+        for (text, good) in [
+            ("10.0.0.0/8", true),
+            (" 192.0.2.1", true),
+            ("fd00::/8", true),
+            ("10.0.0.0/33", false),
+            ("proxy", false),
+        ] {
+            assert_eq!(parse_network(text).is_some(), good, "{text}");
+        }
+    }
+}

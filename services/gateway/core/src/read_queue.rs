@@ -1,0 +1,86 @@
+//! Bounds the API reads that wait, and holds back new web apps while many do.
+
+use std::sync::Arc;
+
+use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
+use tokio::time::sleep;
+
+use super::task_group::TaskGroup;
+use crate::limits::overload::{
+    PACED_STARTS_MAX, READS_WAITING_MAX, START_PAUSE_MAX, START_PAUSE_PER_WAITING_READ,
+};
+
+#[derive(Debug)]
+pub struct ReadQueue {
+    places: Semaphore,
+    http: TaskGroup,
+    /// Makes the pauses of new web apps add up.
+    start: Mutex<()>,
+    paced_starts: Semaphore,
+}
+
+impl ReadQueue {
+    pub fn new(http: TaskGroup) -> Arc<Self> {
+        Arc::new(Self {
+            places: Semaphore::new(READS_WAITING_MAX),
+            http,
+            start: Mutex::default(),
+            paced_starts: Semaphore::new(PACED_STARTS_MAX),
+        })
+    }
+
+    /// Waits for `permit`, and then for CPU time. `None`: the queue is full.
+    pub async fn wait_for<P>(&self, permit: impl Future<Output = P>) -> Option<P> {
+        let _place = self.places.try_acquire().ok()?;
+        let permit = permit.await;
+        self.http.pace().await;
+        Some(permit)
+    }
+
+    /// A web app that has just been opened sends about ten reads after `ready`. Without this pause, a
+    /// crowd of them would fill the queue, and the reads of connected users would fail.
+    ///
+    /// The caller keeps the permit until it is admitted. Otherwise thousands would pass before the first read waits.
+    pub(crate) async fn pace_start(&self) -> Option<SemaphorePermit<'_>> {
+        let permit = self.paced_starts.acquire().await.ok();
+        let _turn = self.start.lock().await;
+        // Requests that are not parsed yet wait in the task group.
+        let waiting = READS_WAITING_MAX - self.places.available_permits() + self.http.waiting();
+        if waiting > 0 {
+            sleep(
+                START_PAUSE_PER_WAITING_READ
+                    .mul_f64(waiting as f64)
+                    .min(START_PAUSE_MAX),
+            )
+            .await;
+        }
+        permit
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::{pending, ready};
+
+    use futures_util::FutureExt as _;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn rejects_reads_and_delays_starts_only_while_others_wait() {
+        let queue = ReadQueue::new(TaskGroup::new(1));
+        let mut waiting: Vec<_> = (0..READS_WAITING_MAX)
+            .map(|_| Box::pin(queue.wait_for(pending::<()>())))
+            .collect();
+        assert!(waiting.iter_mut().all(|read| read.now_or_never().is_none()));
+        assert_eq!(queue.wait_for(ready(1)).await, None);
+        assert!(queue.pace_start().now_or_never().is_none());
+        drop(waiting);
+        assert_eq!(queue.wait_for(ready(1)).await, Some(1));
+        let start = || tokio::task::unconstrained(queue.pace_start()).now_or_never();
+        let passed: Vec<_> = std::iter::from_fn(start)
+            .take(2 * PACED_STARTS_MAX)
+            .collect();
+        assert_eq!(passed.len(), PACED_STARTS_MAX);
+    }
+}

@@ -1,0 +1,103 @@
+//! The replicas as this gateway sees them, and which one leads.
+//!
+//! In: the list of servers from the membership service, and the status that each replica reports.
+//! While the service is unreachable, the last list remains valid. Out: a [`View`], which the
+//! router, reads, the log follower and clients watch.
+//! Must hold: `quorum` is true only while a reachable replica reports that it leads with a
+//! majority. Missing answers can remove a leader, but never make one.
+//! Tests: tests/faults/quiet.rs
+
+mod membership;
+mod monitor;
+mod pace;
+mod status;
+mod view;
+
+use std::sync::Arc;
+
+use tokio::sync::{mpsc, watch};
+use tokio::time::{Instant, timeout};
+
+pub(crate) use pace::SlotsWanted;
+pub use view::Node;
+pub use view::View;
+
+use crate::config::Options;
+use crate::limits::{CLUSTER_UPDATES_MAX, POLL_INTERVAL, POLL_TIMEOUT};
+use crate::replicas::channels::Channels;
+
+/// There is only one shard. Requests name it, so that more need no new protocol.
+pub const SHARD: u32 = 0;
+
+/// A handle on the view. Clones share it.
+#[derive(Clone, Debug)]
+pub struct Cluster {
+    view: watch::Receiver<Arc<View>>,
+    pace: pace::Pace,
+}
+
+impl Cluster {
+    /// Starts to follow the replicas. It ends with the runtime, or when the last handle is dropped.
+    pub fn start(
+        options: &Options,
+        channels: Arc<Channels>,
+        connections: Arc<std::sync::atomic::AtomicU32>,
+    ) -> Self {
+        let tls = channels.tls().clone();
+        let (view_sender, view) = watch::channel(Arc::new(View::empty()));
+        let (updates, inbox) = mpsc::channel(CLUSTER_UPDATES_MAX);
+        let pace = pace::Pace::default();
+        let monitor = monitor::Monitor::new(
+            Arc::clone(&channels),
+            pace.clone(),
+            updates.clone(),
+            view_sender,
+            &options.replicas,
+        );
+        tokio::spawn(monitor.run(inbox));
+        tokio::spawn(membership::follow(
+            options.clone(),
+            tls,
+            updates,
+            connections,
+        ));
+        Self { view, pace }
+    }
+
+    /// The latest view. Roles and voters are up to date; slots and measurements may be some seconds
+    /// old, unless there is a [`SlotsWanted`].
+    pub fn view(&self) -> Arc<View> {
+        Arc::clone(&self.view.borrow())
+    }
+
+    /// A view whose statuses are at most [`POLL_INTERVAL`] old, as far as the replicas answer.
+    pub async fn fresh_view(&self) -> Arc<View> {
+        let now = Instant::now();
+        let is_fresh = |view: &Arc<View>| view.as_of.is_none_or(|at| at + POLL_INTERVAL >= now);
+        if !is_fresh(&self.view()) {
+            self.pace.poll_once();
+            let _ = timeout(POLL_TIMEOUT, self.watch().wait_for(is_fresh)).await;
+        }
+        self.view()
+    }
+
+    /// Makes the replicas report new slots, about once a second, until the guard is dropped.
+    pub(crate) fn want_slots(&self) -> SlotsWanted {
+        self.pace.want_slots()
+    }
+
+    pub(crate) fn are_slots_wanted(&self) -> bool {
+        self.pace.watch().borrow().wants_slots()
+    }
+
+    /// A receiver that is notified of each new view.
+    pub(crate) fn watch(&self) -> watch::Receiver<Arc<View>> {
+        self.view.clone()
+    }
+
+    /// Polls all replicas at once, and frequently for a while, because there is a sign that the
+    /// view is outdated.
+    pub fn poll_now(&self) {
+        self.pace.poll_now();
+    }
+}

@@ -1,0 +1,133 @@
+//! Asks the membership service for the list of servers, and reports that this gateway is running.
+//! Once the cluster exists, both go over one stream, unless the service is that of a release.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
+
+use proto::v1::membership_client::MembershipClient;
+use proto::v1::{
+    GatewayHeartbeat, GetServersRequest, HeartbeatRequest, StreamHeartbeatsRequest,
+    heartbeat_request,
+};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::transport::Channel;
+
+use crate::config::Options;
+use crate::limits::{
+    MEMBERSHIP_INTERVAL, MEMBERSHIP_INTERVAL_FIRST, MEMBERSHIP_STREAM_FACTOR,
+    MEMBERSHIP_STREAM_INTERVAL_MAX, MEMBERSHIP_TIMEOUT, PROBES_READY_MAX,
+};
+use crate::replicas::channels::endpoint;
+
+use super::monitor::Update;
+
+/// A lower bound on the interval that the membership service asks for.
+const INTERVAL_MIN: Duration = Duration::from_millis(100);
+
+/// Runs until the receiver of the updates is gone.
+pub(super) async fn follow(
+    options: Options,
+    tls: tls::Mutual,
+    updates: mpsc::Sender<Update>,
+    connections: Arc<AtomicU32>,
+) {
+    let Some(endpoint) = endpoint(&options.membership) else {
+        tracing::error!(url = options.membership, "invalid membership service URL");
+        return;
+    };
+    let mut client = MembershipClient::new(tls.connect_lazy(&endpoint, &[tls::Role::Membership]));
+    let mut interval = MEMBERSHIP_INTERVAL_FIRST;
+    let mut answered = None;
+    loop {
+        let answer = timeout(MEMBERSHIP_TIMEOUT, client.get_servers(GetServersRequest {})).await;
+        let servers = answer
+            .ok()
+            .and_then(Result::ok)
+            .map(tonic::Response::into_inner);
+        if answered != Some(servers.is_some()) {
+            answered = Some(servers.is_some());
+            tracing::info!(
+                url = options.membership,
+                answers = servers.is_some(),
+                "membership"
+            );
+        }
+        let formed = servers.as_ref().filter(|servers| servers.formed);
+        let cluster_id = formed.map(|servers| servers.cluster_id.clone());
+        let request = |cluster_id: &str| heartbeat(&options, cluster_id, &connections);
+        let mut streams = false;
+        if let Some(cluster_id) = &cluster_id {
+            let sent = timeout(MEMBERSHIP_TIMEOUT, client.heartbeat(request(cluster_id))).await;
+            interval = MEMBERSHIP_INTERVAL;
+            if let Ok(Ok(response)) = sent {
+                let response = response.into_inner();
+                interval = wanted_interval(response.heartbeat_ms).min(MEMBERSHIP_INTERVAL);
+                streams = response.streams_heartbeats;
+            }
+        }
+        if updates
+            .send(Update::Servers(servers.map(Box::new)))
+            .await
+            .is_err()
+        {
+            return;
+        }
+        if streams && let Some(cluster_id) = &cluster_id {
+            Box::pin(follow_stream(&mut client, || request(cluster_id), &updates)).await;
+        }
+        sleep(interval).await;
+    }
+}
+
+/// Returns when the stream ends, or leaves a heartbeat unanswered. The next poll reports the failure.
+async fn follow_stream(
+    client: &mut MembershipClient<Channel>,
+    heartbeat: impl Fn() -> HeartbeatRequest,
+    updates: &mpsc::Sender<Update>,
+) -> Option<()> {
+    let (requests, outgoing) = mpsc::channel(PROBES_READY_MAX);
+    let opening = client.stream_heartbeats(ReceiverStream::new(outgoing));
+    let opened = timeout(MEMBERSHIP_TIMEOUT, opening).await.ok()?;
+    let mut responses = opened.ok()?.into_inner();
+    loop {
+        let request = StreamHeartbeatsRequest {
+            heartbeat: Some(heartbeat()),
+            respond: true,
+            skips_next: false,
+        };
+        let asked = async {
+            requests.send(request).await.ok()?;
+            responses.message().await.ok()?
+        };
+        let mut response = timeout(MEMBERSHIP_TIMEOUT, asked).await.ok()??;
+        let interval = wanted_interval(response.heartbeat_ms) * MEMBERSHIP_STREAM_FACTOR;
+        let due = Instant::now() + interval.min(MEMBERSHIP_STREAM_INTERVAL_MAX);
+        loop {
+            let servers = response.cluster.map(Box::new);
+            updates.send(Update::Servers(servers)).await.ok()?;
+            response = tokio::select! {
+                response = responses.message() => response.ok()??,
+                () = sleep_until(due) => break,
+            };
+        }
+    }
+}
+
+fn heartbeat(options: &Options, cluster_id: &str, connections: &AtomicU32) -> HeartbeatRequest {
+    let gateway = GatewayHeartbeat {
+        name: options.name.clone(),
+        address: options.listen.clone(),
+        connections: connections.load(Ordering::Relaxed),
+    };
+    HeartbeatRequest {
+        cluster_id: cluster_id.to_owned(),
+        kind: Some(heartbeat_request::Kind::Gateway(gateway)),
+    }
+}
+
+fn wanted_interval(heartbeat_ms: u32) -> Duration {
+    Duration::from_millis(heartbeat_ms.into()).max(INTERVAL_MIN)
+}

@@ -1,0 +1,90 @@
+//! How urgently the gateway needs the status of the replicas.
+
+use std::time::Duration;
+
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::limits::{POLL_FAST_FOR, POLL_INTERVAL_FAST};
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Demand {
+    /// Until when the short interval applies.
+    fast_until: Option<Instant>,
+    leaderless: bool,
+    /// The number of [`SlotsWanted`].
+    slot_watchers: usize,
+}
+
+impl Demand {
+    /// The time until the next status request, which is `usual` while nothing is in doubt.
+    pub(super) fn interval(&self, usual: Duration) -> Duration {
+        if self.is_fast() {
+            POLL_INTERVAL_FAST
+        } else {
+            usual
+        }
+    }
+
+    pub(super) const fn wants_slots(&self) -> bool {
+        self.slot_watchers > 0
+    }
+
+    fn is_fast(&self) -> bool {
+        self.leaderless || self.fast_until.is_some_and(|until| until > Instant::now())
+    }
+}
+
+/// Sets the [`Demand`]. Each notification of its receivers means: ask the replica at once. Clones share it.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Pace(watch::Sender<Demand>);
+
+impl Pace {
+    pub(super) fn watch(&self) -> watch::Receiver<Demand> {
+        self.0.subscribe()
+    }
+
+    pub(super) fn poll_once(&self) {
+        self.0.send_modify(|_| {});
+    }
+
+    /// Polls at once, and frequently for a while.
+    pub(super) fn poll_now(&self) {
+        self.0.send_if_modified(|demand| {
+            let was_fast = demand.is_fast();
+            demand.fast_until = Some(Instant::now() + POLL_FAST_FOR);
+            !was_fast
+        });
+    }
+
+    /// While no leader with a majority is known, the interval is short.
+    pub(super) fn set_leaderless(&self, leaderless: bool) {
+        self.0.send_if_modified(|demand| {
+            let before = std::mem::replace(&mut demand.leaderless, leaderless);
+            leaderless && !before
+        });
+    }
+
+    pub(super) fn want_slots(&self) -> SlotsWanted {
+        self.0.send_if_modified(|demand| {
+            demand.slot_watchers += 1;
+            demand.slot_watchers == 1
+        });
+        SlotsWanted(self.clone())
+    }
+}
+
+/// While one exists, the slots in the view are at most about a second old.
+#[derive(Debug)]
+#[must_use = "the slots are wanted only until this is dropped"]
+pub(crate) struct SlotsWanted(Pace);
+
+impl Drop for SlotsWanted {
+    fn drop(&mut self) {
+        // The replicas learn of it with the next request that is due anyway.
+        self.0.0.send_if_modified(|demand| {
+            demand.slot_watchers = demand.slot_watchers.saturating_sub(1);
+            false
+        });
+    }
+}

@@ -1,0 +1,283 @@
+//! A snapshot of what the gateway knows about the cluster.
+
+use proto::v1::GetStatusResponse;
+use proto::v1::get_status_response::Phase;
+use tokio::time::Instant;
+
+use crate::config::Options;
+use frames::ids::{NodeId, Slot};
+use frames::{Cluster, Replica, Role};
+
+use super::SHARD;
+
+/// A replica, with the latest status that it reported.
+#[derive(Clone, Debug)]
+pub struct Node {
+    pub address: String,
+    /// 0 until it is known.
+    pub id: NodeId,
+    /// The membership service has not heard from it.
+    pub(crate) suspected: bool,
+    /// `None` while the replica is unreachable, or if it belongs to another cluster.
+    pub status: Option<GetStatusResponse>,
+}
+
+impl Node {
+    fn leads(&self) -> Option<(u64, u64, u64)> {
+        let status = self.status.as_ref()?;
+        let ballot = status.ballot.unwrap_or_default();
+        (status.role == "leader").then_some((ballot.epoch, ballot.round, ballot.node))
+    }
+
+    fn quorum(&self) -> bool {
+        self.status
+            .as_ref()
+            .is_some_and(|status| status.quorum_connected)
+    }
+
+    /// Whether it can answer reads and stream its log.
+    pub fn serves(&self) -> bool {
+        self.status
+            .as_ref()
+            .is_some_and(|status| status.phase() == Phase::Member)
+    }
+
+    /// The last slot that its state machine has applied.
+    pub(crate) fn applied(&self) -> Slot {
+        Slot(self.status.as_ref().map_or(0, |status| status.applied))
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct View {
+    /// Empty until known. It never changes for a cluster.
+    pub cluster_id: String,
+    /// Higher after each restore from a backup, so that clients drop their cache.
+    pub restore_generation: u64,
+    /// The name that the operator gave the cluster.
+    pub name: String,
+    /// Whether the membership service answered the latest request.
+    pub membership: bool,
+    /// What a cluster that is not bootstrapped waits for, as the membership service puts it.
+    pub(crate) waiting_for: String,
+    /// The names of the running gateways.
+    pub gateways: Vec<String>,
+    /// Sorted by id.
+    pub nodes: Vec<Node>,
+    /// When the oldest status arrived; `None` if there is none.
+    pub(super) as_of: Option<Instant>,
+}
+
+impl View {
+    pub(super) fn empty() -> Self {
+        Self {
+            cluster_id: String::new(),
+            restore_generation: 1,
+            name: String::new(),
+            membership: false,
+            waiting_for: "the membership service to respond".to_owned(),
+            gateways: Vec::new(),
+            nodes: Vec::new(),
+            as_of: None,
+        }
+    }
+
+    /// The leader. If several replicas claim to lead, the one with a quorum wins, then the one with
+    /// the highest ballot: a replaced leader may not know yet that it was replaced.
+    pub fn leader(&self) -> Option<&Node> {
+        self.nodes
+            .iter()
+            .filter_map(|node| Some(((node.quorum(), node.leads()?), node)))
+            .max_by_key(|(rank, _)| *rank)
+            .map(|(_, node)| node)
+    }
+
+    /// The leader, if it reaches a majority: only then can it commit commands.
+    pub(crate) fn quorum_leader(&self) -> Option<&Node> {
+        self.leader().filter(|node| node.quorum())
+    }
+
+    pub fn quorum(&self) -> bool {
+        self.quorum_leader().is_some()
+    }
+
+    pub fn node(&self, id: NodeId) -> Option<&Node> {
+        self.nodes.iter().find(|node| node.id == id)
+    }
+
+    /// The voters of the latest epoch that any replica knows.
+    pub fn voters(&self) -> impl Iterator<Item = &Node> {
+        let voters = self.latest().map(|status| status.voters.as_slice());
+        let voters = voters.unwrap_or_default();
+        self.nodes.iter().filter(|node| voters.contains(&node.id.0))
+    }
+
+    /// Whether a majority of the voters could store another file.
+    pub fn has_space_for_files(&self) -> bool {
+        let is_full = |node: &&Node| {
+            let status = node.status.as_ref();
+            status.is_some_and(|status| status.no_space_for_files)
+        };
+        self.voters().filter(is_full).count() * 2 <= self.voters().count()
+    }
+
+    /// Whether all voters store files in the same place.
+    pub fn shares_files(&self) -> bool {
+        self.voters().all(|node| {
+            node.status
+                .as_ref()
+                .is_some_and(|status| status.shares_files)
+        })
+    }
+
+    /// The status of a replica that knows the latest set of voters.
+    fn latest(&self) -> Option<&GetStatusResponse> {
+        let statuses = self.nodes.iter().filter_map(|node| node.status.as_ref());
+        statuses.max_by_key(|status| status.epoch)
+    }
+
+    /// The view for clients, which does not reveal addresses.
+    pub fn frame(&self, options: &Options) -> Cluster {
+        let statuses = self.nodes.iter().filter_map(|node| node.status.as_ref());
+        let decided = statuses.map(|status| status.decided).max().unwrap_or(0);
+        let voters = self.latest().map(|status| &status.voters);
+        let votes = |node: &&Node| voters.is_none_or(|voters| voters.contains(&node.id.0));
+        let named = || self.nodes.iter().filter(|node| node.id.0 > 0);
+        let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
+        Cluster {
+            cluster: self.name.clone(),
+            shard: SHARD,
+            quorum: self.quorum(),
+            leader: self.leader().map(|node| node.id),
+            voters: count(voters.map_or_else(|| named().count(), Vec::len)),
+            up: count(named().filter(votes).filter(|node| node.serves()).count()),
+            epoch: self.latest().map_or(0, |status| status.epoch),
+            replicas: named().map(|node| replica(node, decided)).collect(),
+            membership: self.membership,
+            gateway: options.name.clone(),
+            demo: options.demo,
+        }
+    }
+}
+
+fn replica(node: &Node, decided: u64) -> Replica {
+    let status = node.status.as_ref();
+    let role = match status.map(|status| status.role.as_str()) {
+        None => Role::Unreachable,
+        Some("leader") => Role::Leader,
+        Some("candidate") => Role::Candidate,
+        Some(_) => Role::Follower,
+    };
+    Replica {
+        node: node.id,
+        name: format!("r{}", node.id),
+        role,
+        ballot: status
+            .and_then(|status| status.ballot.as_ref())
+            .map(|ballot| format!("{}.{}", ballot.round, ballot.node)),
+        decided: status.map(|status| Slot(status.decided)),
+        applied: status.map(|status| Slot(status.applied)),
+        lag: status.map(|status| decided.saturating_sub(status.applied)),
+        uptime_ms: status.map(|status| status.uptime_ms),
+        log_bytes: status.map(|status| status.log_bytes),
+        disk_us: status
+            .map(|status| status.commit_latency_us)
+            .filter(|us| *us > 0),
+        suspected: node.suspected,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proto::v1::Ballot;
+
+    use super::*;
+
+    fn options() -> Options {
+        Options {
+            name: "g1".to_owned(),
+            ..Options::default()
+        }
+    }
+
+    fn node(id: u64, role: &str, round: u64, quorum: bool) -> Node {
+        Node {
+            address: format!("h:{id}"),
+            id: NodeId(id),
+            suspected: false,
+            status: Some(GetStatusResponse {
+                node: id,
+                role: role.to_owned(),
+                phase: Phase::Member.into(),
+                ballot: Some(Ballot {
+                    epoch: 1,
+                    round,
+                    node: id,
+                }),
+                quorum_connected: quorum,
+                voters: vec![1, 2, 3],
+                decided: 10 + id,
+                applied: 10,
+                uptime_ms: 5_000,
+                log_bytes: 4_096,
+                commit_latency_us: id * 100,
+                ..GetStatusResponse::default()
+            }),
+        }
+    }
+
+    fn view(nodes: Vec<Node>) -> View {
+        View {
+            nodes,
+            ..View::empty()
+        }
+    }
+
+    #[test]
+    fn prefers_the_leader_with_a_quorum_and_the_highest_ballot() {
+        let two = view(vec![node(1, "leader", 3, true), node(2, "leader", 4, true)]);
+        assert_eq!(two.quorum_leader().map(|node| node.id), Some(NodeId(2)));
+        let cut_off = view(vec![
+            node(1, "leader", 3, true),
+            node(2, "leader", 4, false),
+        ]);
+        assert_eq!(cut_off.quorum_leader().map(|node| node.id), Some(NodeId(1)));
+    }
+
+    #[test]
+    fn shows_a_leader_without_a_majority_but_no_quorum() {
+        let view = view(vec![
+            node(1, "leader", 3, false),
+            node(2, "follower", 3, true),
+        ]);
+        let frame = view.frame(&options());
+        assert_eq!((frame.leader, frame.quorum), (Some(NodeId(1)), false));
+        assert_eq!((frame.voters, frame.up), (3, 2));
+        assert_eq!(frame.replicas[0].lag, Some(2));
+        assert_eq!(frame.replicas[0].ballot.as_deref(), Some("3.1"));
+    }
+
+    #[test]
+    fn shows_what_replicas_report_and_hides_missing_measurements() {
+        let mut idle = node(2, "follower", 3, true);
+        if let Some(status) = &mut idle.status {
+            status.commit_latency_us = 0;
+        }
+        let frame = view(vec![node(1, "leader", 3, true), idle]).frame(&options());
+        let shown = |at: usize| {
+            let replica = &frame.replicas[at];
+            (replica.uptime_ms, replica.log_bytes, replica.disk_us)
+        };
+        assert_eq!(shown(0), (Some(5_000), Some(4_096), Some(100)));
+        assert_eq!(shown(1), (Some(5_000), Some(4_096), None));
+    }
+
+    #[test]
+    fn counts_silent_replicas_as_unreachable() {
+        let mut silent = node(1, "leader", 3, true);
+        silent.status = None;
+        let frame = view(vec![silent, node(2, "follower", 3, false)]).frame(&options());
+        assert_eq!(frame.replicas[0].role, Role::Unreachable);
+        assert_eq!((frame.quorum, frame.leader, frame.up), (false, None, 1));
+    }
+}

@@ -1,0 +1,312 @@
+//! Collects read markers, so that they share a slot with each other and with the next command.
+//!
+//! In: markers that move forward, and every other command of this gateway. Out: submissions for the
+//! router, and for each request the outcome of the marker that stood for it.
+//! Must hold: a marker is answered only with an outcome of the log or an error, and within
+//! [`SUBMIT_TIMEOUT`] of its arrival. No command of its user overtakes it. No command waits for it.
+//! Tests: tests/faults/markers.rs
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use proto::v1::command::Body;
+use tokio::sync::mpsc;
+use tokio::task::AbortHandle;
+use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio_util::sync::CancellationToken;
+
+use crate::errors::Error;
+use crate::limits::overload::{MARKERS_IN_FLIGHT_MAX, SUBMIT_QUEUE_RESERVE};
+use crate::limits::{MARKER_DELAY, MARKER_SETTLE_TIMEOUT, MARKERS_WAITING_MAX, SUBMIT_TIMEOUT};
+use crate::replicas::cluster::Cluster;
+use crate::replicas::router::{Reply, Submission, command, overloaded};
+use crate::telemetry::overload::Queue;
+use frames::ids::{Cid, RoomId, Seq, UserId};
+
+/// Where a marker moves forward to.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Position {
+    pub(crate) room: RoomId,
+    thread: Option<Seq>,
+    pub(crate) seq: Seq,
+}
+
+impl Position {
+    /// `None` for all other commands, including markers that move back.
+    pub(crate) fn of(body: &Body) -> Option<Self> {
+        let (room, thread, seq) = match body {
+            Body::MarkRead(read) if !read.unread => (read.room, None, read.seq),
+            Body::MarkThreadRead(read) if !read.unread => {
+                (read.room, Some(Seq(read.thread)), read.seq)
+            }
+            _ => return None,
+        };
+        let (room, seq) = (RoomId(room), Seq(seq));
+        Some(Self { room, thread, seq })
+    }
+}
+
+/// A request that moves a marker forward.
+#[derive(Debug)]
+pub(crate) struct Marker {
+    pub(crate) user: UserId,
+    pub(crate) cid: Cid,
+    pub(crate) position: Position,
+    pub(crate) body: Body,
+    /// As in [`Submission`].
+    pub(crate) replies: mpsc::Sender<Reply>,
+}
+
+type Key = (UserId, RoomId, Option<Seq>);
+
+/// The markers that are submitted even beyond [`MARKERS_IN_FLIGHT_MAX`].
+#[derive(Clone, Copy)]
+enum Priority {
+    None,
+    Of(UserId),
+    All,
+}
+
+/// The markers that wait together.
+#[derive(Debug)]
+struct Batch {
+    /// By user, room and thread. Of each list only the highest is submitted.
+    markers: BTreeMap<Key, Vec<Marker>>,
+    count: usize,
+    /// When the first of them arrived.
+    began: Instant,
+    /// Submits them after [`MARKER_DELAY`].
+    timer: AbortHandle,
+    /// Some were held back by [`MARKERS_IN_FLIGHT_MAX`], and follow when others are answered.
+    is_due: bool,
+}
+
+impl Batch {
+    fn first_of(&self, user: UserId) -> Option<Key> {
+        let (key, _) = self.markers.range((user, RoomId(0), None)..).next()?;
+        (key.0 == user).then_some(*key)
+    }
+
+    /// Removes the markers with priority, and up to `room` others.
+    fn take(&mut self, priority: Priority, room: usize) -> BTreeMap<Key, Vec<Marker>> {
+        let room = if matches!(priority, Priority::All) {
+            usize::MAX
+        } else {
+            room
+        };
+        let mut taken: BTreeMap<_, _> = std::iter::from_fn(|| self.markers.pop_first())
+            .take(room)
+            .collect();
+        while let Priority::Of(user) = priority
+            && let Some(key) = self.first_of(user)
+        {
+            taken.extend(self.markers.remove_entry(&key));
+        }
+        self.is_due = true;
+        taken
+    }
+}
+
+/// The requests that one submitted marker stands for, and its reply.
+type Submitted = (Vec<Marker>, mpsc::Receiver<Reply>);
+
+#[derive(Debug, Default)]
+struct State {
+    waiting: Option<Batch>,
+    in_flight: usize,
+    /// The users with submitted markers. The token is cancelled when their last batch is answered.
+    unanswered: HashMap<UserId, CancellationToken>,
+}
+
+/// The entrance of the router.
+#[derive(Debug)]
+pub struct Markers {
+    submissions: mpsc::Sender<Submission>,
+    cluster: Cluster,
+    /// Held while anything is submitted, so that no command passes markers on their way to the router.
+    state: Mutex<State>,
+}
+
+impl Markers {
+    pub fn new(submissions: mpsc::Sender<Submission>, cluster: Cluster) -> Arc<Self> {
+        Arc::new(Self {
+            submissions,
+            cluster,
+            state: Mutex::default(),
+        })
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Lets a marker wait for the next command. It gets exactly one final reply.
+    pub(crate) fn hold(self: &Arc<Self>, marker: Marker) {
+        let mut state = self.lock();
+        let batch = state.waiting.get_or_insert_with(|| {
+            let markers = Arc::clone(self);
+            let timer = tokio::spawn(async move {
+                sleep(MARKER_DELAY).await;
+                markers.submit_waiting(&mut markers.lock(), Priority::All, |_| true, || ());
+            });
+            Batch {
+                markers: BTreeMap::new(),
+                count: 0,
+                is_due: false,
+                began: Instant::now(),
+                timer: timer.abort_handle(),
+            }
+        });
+        let key = (marker.user, marker.position.room, marker.position.thread);
+        batch.markers.entry(key).or_default().push(marker);
+        batch.count += 1;
+        if batch.count >= MARKERS_WAITING_MAX {
+            self.submit_waiting(&mut state, Priority::None, |_| true, || ());
+        }
+    }
+
+    /// Submits the waiting markers as soon as there is room.
+    pub fn flush(self: &Arc<Self>) {
+        self.submit_waiting(&mut self.lock(), Priority::None, |_| true, || ());
+    }
+
+    /// Submits a command together with all markers that wait.
+    pub(super) fn submit_with(self: &Arc<Self>, submission: Submission) -> Result<(), Error> {
+        // The router reports no progress for a message behind many commands. Markers of other
+        // users can follow it, because a message changes nothing that they depend on.
+        let (author, is_message) = (submission.key.0, submission.progress);
+        let comes_first = |user| user == author || !is_message;
+        let submit = || self.submissions.try_send(submission).is_ok();
+        let is_submitted =
+            self.submit_waiting(&mut self.lock(), Priority::Of(author), comes_first, submit);
+        is_submitted.then_some(()).ok_or_else(overloaded)
+    }
+
+    /// Waits until reads show the markers that the user has sent to this gateway. It gives up if
+    /// nothing can be committed, because reads must work without a quorum.
+    pub async fn settle(self: &Arc<Self>, user: UserId) {
+        let unanswered = {
+            let mut state = self.lock();
+            if state
+                .waiting
+                .as_ref()
+                .is_some_and(|batch| batch.first_of(user).is_some())
+            {
+                self.submit_waiting(&mut state, Priority::Of(user), |_| true, || ());
+            }
+            state.unanswered.get(&user).cloned()
+        };
+        if let Some(answered) = unanswered
+            && self.cluster.view().quorum()
+        {
+            let _ = timeout(MARKER_SETTLE_TIMEOUT, answered.cancelled()).await;
+        }
+    }
+
+    /// Submits the markers of the users who come first, calls `between`, and submits the others.
+    fn submit_waiting<T>(
+        self: &Arc<Self>,
+        state: &mut State,
+        priority: Priority,
+        comes_first: impl Fn(UserId) -> bool,
+        between: impl FnOnce() -> T,
+    ) -> T {
+        let Some(batch) = &mut state.waiting else {
+            return between();
+        };
+        let markers = batch.take(
+            priority,
+            MARKERS_IN_FLIGHT_MAX.saturating_sub(state.in_flight),
+        );
+        let deadline = batch.began + SUBMIT_TIMEOUT;
+        if batch.markers.is_empty() {
+            batch.timer.abort();
+            state.waiting = None;
+        }
+        if markers.is_empty() {
+            return between();
+        }
+        state.in_flight += markers.len();
+        let answered = CancellationToken::new();
+        let users = markers.keys().map(|(user, ..)| (*user, answered.clone()));
+        state.unanswered.extend(users);
+        let markers = markers.into_iter();
+        let (first, last): (Vec<_>, Vec<_>) =
+            markers.partition(|((user, ..), _)| comes_first(*user));
+        let submit = |(_, markers)| self.submit_highest(markers);
+        let mut submitted: Vec<Submitted> = first.into_iter().map(submit).collect();
+        let result = between();
+        submitted.extend(last.into_iter().map(submit));
+        tokio::spawn(Arc::clone(self).answer(submitted, deadline, answered));
+        result
+    }
+
+    fn submit_highest(&self, markers: Vec<Marker>) -> Submitted {
+        let (replies, reply) = mpsc::channel(1);
+        // If the router's queue has no room, `reply` ends without a value.
+        if let Some(highest) = markers.iter().max_by_key(|marker| marker.position.seq)
+            && self.submissions.capacity() > SUBMIT_QUEUE_RESERVE
+        {
+            let _ = self.submissions.try_send(Submission {
+                key: (highest.user, highest.cid),
+                command: command(highest.user, highest.cid, highest.body.clone()),
+                progress: false,
+                replies,
+                trace: None,
+            });
+        }
+        (markers, reply)
+    }
+
+    async fn answer(
+        self: Arc<Self>,
+        submitted: Vec<Submitted>,
+        deadline: Instant,
+        answered: CancellationToken,
+    ) {
+        let count = submitted.len();
+        for (markers, mut reply) in submitted {
+            let result = match timeout_at(deadline, reply.recv()).await {
+                Ok(Some(Reply::Final { result, .. })) => result,
+                Ok(_) => Err(Error::queue_full(Queue::Commands)),
+                Err(_) => Err(Error::from_rejection(None, 0, self.cluster.view().quorum())),
+            };
+            for Marker { cid, replies, .. } in markers {
+                let result = result.clone();
+                // It fails only if the socket has closed.
+                let _ = replies.try_send(Reply::Final { cid, result });
+            }
+        }
+        answered.cancel();
+        let mut state = self.lock();
+        state.unanswered.retain(|_, batch| !batch.is_cancelled());
+        state.in_flight -= count;
+        if state.waiting.as_ref().is_some_and(|batch| batch.is_due) {
+            self.submit_waiting(&mut state, Priority::None, |_| true, || ());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn takes_the_markers_of_an_author_beyond_the_limit() {
+        let keys = [(1, 1), (2, 1), (3, 1), (3, 2), (4, 1)];
+        let mut batch = Batch {
+            markers: keys
+                .map(|(user, room)| ((UserId(user), RoomId(room), None), Vec::new()))
+                .into(),
+            count: keys.len(),
+            began: Instant::now(),
+            timer: tokio::spawn(async {}).abort_handle(),
+            is_due: false,
+        };
+        let mut users =
+            |priority, room| Vec::from_iter(batch.take(priority, room).keys().map(|key| key.0.0));
+        assert_eq!(users(Priority::Of(UserId(3)), 1), [1, 3, 3]);
+        assert!(users(Priority::None, 0).is_empty());
+        assert_eq!(users(Priority::All, 0), [2, 4]);
+    }
+}

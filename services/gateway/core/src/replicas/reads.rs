@@ -1,0 +1,332 @@
+//! Reads from the replicas, with retries.
+//!
+//! In: a request, and the slot that the answer must at least contain. Out: the answer, or an error
+//! of the client protocol.
+//! Must hold: every read asks for at least [`SeenSlot`], so that no client sees an older state than
+//! this gateway has already shown.
+
+use std::sync::Arc;
+
+use axum::http::uri::PathAndQuery;
+use proto::Query;
+use proto::v1::QueryRequest;
+use proto::v1::chat_client::ChatClient;
+use proto::v1::get_history_request::Range;
+use proto::v1::{
+    GetHistoryRequest, GetSessionRequest, GetSessionResponse, GetTeamChangesRequest,
+    GetUserStateRequest, ListPeopleRequest, TeamChanges,
+};
+use tokio::time::{Instant, sleep, timeout};
+use tonic::Request;
+use tonic::client::Grpc;
+use tonic::transport::Channel;
+use tonic::{Code, Status};
+use tonic_prost::ProstCodec;
+
+use crate::convert;
+use crate::convert::UserState;
+use crate::errors::{Error, another_replica_may_answer};
+use crate::limits::{
+    LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, READ_SLOW_AFTER,
+    REPLY_BYTES_MAX,
+};
+use crate::replicas::channels::Channels;
+use crate::replicas::cluster::{Cluster, View};
+use crate::replicas::seen::SeenSlot;
+use crate::telemetry::metrics::METRICS;
+use frames::ids::{NodeId, RoomId, Seq, Slot, UserId};
+use frames::{EventsAnswer, Me, PersonEntry, TokenScope};
+
+/// A page of a room's events.
+#[derive(Clone, Copy, Debug)]
+pub enum Page {
+    /// The newest events below this one.
+    Before(Seq),
+    /// The oldest events above this one.
+    After(Seq),
+}
+
+/// A handle for reads. Clones share everything.
+#[derive(Clone, Debug)]
+pub struct Reads {
+    cluster: Cluster,
+    channels: Arc<Channels>,
+    seen: Arc<SeenSlot>,
+}
+
+impl Reads {
+    pub fn new(cluster: Cluster, channels: Arc<Channels>, seen: Arc<SeenSlot>) -> Self {
+        Self {
+            cluster,
+            channels,
+            seen,
+        }
+    }
+
+    /// Makes all later reads ask for a state that contains this slot.
+    pub fn require(&self, slot: Slot) {
+        self.seen.raise(slot);
+    }
+
+    /// The slot that a read which starts now will include. Its result is current until this changes.
+    pub fn seen(&self) -> Slot {
+        self.seen.get()
+    }
+
+    /// Asks a replica whose state has everything that this gateway has shown.
+    pub async fn query<Q: Query>(&self, request: Q) -> Result<Q::Response, Error> {
+        Ok(self.query_at(Slot(0), request).await?)
+    }
+
+    /// As [`Self::query`], for a query that only admins may send.
+    pub async fn query_as_admin<Q: Query>(&self, request: Q) -> Result<Q::Response, Error> {
+        let response = self.query_at(Slot(0), request).await;
+        response.map_err(|status| Error::from_admin_status(&status))
+    }
+
+    /// As [`Self::query`], in a state that also contains `min_slot`. Tries one replica after the other, until
+    /// one answers or its error is final. `?` turns the status into an [`Error`].
+    pub async fn query_at<Q: Query>(
+        &self,
+        min_slot: Slot,
+        request: Q,
+    ) -> Result<Q::Response, Status> {
+        let min_slot = min_slot.max(self.seen.get());
+        let view = self.cluster.view();
+        let mut candidates = candidates(&view, min_slot).into_iter().peekable();
+        let mut last = Status::unavailable("no replica is reachable");
+        while let Some(address) = candidates.next() {
+            let Some(replica) = self.channels.get(&address) else {
+                continue;
+            };
+            let is_last = candidates.peek().is_none();
+            let asked = call(replica.unary, min_slot, false, request.clone());
+            let answer = tokio::select! {
+                biased;
+                answer = timeout(READ_LAST_TIMEOUT, asked) => answer,
+                () = self.wait_until_unfit(&address, min_slot), if !is_last => continue,
+            };
+            match answer {
+                Ok(Ok(answer)) => return Ok(answer),
+                Ok(Err(status)) if !another_replica_may_answer(&status) => return Err(status),
+                Ok(Err(status)) => last = status,
+                Err(_) => last = Status::deadline_exceeded("a replica did not respond in time"),
+            }
+            tracing::debug!(address, %last, "a replica did not respond to a read");
+            self.cluster.poll_now();
+        }
+        // Expected during an upgrade.
+        if last.code() != Code::Unimplemented {
+            tracing::warn!(%min_slot, error = last.message(), "no replica responded to a read");
+        }
+        Err(last)
+    }
+
+    /// Returns if a slow replica is unreachable or lags. One that is only busy keeps the read, because
+    /// repeating it would add to the load.
+    async fn wait_until_unfit(&self, address: &str, min_slot: Slot) {
+        sleep(READ_SLOW_AFTER).await;
+        self.cluster.poll_now();
+        sleep(READ_ATTEMPT_TIMEOUT - READ_SLOW_AFTER).await;
+        let is_unfit = |view: &Arc<View>| {
+            !view
+                .nodes
+                .iter()
+                .any(|node| node.address == address && node.serves() && node.applied() >= min_slot)
+        };
+        // This fails only when the gateway stops.
+        let _ = self.cluster.watch().wait_for(is_unfit).await;
+    }
+
+    /// At least what has changed for the team between a slot and [`Self::seen`].
+    pub async fn team_changes(&self, after: Slot) -> TeamChanges {
+        if after == Slot(0) {
+            return TeamChanges::EVERYTHING;
+        }
+        let request = GetTeamChangesRequest {
+            after_slot: after.0,
+        };
+        self.query(request).await.unwrap_or(TeamChanges::EVERYTHING)
+    }
+
+    /// Asks the leader, which first confirms that it still reaches a majority. Follows a change of
+    /// leader, as commands do. `Ok(None)`: not found.
+    pub async fn query_leader<Q: Query>(&self, request: Q) -> Result<Option<Q::Response>, Error> {
+        let until = Instant::now() + READ_LEADER_TIMEOUT;
+        while Instant::now() < until {
+            let view = self.cluster.view();
+            if let Some(leader) = view.quorum_leader()
+                && let Some(replica) = self.channels.get(&leader.address)
+            {
+                let asked = call(replica.unary, self.seen.get(), true, request.clone());
+                let answer = tokio::select! {
+                    answer = timeout(READ_LAST_TIMEOUT, asked) => answer,
+                    () = self.wait_until_deposed(leader.id) => continue,
+                };
+                match answer {
+                    Ok(Ok(answer)) => return Ok(Some(answer)),
+                    Ok(Err(status)) => match status.code() {
+                        Code::NotFound => return Ok(None),
+                        // It has lost its leadership or its majority since the last poll, or its
+                        // connection has broken.
+                        Code::FailedPrecondition
+                        | Code::Unavailable
+                        | Code::Unknown
+                        | Code::Cancelled => self.cluster.poll_now(),
+                        _ => return Err(Error::from_status(&status)),
+                    },
+                    Err(_) => return Err(Error::internal("the leader did not respond in time")),
+                }
+            }
+            sleep(LINK_BACKOFF).await;
+        }
+        Err(Error::no_quorum())
+    }
+
+    /// For a read that the leader is slow to answer: checks on the replicas, and returns if that one
+    /// turns out not to lead.
+    async fn wait_until_deposed(&self, leader: NodeId) {
+        sleep(READ_SLOW_AFTER).await;
+        self.cluster.poll_now();
+        let is_deposed =
+            |view: &Arc<View>| view.quorum_leader().is_none_or(|node| node.id != leader);
+        // This fails only when the gateway stops.
+        let _ = self.cluster.watch().wait_for(is_deposed).await;
+    }
+
+    /// The owner of a session, in a state that contains `min_slot`. `Ok(None)`: the leader has
+    /// confirmed that there is no such session.
+    pub async fn find_session(
+        &self,
+        token_hash: [u8; 32],
+        min_slot: Slot,
+    ) -> Result<Option<Me>, Error> {
+        let request = GetSessionRequest {
+            token_hash: token_hash.to_vec(),
+            ..Default::default()
+        };
+        let session = match self.query_at(min_slot, request.clone()).await {
+            // A replica that lags does not know a new session yet, and the client has no slot that would
+            // reveal it. So only a leader that reaches a majority may deny a session.
+            Err(status) if status.code() == Code::NotFound => self.query_leader(request).await?,
+            found => Some(found?),
+        };
+        Ok(session.and_then(unless_ended))
+    }
+
+    /// The user's profile and rooms, in a state that contains `min_slot`.
+    pub async fn user_state(&self, user: UserId, min_slot: Slot) -> Result<UserState, Error> {
+        let request = GetUserStateRequest {
+            user: user.0,
+            ..Default::default()
+        };
+        Ok(convert::user_state(self.query_at(min_slot, request).await?))
+    }
+
+    /// The people that the user can see.
+    pub async fn people(&self, user: UserId) -> Result<Vec<PersonEntry>, Error> {
+        let request = ListPeopleRequest {
+            user: user.0,
+            ..Default::default()
+        };
+        let people = self.query(request).await?.people;
+        Ok(people.into_iter().map(PersonEntry::from_wire).collect())
+    }
+
+    /// A page of a room's events.
+    pub async fn history(
+        &self,
+        user: UserId,
+        room: RoomId,
+        page: Page,
+        limit: u32,
+        min_slot: Slot,
+    ) -> Result<EventsAnswer, Error> {
+        let range = match page {
+            Page::Before(seq) => Range::Before(seq.0),
+            Page::After(seq) => Range::After(seq.0),
+        };
+        let request = GetHistoryRequest {
+            user: user.0,
+            room: room.0,
+            range: Some(range),
+            limit,
+            ..Default::default()
+        };
+        convert::events(self.query_at(min_slot, request).await?)
+    }
+}
+
+/// Asks one replica. During a rolling upgrade it may be one of a release, which has no `Query`.
+async fn call<Q: Query>(
+    channel: Channel,
+    min_slot: Slot,
+    linearizable: bool,
+    mut request: Q,
+) -> Result<Q::Response, Status> {
+    METRICS.reads.inc();
+    let conditions = QueryRequest {
+        min_slot: min_slot.0,
+        linearizable,
+        kind: None,
+    };
+    request.copy_conditions(&conditions);
+    let query = QueryRequest {
+        kind: Some(request.clone().into_kind()),
+        ..conditions
+    };
+    let mut chat = ChatClient::new(channel.clone()).max_decoding_message_size(REPLY_BYTES_MAX);
+    match (chat.query(query).await, Q::RELEASED_METHOD) {
+        (Ok(response), _) => {
+            let response = response.into_inner().kind.and_then(Q::response);
+            let other =
+                || Status::internal("a replica returned an unexpected result for the query");
+            response.ok_or_else(other)
+        }
+        (Err(status), Some(method)) if status.code() == Code::Unimplemented => {
+            let mut grpc = Grpc::new(channel).max_decoding_message_size(REPLY_BYTES_MAX);
+            let ready = grpc.ready().await;
+            ready.map_err(|error| Status::unavailable(error.to_string()))?;
+            let path = PathAndQuery::from_static(method);
+            let response = grpc.unary(Request::new(request), path, ProstCodec::default());
+            Ok(response.await?.into_inner())
+        }
+        (Err(status), _) => Err(status),
+    }
+}
+
+/// The addresses to try, in order: followers that have applied the slot, since the leader has more
+/// to do; then the leader, which has applied everything that it acknowledged; then the others.
+fn candidates(view: &View, min_slot: Slot) -> Vec<String> {
+    let leader = view.leader().map(|node| node.id);
+    let rank = |id: NodeId, applied: Slot| {
+        let leads = Some(id) == leader;
+        match (applied >= min_slot, leads) {
+            (true, false) => 0,
+            (_, true) => 1,
+            (false, false) => 2,
+        }
+    };
+    let mut nodes: Vec<_> = view.nodes.iter().filter(|node| node.serves()).collect();
+    // A random start spreads the reads over the followers.
+    let start = rand::random_range(0..nodes.len().max(1));
+    nodes.rotate_left(start);
+    nodes.sort_by_key(|node| rank(node.id, node.applied()));
+    nodes.into_iter().map(|node| node.address.clone()).collect()
+}
+
+/// An access token may have an end, and so may the session of a device.
+pub(crate) fn unless_ended(session: GetSessionResponse) -> Option<Me> {
+    let terms = session.terms.unwrap_or_default();
+    let me = Me {
+        scope: TokenScope::from_wire(session.scope()),
+        until_ms: session.until_ms,
+        second_factor_missing: terms.lacks_second_factor,
+        terms,
+        ..Me::from_wire(session.user, session.name, session.profile)
+    };
+    let is_valid = me
+        .ends_in(ops::clock::now_ms())
+        .is_none_or(|left| !left.is_zero());
+    is_valid.then_some(me)
+}

@@ -1,0 +1,158 @@
+//! Sends commands to the leader, over one stream for all sockets. A command is repeated with the
+//! same `cid` until it has an outcome or times out.
+//!
+//! In: [`Submission`]. Out: [`Reply`], exactly one final one per submission.
+//! Must hold: success is reported only with an `Outcome` of the state machine. A command whose fate
+//! is unknown is sent again with its `cid`, never as a new one: it may have been committed.
+//! During an upgrade, a command that some voter is too old for fails at once, and delays no other.
+//! Tests: tests/faults/send.rs, tests/faults/upgrade.rs, tests/faults/quiet.rs
+
+mod actor;
+mod alerts;
+mod client_address;
+mod link;
+mod pending;
+
+use std::sync::Arc;
+
+use ops::traces::Live;
+use proto::v1::{Command, Outcome, command, outcome};
+use tokio::sync::mpsc;
+use tokio::time::Instant;
+
+use crate::errors::Error;
+use crate::limits::{COMMAND_RETRY_PAUSE, IN_FLIGHT_MAX, SUBMIT_QUEUE_MAX};
+use crate::replicas::channels::Channels;
+use crate::replicas::cluster::Cluster;
+use crate::replicas::markers::Markers;
+use crate::replicas::online::Online;
+use crate::replicas::seen::SeenSlot;
+use crate::replicas::with_retries;
+use crate::telemetry::overload;
+use crate::telemetry::overload::Queue;
+use frames::SendState;
+use frames::ids::{Cid, Slot, UserId};
+
+pub use client_address::for_client;
+
+/// Identifies a command: the state machine executes one command per author and `cid`.
+pub type CommandKey = (UserId, Cid);
+
+/// A client's command on its way to the leader.
+#[derive(Debug)]
+pub struct Submission {
+    pub key: CommandKey,
+    pub command: Command,
+    /// Whether to report progress.
+    pub progress: bool,
+    /// Receives the replies. It needs capacity for the final replies to everything that its owner
+    /// has in flight, because the router never waits.
+    pub replies: mpsc::Sender<Reply>,
+    /// The span of the command, if it is traced. It ends with the outcome.
+    pub trace: Option<Live>,
+}
+
+/// A reply to a [`Submission`].
+#[derive(Debug)]
+pub enum Reply {
+    Progress {
+        cid: Cid,
+        state: SendState,
+        slot: Slot,
+    },
+    /// The last reply: the outcome, or why there is none.
+    Final {
+        cid: Cid,
+        result: Result<Outcome, Error>,
+    },
+}
+
+/// The answer to a command that the router has no space for.
+pub fn overloaded() -> Error {
+    overload::queue_full(Queue::Commands);
+    Error::overloaded("this gateway has too many commands in flight", 200)
+}
+
+/// A handle on the router. Clones share it.
+#[derive(Clone, Debug)]
+pub struct Router {
+    /// Every command passes them, and takes the waiting ones along.
+    pub markers: Arc<Markers>,
+    pub online: Online,
+}
+
+impl Router {
+    /// Starts the router's task. It ends when the last handle is dropped.
+    pub fn start(cluster: Cluster, channels: Arc<Channels>, seen: Arc<SeenSlot>) -> Self {
+        let (submissions, inbox) = mpsc::channel(SUBMIT_QUEUE_MAX);
+        let markers = Markers::new(submissions, cluster.clone());
+        tokio::spawn(actor::Actor::new(cluster, channels, seen).run(inbox));
+        Self {
+            markers,
+            online: Online::default(),
+        }
+    }
+
+    /// Submits a command. After an error there are no replies.
+    pub fn submit(&self, mut submit: Submission) -> Result<(), Error> {
+        self.online.add_to(&mut submit.command);
+        self.markers.submit_with(submit)
+    }
+
+    /// Submits a command and waits for its outcome.
+    pub async fn execute(
+        &self,
+        author: UserId,
+        cid: Cid,
+        body: command::Body,
+    ) -> Result<Outcome, Error> {
+        let (replies, mut inbox) = mpsc::channel(IN_FLIGHT_MAX);
+        self.submit(Submission {
+            key: (author, cid),
+            command: command(author, cid, body),
+            progress: false,
+            replies,
+            trace: None,
+        })?;
+        while let Some(reply) = inbox.recv().await {
+            if let Reply::Final { result, .. } = reply {
+                return result;
+            }
+        }
+        Err(Error::internal("the gateway is shutting down"))
+    }
+
+    /// The same through outages: repeats the command with its `cid` until it has an outcome.
+    pub async fn execute_until(
+        &self,
+        author: UserId,
+        cid: Cid,
+        body: command::Body,
+        until: Instant,
+    ) -> Result<Outcome, Error> {
+        let attempt = || self.execute(author, cid, body.clone());
+        with_retries(until, COMMAND_RETRY_PAUSE, attempt).await
+    }
+}
+
+/// The result of a command, unless the state machine refused it.
+pub fn accepted(outcome: Outcome) -> Result<outcome::Result, Error> {
+    match outcome.result {
+        Some(outcome::Result::Refusal(refusal)) => Err(Error::from_refusal(&refusal)),
+        Some(result) => Ok(result),
+        None => Err(Error::internal("a replica responded without a result")),
+    }
+}
+
+/// Builds a command for the log.
+pub(crate) fn command(author: UserId, cid: Cid, body: command::Body) -> Command {
+    Command {
+        cid: bytes::Bytes::copy_from_slice(cid.0.as_bytes()),
+        author: author.0,
+        address: client_address::address_for(&body),
+        body: Some(body),
+        // Browsers need no producer session: the `cid` prevents duplicates, and the page's outbox
+        // keeps the order.
+        ..Command::default()
+    }
+}

@@ -1,0 +1,183 @@
+//! The commands without an outcome, in the order of their arrival.
+
+use std::collections::{BTreeMap, HashMap};
+
+use ops::traces::Live;
+use proto::v1::not_accepted::Reason;
+use proto::v1::{Command, Outcome, SubmitRequest};
+use tokio::sync::mpsc;
+use tokio::time::Instant;
+
+use crate::errors::Error;
+use crate::limits::{FINAL_REPLIES_MAX, SUBMIT_TIMEOUT};
+use crate::replicas::cluster::SHARD;
+use crate::telemetry::metrics::METRICS;
+use crate::telemetry::traces;
+use frames::SendState;
+use frames::ids::Slot;
+
+use super::{CommandKey, Reply, Submission};
+
+pub(super) struct PendingCommand {
+    pub(super) key: CommandKey,
+    pub(super) command: Command,
+    /// Who gets the outcome, in the order in which they asked. There are several if a client
+    /// repeats a command on a new socket, after it lost the one before.
+    requesters: Vec<Requester>,
+    pub(super) deadline: Instant,
+    /// When the command was sent on the current stream; `None`: not yet.
+    pub(super) sent: Option<Instant>,
+    /// An overloaded replica asked not to repeat the command before this time.
+    pub(super) not_before: Option<Instant>,
+    /// The latest rejection, which explains a timeout to the client.
+    pub(super) rejection: Option<(Reason, u32)>,
+    /// The span of the command, if it is traced. Repetitions share it.
+    pub(super) trace: Option<Live>,
+}
+
+struct Requester {
+    replies: mpsc::Sender<Reply>,
+    progress: bool,
+}
+
+impl PendingCommand {
+    /// The message for the leader.
+    pub(super) fn request(&self) -> SubmitRequest {
+        let trace = self.trace.as_ref().map(Live::context);
+        SubmitRequest {
+            shard: SHARD,
+            command: Some(self.command.clone()),
+            progress: self.wants_progress(),
+            traceparent: trace.map_or_else(String::new, |trace| trace.to_string()),
+        }
+    }
+
+    pub(super) fn submitted_at(&self) -> Instant {
+        self.deadline - SUBMIT_TIMEOUT
+    }
+
+    fn wants_progress(&self) -> bool {
+        self.requesters.iter().any(|requester| requester.progress)
+    }
+
+    pub(super) fn progress(&self, state: SendState, slot: Slot) {
+        for requester in self
+            .requesters
+            .iter()
+            .filter(|requester| requester.progress)
+        {
+            // Progress is optional. It must leave enough capacity for the final replies.
+            if requester.replies.capacity() > FINAL_REPLIES_MAX {
+                let cid = self.key.1;
+                let _ = requester
+                    .replies
+                    .try_send(Reply::Progress { cid, state, slot });
+            }
+        }
+    }
+
+    /// Sends the outcome to all requesters. For all but the first, the command was a duplicate.
+    pub(super) fn finish(self, result: &Result<Outcome, Error>) {
+        traces::ended(self.trace.as_ref(), result);
+        let cid = self.key.1;
+        METRICS.request_finished(result, self.submitted_at().elapsed());
+        for (index, requester) in self.requesters.into_iter().enumerate() {
+            let mut result = result.clone();
+            if let (1.., Ok(outcome)) = (index, &mut result) {
+                outcome.duplicate = true;
+            }
+            if let Err(mpsc::error::TrySendError::Full(_)) =
+                requester.replies.try_send(Reply::Final { cid, result })
+            {
+                tracing::error!(%cid, "dropped a command result: too many requests in flight");
+            }
+        }
+    }
+}
+
+/// All pending commands. Their indices grow with time, so the lowest one has the earliest deadline.
+#[derive(Default)]
+pub(super) struct PendingCommands {
+    by_index: BTreeMap<u64, PendingCommand>,
+    by_key: HashMap<CommandKey, u64>,
+    next: u64,
+}
+
+impl PendingCommands {
+    pub(super) fn len(&self) -> usize {
+        self.by_index.len()
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.by_index.is_empty()
+    }
+
+    /// Adds a command. A repetition of a pending one waits for the same outcome.
+    pub(super) fn insert(&mut self, submit: Submission, now: Instant) {
+        let requester = Requester {
+            replies: submit.replies,
+            progress: submit.progress,
+        };
+        if let Some(pending) = self
+            .by_key
+            .get(&submit.key)
+            .and_then(|index| self.by_index.get_mut(index))
+        {
+            pending.requesters.push(requester);
+            return;
+        }
+        let index = self.next;
+        self.next = self.next.saturating_add(1);
+        self.by_key.insert(submit.key, index);
+        self.by_index.insert(
+            index,
+            PendingCommand {
+                key: submit.key,
+                command: submit.command,
+                requesters: vec![requester],
+                deadline: now + SUBMIT_TIMEOUT,
+                sent: None,
+                not_before: None,
+                rejection: None,
+                trace: submit.trace,
+            },
+        );
+    }
+
+    pub(super) fn get_mut(&mut self, key: &CommandKey) -> Option<&mut PendingCommand> {
+        self.by_index.get_mut(self.by_key.get(key)?)
+    }
+
+    pub(super) fn remove(&mut self, key: &CommandKey) -> Option<PendingCommand> {
+        let index = self.by_key.remove(key)?;
+        self.by_index.remove(&index)
+    }
+
+    /// The commands from this index on, in order.
+    pub(super) fn starting_at(
+        &mut self,
+        index: u64,
+    ) -> impl Iterator<Item = (u64, &mut PendingCommand)> + '_ {
+        self.by_index
+            .range_mut(index..)
+            .map(|(index, pending)| (*index, pending))
+    }
+
+    /// The oldest command.
+    pub(super) fn first(&self) -> Option<&PendingCommand> {
+        self.by_index.values().next()
+    }
+
+    /// Removes the oldest command if it has timed out.
+    pub(super) fn pop_expired(&mut self, now: Instant) -> Option<PendingCommand> {
+        let key = self.first().filter(|pending| pending.deadline <= now)?.key;
+        self.remove(&key)
+    }
+
+    /// Marks all commands as not sent, because their stream is gone.
+    pub(super) fn mark_all_unsent(&mut self) {
+        for pending in self.by_index.values_mut() {
+            pending.sent = None;
+        }
+    }
+}

@@ -1,0 +1,280 @@
+//! Follows the applied log of one replica and passes it on.
+//!
+//! In: the `Tail` stream of a replica. Out: [`LogConsumer::apply`], in the order of the slots.
+//! Must hold: the consumer gets each slot exactly once, even if the replicas change. A new stream begins
+//! after the last slot, and everything up to that slot is dropped.
+//! Tests: tests/faults/tail.rs
+
+use std::pin::pin;
+use std::sync::Arc;
+
+use proto::v1::chat_client::ChatClient;
+use proto::v1::{TailRequest, TailResponse, effect};
+use tokio::time::{Instant, sleep, timeout};
+use tonic::{Code, Status, Streaming};
+
+use crate::jobs::Jobs;
+use crate::limits::{
+    CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
+    TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
+};
+use crate::replicas::Replicas;
+use crate::replicas::channels::Channels;
+use crate::replicas::cluster::{Cluster, Node, SHARD, View};
+use crate::replicas::team_changes::TeamFeed;
+use crate::replicas::wakeups::Wakeups;
+use crate::telemetry::traces::FanOut;
+use frames::ids::{NodeId, Slot};
+
+/// The log of a new cluster begins above this slot. A request for 0 would mean "only new events",
+/// and could miss the first ones.
+const BEFORE_THE_FIRST: Slot = Slot(1);
+
+/// Receives the followed log, and knows how far it has come.
+pub(crate) trait LogConsumer {
+    /// The last slot that was applied. `None`: the log is not followed yet.
+    fn position(&self) -> Option<Slot>;
+    /// Sets the position, unless there is one.
+    fn start_at(&self, slot: Slot);
+    /// Takes the effects of all slots up to and including `slot`.
+    fn apply(&self, slot: Slot, effects: impl Iterator<Item = effect::Kind>);
+    /// Forgets the position, because the log cannot be continued from there.
+    fn reset(&self);
+
+    /// The terms of any session may have changed.
+    fn terms_changed(&self);
+}
+
+pub(crate) struct Tail<C> {
+    cluster: Cluster,
+    channels: Arc<Channels>,
+    consumer: Arc<C>,
+    jobs: Jobs,
+    team: Arc<TeamFeed>,
+    wakeups: Arc<Wakeups>,
+    /// The name of this gateway, for traces.
+    gateway: String,
+    /// The replica that was left last. Another one is preferred until the log advances again.
+    avoid: Option<NodeId>,
+    /// The current leader, and since when it is known.
+    leader: Option<(NodeId, Instant)>,
+}
+
+impl<C: LogConsumer> Tail<C> {
+    pub(crate) fn new(
+        replicas: &Replicas,
+        consumer: Arc<C>,
+        jobs: Jobs,
+        team: Arc<TeamFeed>,
+        wakeups: Arc<Wakeups>,
+        gateway: String,
+    ) -> Self {
+        Self {
+            cluster: replicas.cluster.clone(),
+            channels: Arc::clone(&replicas.channels),
+            consumer,
+            jobs,
+            team,
+            wakeups,
+            gateway,
+            avoid: None,
+            leader: None,
+        }
+    }
+
+    fn position(&self) -> Slot {
+        self.consumer.position().unwrap_or_default()
+    }
+
+    /// Follows one replica after the other. It never returns.
+    pub(crate) async fn run(mut self) {
+        self.wait_for_first_leader().await;
+        loop {
+            let view = self.cluster.view();
+            let Some(node) = self.choose(&view).cloned() else {
+                sleep(TAIL_BACKOFF).await;
+                continue;
+            };
+            let reason = match self.follow(&node).await {
+                Ok(reason) => reason.to_owned(),
+                Err(status) => {
+                    self.on_error(&status);
+                    self.cluster.poll_now();
+                    status.message().to_owned()
+                }
+            };
+            tracing::info!(
+                node = %node.id,
+                slot = %self.position(),
+                reason,
+                "stopped following a replica's log"
+            );
+            self.avoid = Some(node.id);
+            sleep(TAIL_BACKOFF).await;
+        }
+    }
+
+    /// The first replica that answers is usually a follower, whose events come later. Without a majority
+    /// there is no leader, and the history can be read all the same.
+    async fn wait_for_first_leader(&self) {
+        let mut view = self.cluster.watch();
+        // Both fail only when the gateway stops.
+        let _ = view
+            .wait_for(|view| view.nodes.iter().any(Node::serves))
+            .await;
+        let _ = timeout(
+            TAIL_FIRST_LEADER_TIMEOUT,
+            view.wait_for(|view| view.quorum()),
+        )
+        .await;
+    }
+
+    /// The leader, because it applies first; otherwise the replica that has applied most. The one
+    /// that was just left is chosen only if there is no other.
+    fn choose<'a>(&self, view: &'a View) -> Option<&'a Node> {
+        let leader = view.quorum_leader().map(|node| node.id);
+        let serving = view.nodes.iter().filter(|node| node.serves());
+        serving.max_by_key(|node| {
+            (
+                Some(node.id) != self.avoid,
+                Some(node.id) == leader,
+                node.applied(),
+            )
+        })
+    }
+
+    /// Follows one replica until there is a reason to leave it, which it returns.
+    async fn follow(&mut self, node: &Node) -> Result<&'static str, Status> {
+        let after = match self.consumer.position() {
+            Some(position) => position,
+            None => node.applied(),
+        };
+        let mut log = self.open(node, after).await?;
+        self.consumer.start_at(after);
+        self.jobs.announce_everything();
+        self.wakeups.wake_all();
+        tracing::info!(node = %node.id, after = %after, "following a replica's log");
+        let mut views = self.cluster.watch();
+        views.mark_changed();
+        // Checks run only while the view gives cause for doubt, and they need the slots of the others.
+        let mut checking = None;
+        let mut check = pin!(sleep(TAIL_CHECK_INTERVAL));
+        let mut last_advance = Instant::now();
+        loop {
+            tokio::select! {
+                response = log.message() => match response? {
+                    Some(response) => {
+                        self.handle(response);
+                        last_advance = Instant::now();
+                    }
+                    None => return Ok("the replica closed the stream"),
+                },
+                Ok(()) = views.changed(), if checking.is_none() => {
+                    if self.is_in_doubt(node) {
+                        checking = Some(self.cluster.want_slots());
+                        check.as_mut().reset(Instant::now() + TAIL_CHECK_INTERVAL);
+                    }
+                }
+                () = check.as_mut(), if checking.is_some() => {
+                    if !self.is_in_doubt(node) {
+                        checking = None;
+                    } else if let Some(reason) = self.reason_to_leave(node, last_advance) {
+                        return Ok(reason);
+                    }
+                    check.as_mut().reset(Instant::now() + TAIL_CHECK_INTERVAL);
+                }
+            }
+        }
+    }
+
+    async fn open(&self, node: &Node, after: Slot) -> Result<Streaming<TailResponse>, Status> {
+        let replica = self
+            .channels
+            .get(&node.address)
+            .ok_or_else(|| Status::internal("the replica has no address"))?;
+        let mut chat = ChatClient::new(replica.stream).max_decoding_message_size(REPLY_BYTES_MAX);
+        let request = TailRequest {
+            shard: SHARD,
+            after_slot: after.max(BEFORE_THE_FIRST).0,
+        };
+        timeout(CONNECT_TIMEOUT * 2, chat.tail(request))
+            .await
+            .map_err(|_| Status::deadline_exceeded("the stream did not open in time"))?
+            .map(tonic::Response::into_inner)
+    }
+
+    fn handle(&mut self, response: TailResponse) {
+        self.avoid = None;
+        let after = self.position();
+        let fan_out = FanOut::begin(&response.traces, after);
+        self.jobs.announce(&response);
+        let concerned = self.wakeups.concerned(&response);
+        let effects = response
+            .effects
+            .into_iter()
+            .filter_map(|effect| effect.kind);
+        let slot = Slot(response.slot);
+        self.consumer
+            .apply(slot, effects.filter(|kind| self.is_new(kind)));
+        fan_out.end(&self.gateway);
+        // Only now do reads ask for this slot.
+        concerned.iter().for_each(|one| one.notify_one());
+        let changes = response.team_changes.as_ref();
+        self.team.announce(after, slot, changes);
+        if changes.is_some_and(|changes| changes.sessions) {
+            self.consumer.terms_changed();
+        }
+    }
+
+    /// A response covers a range of slots. The range may begin below the slot up to which another
+    /// replica has already sent the log.
+    fn is_new(&self, kind: &effect::Kind) -> bool {
+        let slot = match kind {
+            effect::Kind::Room(event) => event.slot,
+            effect::Kind::User(event) => event.slot,
+        };
+        Slot(slot) > self.position()
+    }
+
+    /// Whether the replica does not lead, or another one is ahead of its log. Notes who leads.
+    fn is_in_doubt(&mut self, node: &Node) -> bool {
+        let view = self.cluster.view();
+        let leader = view.quorum_leader().map(|leader| leader.id);
+        if let Some(leader) = leader
+            && self.leader.is_none_or(|(known, _)| known != leader)
+        {
+            self.leader = Some((leader, Instant::now()));
+        }
+        leader != Some(node.id) || self.is_overtaken(node, &view)
+    }
+
+    fn is_overtaken(&self, node: &Node, view: &View) -> bool {
+        let position = self.position();
+        let mut others = view.nodes.iter().filter(|other| other.id != node.id);
+        others.any(|other| other.applied() > position)
+    }
+
+    fn reason_to_leave(&self, node: &Node, last_advance: Instant) -> Option<&'static str> {
+        let view = self.cluster.view();
+        if last_advance.elapsed() > TAIL_STALL_TIMEOUT && self.is_overtaken(node, &view) {
+            return Some("the replica's log has stalled while another replica's log advances");
+        }
+        let (leader, since) = self.leader.filter(|_| view.quorum())?;
+        let settled = since.elapsed() > TAIL_LEADER_SETTLED;
+        (settled && leader != node.id)
+            .then_some("switching to the leader, which applies entries first")
+    }
+
+    /// If the replica has dropped the slots after our last one, the log cannot be continued. All
+    /// clients then reconnect and load what they missed from the history.
+    fn on_error(&self, status: &Status) {
+        if status.code() == Code::OutOfRange {
+            tracing::error!(
+                %status,
+                "cannot resume following the log; closing all sockets so that clients catch \
+                 up from history"
+            );
+            self.consumer.reset();
+        }
+    }
+}

@@ -1,0 +1,147 @@
+//! Replays a room: brings a client from the last event that it has to the live events.
+//!
+//! In: the last `seq` of the client. Out: `gap`, `ev` and `live` frames in the queue, as fast as
+//! the client reads them.
+//! Must hold: docs/protocol.md, section 2.3. The connection subscribes before its replay begins.
+//! What happens meanwhile is then in the hub's ring, or is read here if the ring is too short.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::sleep;
+
+use crate::app::App;
+use crate::errors::Error;
+use crate::limits::{REPLAY_EVENTS_MAX, REPLAY_NEWEST, REPLAY_PAGE};
+use crate::replicas::reads::Page;
+use crate::replicas::tail::LogConsumer as _;
+use frames::ids::{RoomId, Seq, Slot};
+use frames::{EventsAnswer, ServerFrame};
+
+use super::connection::Connection;
+
+/// Before a page is read again that no replica returned, or that had nothing new.
+const RETRY_DELAY: Duration = Duration::from_millis(200);
+
+/// Where a replay begins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ReplayFrom {
+    /// After this event, the last that the client has.
+    After(Seq),
+    /// The client has nothing: it gets the newest events.
+    Nothing,
+    /// The client has nothing and wants no history: it gets a `gap` up to this event.
+    Head(Seq),
+}
+
+/// Replays a room until the connection is live in it, lags, or has left the room.
+pub(super) async fn replay(
+    app: Arc<App>,
+    connection: Arc<Connection>,
+    room: RoomId,
+    from: ReplayFrom,
+) {
+    let mut last = match from {
+        ReplayFrom::After(seq) | ReplayFrom::Head(seq @ Seq(0)) => seq,
+        ReplayFrom::Head(to) => {
+            connection.outbox.wait_until_half_empty().await;
+            connection.push_event(&ServerFrame::Gap {
+                room,
+                from: Seq(1),
+                to,
+            });
+            to
+        }
+        ReplayFrom::Nothing => match send_newest(&app, &connection, room).await {
+            Some(last) => last,
+            None => return,
+        },
+    };
+    loop {
+        connection.outbox.wait_until_half_empty().await;
+        if connection.outbox.is_lagging() || app.hub.go_live(&connection, room, last) {
+            return;
+        }
+        let Some(page) = read_page(&app, &connection, room, Page::After(last), REPLAY_PAGE).await
+        else {
+            return;
+        };
+        let missing = page.head.0.saturating_sub(last.0);
+        if missing > REPLAY_EVENTS_MAX {
+            let to = Seq(page.head.0 - REPLAY_NEWEST);
+            let from = last.next();
+            connection.push_event(&ServerFrame::Gap { room, from, to });
+            last = to;
+            continue;
+        }
+        if page.events.is_empty() {
+            // The head came from a replica that is ahead of this one.
+            sleep(RETRY_DELAY).await;
+        }
+        for event in page.events {
+            // A page can be larger than the queue.
+            connection.outbox.wait_until_half_empty().await;
+            last = event.seq;
+            connection.push_event(&ServerFrame::RoomEvent { room, event });
+        }
+    }
+}
+
+/// Sends the newest events, after a `gap` for the older ones. Returns the last `seq`.
+async fn send_newest(app: &App, connection: &Connection, room: RoomId) -> Option<Seq> {
+    let limit = u32::try_from(REPLAY_NEWEST).unwrap_or(REPLAY_PAGE);
+    let page = read_page(app, connection, room, Page::Before(Seq::END), limit).await?;
+    let first = page
+        .events
+        .first()
+        .map_or_else(|| page.head.next(), |event| event.seq);
+    if first > Seq(1) {
+        let to = Seq(first.0.saturating_sub(1));
+        let from = Seq(1);
+        connection.push_event(&ServerFrame::Gap { room, from, to });
+    }
+    for event in page.events {
+        connection.outbox.wait_until_half_empty().await;
+        connection.push_event(&ServerFrame::RoomEvent { room, event });
+    }
+    Some(page.head)
+}
+
+/// Reads a page in a state that contains the hub's position, and retries while no replica answers.
+/// It reads as the user, so that replicas refuse it once the user has been removed from the room.
+/// `None`: the user cannot read the room, or the client lags.
+async fn read_page(
+    app: &App,
+    connection: &Connection,
+    room: RoomId,
+    page: Page,
+    limit: u32,
+) -> Option<EventsAnswer> {
+    loop {
+        let turn = app.admission.read(connection.user).await;
+        // The state contains at least this slot, and the hub has everything above it.
+        let as_of: Slot = app.hub.position()?;
+        match app
+            .replicas
+            .reads
+            .history(connection.user, room, page, limit, as_of)
+            .await
+        {
+            Ok(answer) => {
+                app.hub
+                    .learn_heads(std::iter::once((room, answer.head)), as_of);
+                return Some(answer);
+            }
+            Err(error) if !Error::is_temporary(&error) => {
+                tracing::warn!(%room, %error, "a replay failed");
+                return None;
+            }
+            Err(error) => tracing::debug!(%room, %error, "retrying a replay"),
+        }
+        drop(turn);
+        if connection.outbox.is_lagging() {
+            return None;
+        }
+        sleep(RETRY_DELAY).await;
+    }
+}

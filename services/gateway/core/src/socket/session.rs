@@ -1,0 +1,644 @@
+//! The session of one socket, from `start` until it closes.
+//!
+//! In: frames of the client, replies of the router, events of the hub. Out: frames in the queue.
+//! Must hold: docs/protocol.md, section 2. The session never waits for the client: frames go into a
+//! bounded queue, and replays run beside the session.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::future::poll_fn;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::Poll;
+use std::time::Duration;
+
+use axum::extract::ws::{Message, WebSocket};
+use futures_util::StreamExt as _;
+use futures_util::stream::{Peekable, SplitStream};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
+
+use crate::app::App;
+use crate::auth::Identity;
+use crate::config::Options;
+use crate::errors::Error;
+use crate::limits::token_bucket::{Rate, TokenBucket};
+use crate::limits::{
+    CLOSE_TIMEOUT, DRAIN_SPREAD_MS, DRAIN_TIMEOUT, FRAME_BYTES_MAX, HEARTBEAT, IDLE_TIMEOUT,
+    IN_FLIGHT_MAX, MALFORMED_MAX, MESSAGE_BYTES_MAX, PING_AFTER, REPLAYS_MAX, REPLIES_MAX,
+    SESSION_EVENTS_MAX, START_TIMEOUT,
+};
+use crate::replicas::cluster::SlotsWanted;
+use crate::replicas::markers::Marker;
+use crate::replicas::router::{Reply, Submission, command};
+use crate::telemetry::metrics::{METRICS, Rejection};
+use crate::telemetry::{overload, traces};
+use frames::ids::{Cid, RoomId, Seq, UserSeq};
+use frames::{
+    ByeReason, ClientFrame, Joined, Me, NotificationSettings, ReadMarker, RoomSeqs, ServerFrame,
+};
+
+use super::connection::{Connection, SessionEvent};
+use super::presence::PresenceState;
+use super::replay::{ReplayFrom, replay};
+use super::terms::{self, NewTerms};
+use super::upgrade::Parameters;
+use super::{CloseReason, requests, writer};
+use crate::limits::user_limiter::SocketPermit;
+
+const VERSION: u32 = 1;
+const MINOR_VERSION: u64 = 1;
+
+pub(super) const START_COMES_FIRST: CloseReason =
+    CloseReason::BadRequest("bad_request: start comes first");
+const FRAME_TOO_LARGE: CloseReason = CloseReason::BadRequest("bad_request: frame over 64 KiB");
+
+pub(super) type Incoming = Peekable<SplitStream<WebSocket>>;
+
+struct Replay {
+    room: RoomId,
+    work: Pin<Box<dyn Future<Output = ()> + Send>>,
+}
+
+/// The state of a socket whose user is authenticated.
+pub(super) struct Session {
+    pub(super) app: Arc<App>,
+    pub(super) user: Me,
+    pub(super) connection: Arc<Connection>,
+    permit: SocketPermit,
+    events: mpsc::Receiver<SessionEvent>,
+    replies: mpsc::Receiver<Reply>,
+    reply_sender: mpsc::Sender<Reply>,
+    pub(super) rooms: BTreeSet<RoomId>,
+    /// The last user event that the client has received.
+    pub(super) user_seq: UserSeq,
+    pub(super) presence: PresenceState,
+    /// Sends `changed` frames if the client has asked for them. It never ends.
+    pub(super) team_updates: Pin<Box<dyn Future<Output = ()> + Send>>,
+    /// Ends when the team's policy has changed, with what then holds for this session.
+    new_terms: NewTerms,
+    /// Unanswered requests, without `markers`.
+    in_flight: usize,
+    /// The unanswered read markers that were allowed to wait.
+    pub(super) markers: Vec<Cid>,
+    /// As in [`Parameters`].
+    pub(super) markers_may_wait: bool,
+    /// When the upgrade request arrived.
+    pub(super) arrived: Instant,
+    /// Set while the client wants slot numbers.
+    pub(super) slot_watch: Option<SlotsWanted>,
+    /// A ping was sent since the client's last frame.
+    pinged: bool,
+    malformed: u32,
+    /// Limits all frames from the client, including pings.
+    frame_limit: (Rate, TokenBucket),
+    /// Rooms that wait for their replay.
+    pending_replays: VecDeque<(RoomId, ReplayFrom)>,
+    /// At most [`REPLAYS_MAX`]. They run within this task, so that none can take the space in the
+    /// queue that another one has just found.
+    replays: Vec<Replay>,
+    /// Set when the gateway stops: the requests in flight can finish until then.
+    draining: Option<Instant>,
+}
+
+pub(super) async fn run(
+    socket: WebSocket,
+    app: Arc<App>,
+    identity: Identity,
+    permit: SocketPermit,
+    parameters: Parameters,
+    arrived: Instant,
+) {
+    let (sink, stream) = socket.split();
+    let mut stream = stream.peekable();
+    let (inbox, events) = mpsc::channel(SESSION_EVENTS_MAX);
+    let (reply_sender, replies) = mpsc::channel(REPLIES_MAX);
+    let user = identity.user.id;
+    let connection = Arc::new(Connection::new(
+        app.hub.next_connection_id(),
+        user,
+        identity.token_hash,
+        inbox,
+    ));
+    let mut writer = tokio::spawn(
+        app.scheduler
+            .writers
+            .run(writer::run(sink, Arc::clone(&connection))),
+    );
+    let token_end = identity.user.token_ends_in(ops::clock::now_ms());
+    let token_end = token_end.and_then(|left| Instant::now().checked_add(left));
+    let mut session = Session {
+        connection: Arc::clone(&connection),
+        permit,
+        events,
+        replies,
+        reply_sender,
+        rooms: BTreeSet::new(),
+        user_seq: UserSeq(0),
+        presence: PresenceState::new(identity.user.role),
+        user: identity.user,
+        team_updates: Box::pin(std::future::pending()),
+        new_terms: terms::next(
+            &app,
+            user,
+            identity.token_hash,
+            app.auth.sessions.watch_terms(),
+        ),
+        in_flight: 0,
+        markers: Vec::new(),
+        markers_may_wait: parameters.markers_may_wait,
+        arrived,
+        slot_watch: None,
+        pinged: false,
+        malformed: 0,
+        frame_limit: frame_limit(&app.options),
+        pending_replays: VecDeque::new(),
+        replays: Vec::new(),
+        draining: None,
+        app: Arc::clone(&app),
+    };
+    session.watch_slots(parameters.wants_slots);
+    let end = tokio::select! {
+        biased;
+        // Checked before waiting frames, and independently of the writer: a client that reads
+        // slowly can keep the writer busy for minutes, and must not send in the user's name
+        // meanwhile.
+        () = connection.outbox.revoked() => Some(CloseReason::Unauthenticated),
+        () = until(token_end) => Some(CloseReason::Unauthenticated),
+        end = session.run(&mut stream) => end,
+        _ = &mut writer => None,
+    };
+    let has_markers = session.flush_markers();
+    app.hub.remove(&connection);
+    app.presence.disconnect(&connection);
+    drop(session);
+    if let Some(close) = end {
+        tracing::debug!(%user, reason = close.reason(), "closing a socket");
+        connection.outbox.close(close);
+        let _ = timeout(CLOSE_TIMEOUT, &mut writer).await;
+    }
+    writer.abort();
+    // Closing with unread bytes would reset the connection, and the client might never see why.
+    let unread = async { while let Some(Ok(_)) = stream.next().await {} };
+    let _ = timeout(CLOSE_TIMEOUT, unread).await;
+    if has_markers {
+        // A gateway that stops waits for this task.
+        app.replicas.router.markers.settle(user).await;
+    }
+}
+
+/// Each request is a frame, so the limit for frames includes the one for requests.
+fn frame_limit(options: &Options) -> (Rate, TokenBucket) {
+    let rate = Rate {
+        burst: options.frames_burst.saturating_add(options.sends_burst),
+        per_second: f64::from(options.frames_per_second) + f64::from(options.sends_per_second),
+    };
+    (rate, TokenBucket::new(rate, Instant::now()))
+}
+
+impl Session {
+    /// Returns the close code to send. `None`: the client is gone, or the writer has sent one.
+    async fn run(&mut self, stream: &mut Incoming) -> Option<CloseReason> {
+        self.send(&self.hello());
+        let start = match timeout(START_TIMEOUT, self.wait_for_start(stream)).await {
+            Ok(Ok(start)) => start,
+            Ok(Err(close)) => return close,
+            Err(_) => return Some(CloseReason::StartTimeout),
+        };
+        // Boxed, because its reads would make up most of the memory of every open socket.
+        if let Err(close) = Box::pin(self.start(start, stream)).await {
+            return close;
+        }
+        self.presence = PresenceState::new(self.user.role);
+        self.app.presence.connect(&self.connection);
+        if self.app.stopping.is_cancelled() {
+            self.drain(Duration::ZERO);
+        }
+        let idle = sleep(PING_AFTER);
+        tokio::pin!(idle);
+        loop {
+            if self.draining.is_some() && self.in_flight == 0 && self.markers.is_empty() {
+                return Some(CloseReason::Drain);
+            }
+            if let Err(close) = self.handle_next(stream, idle.as_mut()).await {
+                return close;
+            }
+        }
+    }
+
+    /// Handles the next event, whatever it is.
+    async fn handle_next(
+        &mut self,
+        stream: &mut Incoming,
+        mut idle: Pin<&mut Sleep>,
+    ) -> Result<(), Option<CloseReason>> {
+        let drained = self.draining;
+        tokio::select! {
+            message = stream.next(), if drained.is_none() => {
+                self.pinged = false;
+                self.app.auth.token_uses.note(&self.user, self.connection.token_hash);
+                idle.as_mut().reset(Instant::now() + PING_AFTER);
+                if let Some(frame) = self.parse(message)? {
+                    self.on_frame(frame)?;
+                }
+            }
+            Some(reply) = self.replies.recv() => self.on_reply(reply),
+            Some(event) = self.events.recv() => self.on_event(event),
+            () = next_replay(&mut self.replays) => {}
+            () = self.team_updates.as_mut() => {}
+            (terms, changes) = self.new_terms.as_mut() => {
+                self.user.terms = terms.ok_or(Some(CloseReason::Unauthenticated))?;
+                self.new_terms = terms::next(&self.app, self.user.id, self.connection.token_hash, changes);
+            }
+            watchable = self.presence.watchable() => self.on_watchable(watchable),
+            () = idle.as_mut(), if drained.is_none() => {
+                if self.pinged {
+                    return Err(Some(CloseReason::Idle));
+                }
+                self.pinged = true;
+                self.connection.outbox.ping();
+                idle.as_mut().reset(Instant::now() + (IDLE_TIMEOUT - PING_AFTER));
+            }
+            () = until(drained) => return Err(Some(CloseReason::Drain)),
+        }
+        self.start_replays();
+        Ok(())
+    }
+
+    pub(super) fn send(&self, frame: &ServerFrame) {
+        self.connection.outbox.push(frame);
+    }
+
+    fn hello(&self) -> ServerFrame {
+        let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
+        let view = self.app.replicas.cluster.view();
+        ServerFrame::Hello {
+            v: VERSION,
+            minor: MINOR_VERSION,
+            cluster: view.cluster_id.clone(),
+            restore_generation: view.restore_generation,
+            gateway: self.app.options.name.clone(),
+            heartbeat_ms: u32::try_from(HEARTBEAT.as_millis()).unwrap_or(u32::MAX),
+            max_frame: count(FRAME_BYTES_MAX),
+            max_message: count(MESSAGE_BYTES_MAX),
+            max_inflight: count(IN_FLIGHT_MAX),
+            head_slot: self.app.hub.position_or_zero(),
+            trace_ppm: ops::traces::page_ppm(),
+            max_file: u64::from(self.app.options.file_mib) << 20,
+        }
+    }
+
+    async fn wait_for_start(
+        &mut self,
+        stream: &mut Incoming,
+    ) -> Result<ClientFrame, Option<CloseReason>> {
+        let stopping = self.app.stopping.clone();
+        loop {
+            let message = tokio::select! {
+                message = stream.next() => message,
+                () = stopping.cancelled() => return Err(Some(CloseReason::Drain)),
+            };
+            match self.parse(message)? {
+                Some(start @ ClientFrame::Start { .. }) => return Ok(start),
+                Some(ClientFrame::Ping { n }) => self.pong(n),
+                Some(_) => {
+                    return Err(Some(START_COMES_FIRST));
+                }
+                None => {}
+            }
+        }
+    }
+
+    /// Parses what arrived on the socket. `Ok(None)`: nothing to handle, but the socket stays open.
+    pub(super) fn parse(
+        &mut self,
+        message: Option<Result<Message, axum::Error>>,
+    ) -> Result<Option<ClientFrame>, Option<CloseReason>> {
+        let (rate, bucket) = &mut self.frame_limit;
+        // Checked before parsing, which is the expensive part of a flood.
+        if matches!(message, Some(Ok(_))) && bucket.take(*rate, Instant::now()).is_err() {
+            METRICS.rejected(Rejection::Frames);
+            overload::limit_reached("frames_per_second");
+            return Err(Some(CloseReason::TooManyFrames));
+        }
+        let text = match message {
+            Some(Ok(Message::Text(text))) => text,
+            Some(Ok(Message::Binary(_))) => {
+                let message = "binary frames are not supported; send JSON as text";
+                return self.malformed(None, message.to_owned());
+            }
+            Some(Ok(Message::Ping(_) | Message::Pong(_))) => return Ok(None),
+            Some(Ok(Message::Close(_))) | None => return Err(None),
+            Some(Err(error)) if error.to_string().contains("too long") => {
+                return Err(Some(FRAME_TOO_LARGE));
+            }
+            Some(Err(error)) => {
+                tracing::debug!(user = %self.user.id, %error, "a socket failed");
+                return Err(None);
+            }
+        };
+        if text.len() > FRAME_BYTES_MAX {
+            return Err(Some(FRAME_TOO_LARGE));
+        }
+        match serde_json::from_str(&text) {
+            Ok(frame) => Ok(Some(frame)),
+            Err(error) => {
+                let reference = serde_json::from_str::<WithCid>(&text).ok();
+                let message = format!("not a valid frame: {error}");
+                self.malformed(reference.map(|with| with.cid), message)
+            }
+        }
+    }
+
+    fn malformed(
+        &mut self,
+        reference: Option<Cid>,
+        message: String,
+    ) -> Result<Option<ClientFrame>, Option<CloseReason>> {
+        self.malformed += 1;
+        self.send(&Error::bad_request(message).frame(reference));
+        if self.malformed >= MALFORMED_MAX {
+            Err(Some(CloseReason::TooManyErrors))
+        } else {
+            Ok(None)
+        }
+    }
+
+    fn on_frame(&mut self, frame: ClientFrame) -> Result<(), Option<CloseReason>> {
+        if terms::is_activity(&frame) {
+            self.app
+                .auth
+                .token_uses
+                .note_activity(&self.user, self.connection.token_hash);
+        }
+        match frame {
+            ClientFrame::Ping { n } => self.pong(n),
+            ClientFrame::Resume { rooms } => self.resume(&rooms),
+            ClientFrame::Focus { room } => self.connection.set_focus(room),
+            ClientFrame::Slots { on } => self.on_slots(on),
+            ClientFrame::Start { .. } => {
+                self.malformed(None, "start: already received".to_owned())?;
+            }
+            frame @ (ClientFrame::Typing { .. }
+            | ClientFrame::Away { .. }
+            | ClientFrame::Watch { .. }
+            | ClientFrame::WatchChanges { .. }) => {
+                if let Err(error) = self.on_presence_frame(frame) {
+                    self.send(&error.frame(None));
+                }
+            }
+            request => match requests::from_frame(request) {
+                Some(Ok(request)) => {
+                    let cid = request.cid;
+                    if let Err(error) = self.request(request) {
+                        self.send(&error.frame(Some(cid)));
+                    }
+                }
+                Some(Err((cid, error))) => self.send(&error.frame(Some(cid))),
+                None => {}
+            },
+        }
+        Ok(())
+    }
+
+    pub(super) fn pong(&self, n: u64) {
+        self.send(&ServerFrame::Pong {
+            n,
+            head_slot: self.app.hub.position_or_zero(),
+        });
+    }
+
+    fn request(&mut self, request: requests::Request) -> Result<(), Error> {
+        if let Some(position) = self.waiting_position(&request) {
+            self.permit.count_request()?;
+            self.markers.push(request.cid);
+            self.app.replicas.router.markers.hold(Marker {
+                user: self.user.id,
+                cid: request.cid,
+                position,
+                body: request.body,
+                replies: self.reply_sender.clone(),
+            });
+            return Ok(());
+        }
+        if self.in_flight >= IN_FLIGHT_MAX {
+            let message = format!("too many requests in flight (limit {IN_FLIGHT_MAX})");
+            return Err(Error::rate_limited(message, 100));
+        }
+        self.permit.count_request()?;
+        let author = self.user.id;
+        self.app.replicas.router.submit(Submission {
+            key: (author, request.cid),
+            command: command(author, request.cid, request.body),
+            progress: request.progress,
+            replies: self.reply_sender.clone(),
+            trace: traces::submitted(request.traceparent.as_deref(), request.progress),
+        })?;
+        self.in_flight += 1;
+        Ok(())
+    }
+
+    fn on_reply(&mut self, reply: Reply) {
+        match reply {
+            Reply::Progress { cid, state, slot } => {
+                self.send(&ServerFrame::State { cid, state, slot });
+            }
+            Reply::Final { cid, result } => {
+                match self.markers.iter().position(|marker| *marker == cid) {
+                    Some(at) => _ = self.markers.swap_remove(at),
+                    None => self.in_flight = self.in_flight.saturating_sub(1),
+                }
+                self.send(&requests::reply(cid, result));
+            }
+        }
+    }
+
+    fn on_event(&mut self, event: SessionEvent) {
+        match event {
+            SessionEvent::Joined(user_seq, joined) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                let room = joined.id;
+                self.rooms.insert(room);
+                self.send_user_event(UserChange {
+                    joined: Some(*joined),
+                    ..UserChange::default()
+                });
+                self.refresh_watched(false);
+                self.queue_replay(room, ReplayFrom::Nothing);
+            }
+            SessionEvent::Left(user_seq, room) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.rooms.remove(&room);
+                self.cancel_replay(room);
+                self.refresh_watched(false);
+                self.app.hub.unsubscribe(&self.connection, room);
+                self.send_user_event(UserChange {
+                    left: Some(room),
+                    ..UserChange::default()
+                });
+            }
+            SessionEvent::Profile(user_seq) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.refresh_watched(true);
+                self.send_user_event(UserChange {
+                    profile: true,
+                    ..UserChange::default()
+                });
+            }
+            SessionEvent::Later(user_seq) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.send_user_event(UserChange {
+                    later: true,
+                    ..UserChange::default()
+                });
+            }
+            SessionEvent::Read(user_seq, marker) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.send_user_event(UserChange {
+                    read: Some(marker),
+                    ..UserChange::default()
+                });
+            }
+            SessionEvent::Thread(user_seq, thread) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.send_user_event(UserChange {
+                    thread: Some(thread),
+                    ..UserChange::default()
+                });
+            }
+            SessionEvent::Preferences(user_seq) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.send_user_event(UserChange {
+                    preferences: true,
+                    ..UserChange::default()
+                });
+            }
+            SessionEvent::Notifications(user_seq, settings) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.send_user_event(UserChange {
+                    notifications: Some(settings),
+                    ..UserChange::default()
+                });
+            }
+            // Included in `ready`.
+            SessionEvent::Joined(..)
+            | SessionEvent::Left(..)
+            | SessionEvent::Later(..)
+            | SessionEvent::Read(..)
+            | SessionEvent::Thread(..)
+            | SessionEvent::Preferences(..)
+            | SessionEvent::Notifications(..)
+            | SessionEvent::Profile(..) => {}
+            // The client has already resumed.
+            SessionEvent::Lags if !self.connection.outbox.is_lagging() => {}
+            SessionEvent::Lags => {
+                self.pending_replays.clear();
+                self.replays.clear();
+                let head = |room: &RoomId| (*room, self.app.hub.head(*room).unwrap_or(Seq(0)));
+                let rooms = RoomSeqs(self.rooms.iter().map(head).collect());
+                self.send(&ServerFrame::Lag { rooms });
+            }
+            SessionEvent::Drain(pause) => self.drain(pause),
+        }
+    }
+
+    fn send_user_event(&self, change: UserChange) {
+        self.send(&ServerFrame::UserEvent {
+            user_seq: self.user_seq,
+            joined: change.joined,
+            left: change.left,
+            read: change.read,
+            thread: change.thread,
+            preferences: change.preferences,
+            notifications: change.notifications,
+            profile: change.profile,
+            later: change.later,
+        });
+    }
+
+    fn drain(&mut self, pause: Duration) {
+        if self.draining.is_none() {
+            self.flush_markers();
+            let pause_ms = u32::try_from(pause.as_millis()).unwrap_or(u32::MAX);
+            let after_ms = pause_ms.max(rand::random_range(0..DRAIN_SPREAD_MS));
+            self.send(&ServerFrame::Bye {
+                reason: ByeReason::Drain,
+                after_ms,
+            });
+            self.draining = Some(Instant::now() + DRAIN_TIMEOUT);
+        }
+    }
+
+    // --- Replays ---
+
+    pub(super) fn queue_replay(&mut self, room: RoomId, from: ReplayFrom) {
+        self.cancel_replay(room);
+        if self.connection.outbox.is_lagging() {
+            // `resume` will replay all rooms, including this one.
+            return;
+        }
+        // Most rooms of a reconnect need no read.
+        if let ReplayFrom::After(last) = from
+            && self.connection.outbox.is_half_empty()
+            && self.app.hub.go_live(&self.connection, room, last)
+        {
+            return;
+        }
+        self.pending_replays.push_back((room, from));
+        self.start_replays();
+    }
+
+    fn cancel_replay(&mut self, room: RoomId) {
+        self.pending_replays.retain(|(other, _)| *other != room);
+        self.replays.retain(|replay| replay.room != room);
+    }
+
+    fn start_replays(&mut self) {
+        while self.replays.len() < REPLAYS_MAX
+            && let Some((room, from)) = self.pending_replays.pop_front()
+        {
+            let (app, connection) = (Arc::clone(&self.app), Arc::clone(&self.connection));
+            let work = Box::pin(replay(app, connection, room, from));
+            self.replays.push(Replay { room, work });
+        }
+    }
+}
+
+#[derive(serde::Deserialize)]
+struct WithCid {
+    cid: Cid,
+}
+
+/// Waits until one of the replays ends, and removes it.
+async fn next_replay(replays: &mut Vec<Replay>) {
+    poll_fn(|context| {
+        let mut all = replays.iter_mut();
+        match all.position(|replay| replay.work.as_mut().poll(context).is_ready()) {
+            Some(ended) => {
+                replays.remove(ended);
+                Poll::Ready(())
+            }
+            None => Poll::Pending,
+        }
+    })
+    .await;
+}
+
+async fn until(deadline: Option<Instant>) {
+    match deadline {
+        Some(deadline) => sleep_until(deadline).await,
+        None => std::future::pending().await,
+    }
+}
+
+/// What a user event changes. Each event sets one field.
+#[derive(Default)]
+struct UserChange {
+    joined: Option<Joined>,
+    left: Option<RoomId>,
+    read: Option<ReadMarker>,
+    thread: Option<frames::ThreadState>,
+    preferences: bool,
+    notifications: Option<NotificationSettings>,
+    profile: bool,
+    later: bool,
+}

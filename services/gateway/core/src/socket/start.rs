@@ -1,0 +1,320 @@
+//! How a session starts, and how it resumes after `lag`.
+//!
+//! No event may be lost between the state that a replica returns and the events that the hub sends.
+//! Therefore, in this order:
+//!
+//! 1. The connection subscribes to the user's events, and the session is checked again.
+//! 2. A replica returns the user's rooms.
+//! 3. The connection subscribes to these rooms, unless a user event arrived since step 2, which may
+//!    have changed them. From here on, the hub has everything that happens in them.
+//! 4. The heads of the rooms are read again if one of them had an event between steps 2 and 3.
+//! 5. Each room is replayed up to the events that the hub has.
+
+use std::collections::HashMap;
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+
+use axum::extract::ws::Message;
+use futures_util::StreamExt as _;
+use proto::v1::GetUserStateRequest;
+use tokio::time::{Instant, sleep, timeout_at};
+
+use crate::convert::{UserState, user_state};
+use crate::errors::Error;
+use crate::limits::overload::{LAZY_START_WAIT, START_WAIT};
+use crate::limits::shares::Permit;
+use crate::limits::{CATCH_UP_TIMEOUT, OVERLOADED_BACKOFF};
+use crate::telemetry::overload::Queue;
+use frames::ids::{RoomId, Seq, Slot};
+use frames::{ClientFrame, Joined, Me, RoomSeqs, ServerFrame};
+
+use super::replay::ReplayFrom;
+use super::session::{Incoming, START_COMES_FIRST, Session};
+use super::{CloseReason, team_updates};
+
+const AHEAD_OF_ROOM: CloseReason =
+    CloseReason::BadRequest("bad_request: seq above the head of its room");
+
+impl Session {
+    /// Handles everything between `start` and `ready`, and queues the replays.
+    pub(super) async fn start(
+        &mut self,
+        start: ClientFrame,
+        incoming: &mut Incoming,
+    ) -> Result<(), Option<CloseReason>> {
+        let ClientFrame::Start {
+            user_seq,
+            min_slot,
+            rooms,
+            focus,
+            changes,
+            changes_since,
+            lazy,
+        } = start
+        else {
+            return Err(Some(START_COMES_FIRST));
+        };
+        if lazy {
+            self.connection.set_focus(focus);
+        }
+        if !self.app.hub.wait_for(min_slot, CATCH_UP_TIMEOUT).await {
+            return Err(Some(self.behind(&Error::behind())));
+        }
+        self.app.replicas.router.markers.settle(self.user.id).await;
+        let turn = self
+            .wait_for_turn(incoming, lazy, rooms.0.is_empty())
+            .await?;
+        // Subscribed before anything is read, so that no change falls between the two.
+        let updates = changes.then(|| self.app.team.subscribe());
+        let at = self
+            .app
+            .hub
+            .subscribe_user(&self.connection)
+            .ok_or(CloseReason::Behind)?;
+        self.check_session(at).await?;
+        let known = rooms.0.iter().filter(|_| lazy);
+        let request = GetUserStateRequest {
+            user: self.user.id.0,
+            with_last_ms: lazy,
+            known_useq: user_seq.0,
+            known_heads: known.map(|(room, seq)| (room.0, seq.0)).collect(),
+            ..Default::default()
+        };
+        let state = self.read_state(&request, min_slot.max(at)).await?;
+        // A start that has to wait must not block the queue.
+        let _turn = (!is_ahead(&state.rooms, &rooms)).then_some(turn);
+        let state = self.wait_for_rooms(&request, state, &rooms).await?;
+        let (mut state, subscribed_at) = self.subscribe(&request, state).await?;
+        if state.applied < subscribed_at {
+            update_rooms(&mut state, self.read_state(&request, subscribed_at).await?);
+        }
+        let heads = heads(&state, &rooms);
+        self.app
+            .hub
+            .learn_heads(heads.iter().copied(), state.applied);
+        self.rooms = heads.iter().map(|(room, _)| *room).collect();
+        self.user_seq = state.user_seq;
+        self.user = Me {
+            scope: self.user.scope,
+            until_ms: self.user.until_ms,
+            terms: self.user.terms,
+            ..state.user
+        };
+        let missed = match changes_since.filter(|_| changes) {
+            Some(slot) => Some(self.app.team.missed(&self.app.replicas.reads, slot).await),
+            None => None,
+        };
+        self.send(&ServerFrame::Ready {
+            user: self.user.clone(),
+            user_seq: self.user_seq,
+            rooms: state.rooms,
+            unchanged: state.unchanged,
+            team: state.team,
+        });
+        self.send_cluster();
+        if let Some(updates) = updates {
+            let (app, connection) = (Arc::clone(&self.app), Arc::clone(&self.connection));
+            let forward = team_updates::forward(app, connection, missed, updates, self.user.role);
+            self.team_updates = Box::pin(forward);
+        }
+        for (room, from) in first_replays(&heads, &rooms, focus, lazy) {
+            self.queue_replay(room, from);
+        }
+        Ok(())
+    }
+
+    /// Answers pings while the start is queued, and leaves the queue if the client hangs up.
+    async fn wait_for_turn(
+        &mut self,
+        incoming: &mut Incoming,
+        lazy: bool,
+        is_first: bool,
+    ) -> Result<[Permit; 2], Option<CloseReason>> {
+        let app = Arc::clone(&self.app);
+        let deadline = self.arrived + if lazy { LAZY_START_WAIT } else { START_WAIT };
+        let user = self.user.id;
+        let mut turn = pin!(async {
+            // Only a lazy reconnect loads no lists over HTTP.
+            let _paced = if lazy && !is_first {
+                None
+            } else {
+                let paced = timeout_at(deadline, app.scheduler.reads.pace_start()).await;
+                paced.map_err(|_| Error::queue_full(Queue::Starts))?
+            };
+            app.admission.start(user, deadline).await
+        });
+        loop {
+            tokio::select! {
+                biased;
+                () = app.stopping.cancelled() => return Err(Some(CloseReason::Drain)),
+                turn = &mut turn => return turn.map_err(|error| Some(self.behind(&error))),
+                message = next_ping_or_close(incoming) => {
+                    if let Some(ClientFrame::Ping { n }) = self.parse(message)? {
+                        self.pong(n);
+                    }
+                }
+            }
+        }
+    }
+
+    /// Checks that the session still exists. It did at the upgrade, but may have ended before the
+    /// connection subscribed at `position`. If it ends later, the hub closes the socket.
+    async fn check_session(&mut self, position: Slot) -> Result<(), CloseReason> {
+        let (auth, token_hash) = (&self.app.auth, self.connection.token_hash);
+        // The hub removes an ended session from the cache under the lock that the subscription took.
+        if auth.sessions.get(&token_hash).is_some() {
+            return Ok(());
+        }
+        let found = auth.find_session(token_hash, position).await;
+        let found = found.map_err(|error| self.behind(&error))?;
+        found.map(drop).ok_or(CloseReason::Unauthenticated)
+    }
+
+    async fn read_state(
+        &mut self,
+        request: &GetUserStateRequest,
+        min_slot: Slot,
+    ) -> Result<UserState, CloseReason> {
+        let reads = &self.app.replicas.reads;
+        let state = reads.query_at(min_slot, request.clone()).await;
+        state
+            .map(user_state)
+            .map_err(|status| self.behind(&status.into()))
+    }
+
+    /// Tells the client why it has to try again, maybe at another gateway.
+    fn behind(&self, error: &Error) -> CloseReason {
+        self.send(&error.frame(None));
+        CloseReason::Behind
+    }
+
+    /// Subscribes to the rooms. If a user event arrived meanwhile, it reads them again.
+    async fn subscribe(
+        &mut self,
+        request: &GetUserStateRequest,
+        mut state: UserState,
+    ) -> Result<(UserState, Slot), CloseReason> {
+        loop {
+            let rooms = state.rooms.iter().map(|room| room.id);
+            let rooms = rooms.chain(state.unchanged.iter().copied());
+            match self
+                .app
+                .hub
+                .subscribe_rooms(&self.connection, state.user_seq, rooms)
+            {
+                Ok(subscribed_at) => return Ok((state, subscribed_at)),
+                Err(position) => state = self.read_state(request, position).await?,
+            }
+        }
+    }
+
+    /// Waits if the client has seen more events than the rooms contain. Either this replica is
+    /// behind and the client's `min_slot` was too low, which passes, or the client comes from
+    /// another cluster.
+    async fn wait_for_rooms(
+        &mut self,
+        request: &GetUserStateRequest,
+        mut state: UserState,
+        last: &RoomSeqs,
+    ) -> Result<UserState, CloseReason> {
+        let deadline = Instant::now() + CATCH_UP_TIMEOUT;
+        while is_ahead(&state.rooms, last) {
+            if Instant::now() >= deadline {
+                return Err(AHEAD_OF_ROOM);
+            }
+            sleep(OVERLOADED_BACKOFF).await;
+            state = self.read_state(request, state.applied).await?;
+        }
+        Ok(state)
+    }
+
+    /// Replays all rooms after `lag`, otherwise those that the client names. A `seq` above the
+    /// hub's head is valid here, since the client may have loaded newer events by HTTP.
+    pub(super) fn resume(&mut self, last: &RoomSeqs) {
+        let lagged = self.connection.outbox.is_lagging();
+        let rooms: Vec<RoomId> = self
+            .rooms
+            .iter()
+            .copied()
+            .filter(|room| lagged || last.0.contains_key(room))
+            .collect();
+        // All rooms must stop sending live events before the queue accepts events again: otherwise
+        // one could get in before the replay.
+        for room in &rooms {
+            self.app.hub.subscribe(&self.connection, *room);
+        }
+        self.connection.outbox.resume();
+        for room in rooms {
+            self.queue_replay(room, replay_from(room, last));
+        }
+    }
+}
+
+/// Never returns if another frame comes first. That one is handled after `ready`.
+async fn next_ping_or_close(incoming: &mut Incoming) -> Option<Result<Message, axum::Error>> {
+    if let Some(Ok(Message::Text(text))) = Pin::new(&mut *incoming).peek().await
+        && !matches!(serde_json::from_str(text), Ok(ClientFrame::Ping { .. }))
+    {
+        return std::future::pending().await;
+    }
+    incoming.next().await
+}
+
+/// Updates each room from a newer read. Joins and departures since the first read follow `ready` as user events.
+fn update_rooms(state: &mut UserState, newer: UserState) {
+    let mut updated: HashMap<RoomId, Joined> = newer
+        .rooms
+        .into_iter()
+        .map(|room| (room.id, room))
+        .collect();
+    for room in &mut state.rooms {
+        if let Some(newer) = updated.remove(&room.id) {
+            *room = newer;
+        }
+    }
+    for id in std::mem::take(&mut state.unchanged) {
+        match updated.remove(&id) {
+            Some(newer) => state.rooms.push(newer),
+            None => state.unchanged.push(id),
+        }
+    }
+    state.rooms.sort_by_key(|room| (room.system, room.id));
+    state.applied = newer.applied;
+}
+
+/// The latest `seq` of each of the user's rooms, including the unchanged ones.
+fn heads(state: &UserState, last: &RoomSeqs) -> Vec<(RoomId, Seq)> {
+    let changed = state.rooms.iter().map(|room| (room.id, room.head));
+    let known = |room: &RoomId| Some((*room, *last.0.get(room)?));
+    changed
+        .chain(state.unchanged.iter().filter_map(known))
+        .collect()
+}
+
+/// The room on the screen comes first, then those that the client knows, then the others.
+fn first_replays(
+    heads: &[(RoomId, Seq)],
+    last: &RoomSeqs,
+    focus: Option<RoomId>,
+    lazy: bool,
+) -> Vec<(RoomId, ReplayFrom)> {
+    let replay = |&(room, head): &(RoomId, Seq)| match replay_from(room, last) {
+        ReplayFrom::Nothing if lazy && Some(room) != focus => (room, ReplayFrom::Head(head)),
+        from => (room, from),
+    };
+    let mut replays: Vec<_> = heads.iter().map(replay).collect();
+    replays.sort_by_key(|(room, _)| (Some(*room) != focus, !last.0.contains_key(room)));
+    replays
+}
+
+fn replay_from(room: RoomId, last: &RoomSeqs) -> ReplayFrom {
+    last.0
+        .get(&room)
+        .map_or(ReplayFrom::Nothing, |seq| ReplayFrom::After(*seq))
+}
+
+fn is_ahead(rooms: &[Joined], last: &RoomSeqs) -> bool {
+    rooms
+        .iter()
+        .any(|room| last.0.get(&room.id).is_some_and(|seq| *seq > room.head))
+}

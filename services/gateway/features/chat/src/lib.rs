@@ -1,0 +1,93 @@
+//! The HTTP API of the chat itself: rooms, messages, files, search, reminders and team administration.
+
+mod activity;
+mod audit;
+mod cluster;
+mod files;
+mod jobs;
+mod later;
+mod pictures;
+pub mod reminders;
+pub mod retention;
+mod rooms;
+mod search;
+mod selection;
+mod storage;
+mod team;
+mod tokens;
+pub mod tus;
+
+use axum::extract::FromRef;
+
+use crate::team::people::PeopleCache;
+use gateway_core::auth::Auth;
+use gateway_core::routes::Routes;
+use gateway_core::state::SharedState;
+use gateway_shared::files::Files;
+use gateway_shared::outgoing::Senders;
+
+/// The state of the routes. Clones share everything.
+#[derive(Clone, Debug)]
+pub struct Chat {
+    auth: Auth,
+    files: Files,
+    senders: Senders,
+    people: PeopleCache,
+}
+
+impl Chat {
+    pub fn new(auth: &Auth, files: &Files, senders: &Senders) -> Self {
+        Self {
+            auth: auth.clone(),
+            files: files.clone(),
+            senders: senders.clone(),
+            people: PeopleCache::default(),
+        }
+    }
+}
+
+pub fn routes() -> Routes<Chat> {
+    Routes::default()
+        .merge(activity::routes())
+        .merge(audit::routes())
+        .merge(cluster::routes())
+        .merge(storage::routes())
+        .merge(jobs::routes())
+        .merge(later::routes())
+        .merge(pictures::routes())
+        .merge(reminders::routes())
+        .merge(retention::routes())
+        .merge(rooms::routes())
+        .merge(search::routes())
+        .merge(team::routes())
+        .merge(tokens::routes())
+}
+
+/// The routes that carry the content of files.
+pub fn file_routes() -> Routes<Chat> {
+    files::routes().merge(pictures::upload_routes())
+}
+
+impl SharedState for Chat {
+    fn auth(&self) -> &Auth {
+        &self.auth
+    }
+}
+
+impl FromRef<Chat> for Files {
+    fn from_ref(state: &Chat) -> Self {
+        state.files.clone()
+    }
+}
+
+impl FromRef<Chat> for Senders {
+    fn from_ref(state: &Chat) -> Self {
+        state.senders.clone()
+    }
+}
+
+impl FromRef<Chat> for PeopleCache {
+    fn from_ref(state: &Chat) -> Self {
+        state.people.clone()
+    }
+}

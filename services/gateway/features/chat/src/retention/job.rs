@@ -1,0 +1,73 @@
+//! Submits the steps that delete what is past its time. The state machine decides what that is.
+
+use ops::clock::now_ms;
+use proto::v1::command::Body;
+use proto::v1::{ExpireMessages, GetRetentionRequest, GetRetentionResponse, JobKind, outcome};
+use tokio::time::sleep;
+
+use frames::ids::UserId;
+use gateway_core::errors::Error;
+use gateway_core::jobs::{Attempt, Found, Kind, Pace, Subscriber};
+use gateway_core::limits::{
+    REMINDER_PACE, RETENTION_CLOCK_PAUSE, RETENTION_INTERVAL, RETENTION_ROOMS_MAX,
+    RETENTION_STEP_PAUSE,
+};
+use gateway_core::replicas::Replicas;
+
+pub struct RetentionJob(pub Replicas);
+
+impl RetentionJob {
+    async fn due(&self) -> Result<GetRetentionResponse, Error> {
+        // During an upgrade no replica may know this query, and asking the leader logs no warning.
+        let request = GetRetentionRequest {
+            now_ms: now_ms(),
+            ..GetRetentionRequest::default()
+        };
+        self.0
+            .reads
+            .query_leader(request)
+            .await?
+            .ok_or_else(Error::behind)
+    }
+}
+
+/// The state machine announces each change of a rule, each erasure and each import under a rule.
+impl Subscriber for RetentionJob {}
+
+impl Kind for RetentionJob {
+    type Key = ();
+
+    const KIND: JobKind = JobKind::Retention;
+    const PACE: Pace = REMINDER_PACE;
+
+    async fn find(&self, _: bool) -> Result<Found<()>, Error> {
+        let due = self.due().await?;
+        Ok(Found {
+            due: Vec::from_iter(due.due_rooms.first().map(drop)),
+            next_ms: due
+                .is_on
+                .then(|| now_ms() + RETENTION_INTERVAL.as_millis() as u64),
+            ..Found::default()
+        })
+    }
+
+    async fn attempt(&self, (): &()) -> Result<Attempt, Error> {
+        let mut attempt = Attempt::Idle;
+        for room in self
+            .due()
+            .await?
+            .due_rooms
+            .into_iter()
+            .take(RETENTION_ROOMS_MAX)
+        {
+            let step = Body::ExpireMessages(ExpireMessages { room });
+            attempt = match (self.0.submit_once(UserId(0), step).await?, attempt) {
+                (outcome::Result::RoomChanged(_), _) | (_, Attempt::Done(_)) => Attempt::Done(None),
+                // Nothing was due by the leader's clock.
+                _ => Attempt::Wait(RETENTION_CLOCK_PAUSE),
+            };
+            sleep(RETENTION_STEP_PAUSE).await;
+        }
+        Ok(attempt)
+    }
+}

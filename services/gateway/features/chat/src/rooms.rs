@@ -1,0 +1,250 @@
+//! Rooms, their members and their history.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use proto::v1::list_messages_request::Which;
+use proto::v1::{ListMembersRequest, ListMessagesRequest, ListRoomsRequest, outcome};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use crate::Chat;
+use crate::selection::ListQuery;
+use frames::ids::{MsgNo, RoomId, Seq, Slot};
+use frames::{
+    EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomsAnswer, UnreadAnswer,
+};
+use gateway_core::auth::{Auth, Identity};
+use gateway_core::convert;
+use gateway_core::describe::Describe as _;
+use gateway_core::errors::Error;
+use gateway_core::extract::{Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id};
+use gateway_core::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
+use gateway_core::replicas::Replicas;
+use gateway_core::replicas::reads::Page;
+use gateway_core::replicas::router::accepted;
+use gateway_core::routes::{Created, Routes, api_routes};
+use gateway_core::validate::post_command;
+use gateway_shared::rooms::room_id;
+
+pub(crate) fn routes() -> Routes<Chat> {
+    api_routes! {
+        tag "rooms";
+        get "/api/v1/rooms" => list, "getRooms", "List the rooms you are in or can join";
+        get "/api/v1/rooms/{room}/events" => events, "getRoomEvents",
+            "Get a page of a room's history",
+            |op| op.fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/members" => members, "getRoomMembers", "List a room's members",
+            |op| op.fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/pins" => pins, "getRoomPins", "List a room's pinned messages",
+            |op| op.without(&["before", "after"]).fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/files" => files,
+            "getRoomFiles", "List a room's messages with attachments, newest first",
+            |op| op.without(&["after"]).fails(&[NotMember]);
+        post "/api/v1/rooms/{room}/messages" => post, "postMessage", "Post a message",
+            |op| op.fails(&[NotMember, RoomArchived]);
+        get "/api/v1/rooms/{room}/messages/{seq}/replies" => replies,
+            "getRoomMessageReplies", "List the replies to a message",
+            |op| op.without(&["before"]).fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/messages/{seq}/versions" => versions,
+            "getRoomMessageVersions", "Get a message's edit history",
+            |op| op.without(&["before"]).fails(&[NotMember]);
+        get "/api/v1/unread" => unread,
+            "getUnread", "List your rooms with their unread counts",
+            |op| op.without(&["before", "after", "limit"]);
+    }
+}
+
+/// The query parameters that select a page.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct PageQuery {
+    /// Returns the newest entries before this `seq`.
+    before: Option<Seq>,
+    /// Returns the oldest entries after this `seq`. Cannot be combined with `before`.
+    after: Option<Seq>,
+    limit: Limit<HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX>,
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
+    min_slot: Slot,
+}
+
+async fn list(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(query): Params<ListQuery>,
+) -> Result<Json<RoomsAnswer>, Error> {
+    let request = ListRoomsRequest {
+        user: caller.user.id.0,
+        selection: query.selection()?,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    Ok(Json(RoomsAnswer {
+        rooms: found.rooms.into_iter().map(convert::summary).collect(),
+        has_more: found.has_more,
+    }))
+}
+
+async fn members(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Path(room): Path<String>,
+    Params(query): Params<ListQuery>,
+) -> Result<Json<MembersAnswer>, Error> {
+    let request = ListMembersRequest {
+        user: caller.user.id.0,
+        room: room_id(&room)?.0,
+        selection: query.selection()?,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    let members = found.members.into_iter();
+    let members = members
+        .map(|one| convert::person(one.user, one.name))
+        .collect();
+    Ok(Json(MembersAnswer {
+        members,
+        has_more: found.has_more,
+    }))
+}
+
+async fn events(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Path(room): Path<String>,
+    Params(query): Params<PageQuery>,
+) -> Result<Json<EventsAnswer>, Error> {
+    let room = room_id(&room)?;
+    let page = match (query.before, query.after) {
+        (Some(_), Some(_)) => {
+            return Err(Error::bad_request("use either before or after, not both"));
+        }
+        (None, Some(after)) => Page::After(after),
+        (Some(before), None) => Page::Before(before),
+        (None, None) => Page::Before(Seq::END),
+    };
+    let limit = query.limit.get()?;
+    let reads = &replicas.reads;
+    Ok(Json(
+        reads
+            .history(caller.user.id, room, page, limit, query.min_slot)
+            .await?,
+    ))
+}
+
+async fn pins(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Path(room): Path<String>,
+    Params(query): Params<PageQuery>,
+) -> Result<Json<MessagesAnswer>, Error> {
+    let room = room_id(&room)?;
+    related(&replicas, &caller, room, Which::Pinned(true), &query).await
+}
+
+async fn files(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Path(room): Path<String>,
+    Params(query): Params<PageQuery>,
+) -> Result<Json<MessagesAnswer>, Error> {
+    let room = room_id(&room)?;
+    related(&replicas, &caller, room, Which::WithFiles(true), &query).await
+}
+
+/// What the frame `send` does, with one request.
+async fn post(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path(room): Path<String>,
+    JsonBody(message): JsonBody<NewMessage>,
+) -> Result<Created<Posted>, Error> {
+    let room = room_id(&room)?;
+    auth.user_limiter.count_request(caller.user.id)?;
+    let cid = message.cid;
+    let body = post_command(
+        room,
+        message.body,
+        message.reply_to,
+        message.also_in_room,
+        &message.files,
+    )?;
+    let outcome = replicas.router.execute(caller.user.id, cid, body).await?;
+    let (slot, dup) = (Slot(outcome.slot), outcome.duplicate);
+    match accepted(outcome)? {
+        outcome::Result::MessagePosted(posted) => {
+            let posted = Posted {
+                seq: Seq(posted.seq),
+                msg_no: MsgNo(posted.msg_no),
+                slot,
+                ts: posted.timestamp_ms,
+                dup,
+            };
+            Ok(Created(posted))
+        }
+        _ => Err(Error::reused_cid()),
+    }
+}
+
+async fn replies(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Path((room, seq)): Path<(String, String)>,
+    Params(query): Params<PageQuery>,
+) -> Result<Json<MessagesAnswer>, Error> {
+    let room = room_id(&room)?;
+    let which = Which::RepliesTo(path_id(&seq, "message")?);
+    replicas.router.markers.settle(caller.user.id).await;
+    related(&replicas, &caller, room, which, &query).await
+}
+
+async fn versions(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Path((room, seq)): Path<(String, String)>,
+    Params(query): Params<PageQuery>,
+) -> Result<Json<MessagesAnswer>, Error> {
+    let room = room_id(&room)?;
+    let which = Which::VersionsOf(path_id(&seq, "message")?);
+    related(&replicas, &caller, room, which, &query).await
+}
+
+async fn unread(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(query): Params<PageQuery>,
+) -> Result<Json<UnreadAnswer>, Error> {
+    replicas.router.markers.settle(caller.user.id).await;
+    let state = replicas
+        .reads
+        .user_state(caller.user.id, query.min_slot)
+        .await?;
+    Ok(Json(UnreadAnswer { rooms: state.rooms }))
+}
+
+async fn related(
+    replicas: &Replicas,
+    caller: &Identity,
+    room: RoomId,
+    which: Which,
+    query: &PageQuery,
+) -> Result<Json<MessagesAnswer>, Error> {
+    let before = match (&which, query.before) {
+        (Which::WithFiles(_), before) => before.unwrap_or(Seq::END).0,
+        (_, None) => 0,
+        (_, Some(_)) => return Err(Error::bad_request("before: not supported here")),
+    };
+    let request = ListMessagesRequest {
+        user: caller.user.id.0,
+        room: room.0,
+        which: Some(which),
+        before,
+        after: query.after.unwrap_or_default().0,
+        limit: query.limit.get()?,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    Ok(Json(convert::messages(found)?))
+}

@@ -1,0 +1,61 @@
+//! Full-text search.
+
+use axum::Json;
+use axum::extract::State;
+use proto::v1::SearchRequest;
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use crate::Chat;
+use frames::SearchAnswer;
+use frames::ids::{Slot, number};
+use gateway_core::convert;
+use gateway_core::describe::Describe as _;
+use gateway_core::errors::Error;
+use gateway_core::extract::{Caller, Limit, Params, READ};
+use gateway_core::limits::{SEARCH_CHARS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
+use gateway_core::replicas::Replicas;
+use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::search::request;
+
+pub(crate) fn routes() -> Routes<Chat> {
+    api_routes! {
+        tag "rooms";
+        get "/api/v1/search" => search, "search", "Search messages", |op| op.fails(&[TooLarge]);
+    }
+}
+
+/// The query parameters of a search.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct SearchParams {
+    /// Words, "phrases" and filters such as `from:ann`.
+    #[schemars(length(min = 1, max = SEARCH_CHARS_MAX))]
+    q: String,
+    /// The time zone for `before:`, `after:` and `on:`, such as `Europe/Berlin`. Defaults to UTC.
+    #[serde(default)]
+    time_zone: String,
+    /// The `next` value from the previous page.
+    #[serde(default, deserialize_with = "number")]
+    cursor: u64,
+    #[serde(default)]
+    limit: Limit<SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX>,
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
+    #[serde(default)]
+    min_slot: Slot,
+}
+
+async fn search(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(params): Params<SearchParams>,
+) -> Result<Json<SearchAnswer>, Error> {
+    let request = SearchRequest {
+        cursor: params.cursor,
+        limit: params.limit.get()?,
+        ..request(caller.user.id, &params.q, &params.time_zone)?
+    };
+    let found = replicas.reads.query_at(params.min_slot, request).await?;
+    Ok(Json(convert::search(found)))
+}

@@ -1,0 +1,136 @@
+//! The routes for invitations: admins manage them, and a visitor checks one before signing up.
+//!
+//! Must hold: a request with an end never creates an invitation without one, whichever release the
+//! gateway and the leader run. Released gateways refuse a request without `uses`, and released
+//! leaders refuse the command `CreateInvitationWithTerms`.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::response::NoContent;
+use proto::v1::{
+    self, CheckInvitationRequest, CheckInvitationResponse, CreateInvitationWithTerms,
+    ListInvitationsRequest, RevokeInvitation, command, outcome,
+};
+
+use crate::Chat;
+use frames::{
+    CheckInvitation, CreateInvitation, InvitationAnswer, InvitationCheck, InvitationsAnswer,
+};
+use gateway_core::auth::{Auth, secret_hash};
+use gateway_core::convert;
+use gateway_core::describe::Describe as _;
+use gateway_core::errors::Error;
+use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use gateway_core::proxies::ClientAddress;
+use gateway_core::replicas::Replicas;
+use gateway_core::routes::{Created, Routes, api_routes};
+
+pub(super) fn routes() -> Routes<Chat> {
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/invitations" => list, "getInvitations", "List valid invitations";
+        post "/api/v1/invitations" => create, "createInvitation", "Create an invitation",
+            |op| op.fails(&[NotFound, NotMember, RoomArchived]);
+        delete "/api/v1/invitations/{id}" => revoke, "deleteInvitation", "Revoke an invitation";
+        post "/api/v1/check-invitation" => check,
+            "checkInvitation", "Check whether an invitation is valid",
+            |op| op.fails(&[Behind]);
+    }
+}
+
+async fn list(
+    State(replicas): State<Replicas>,
+    Admin(admin): Admin,
+) -> Result<Json<InvitationsAnswer>, Error> {
+    let request = ListInvitationsRequest {
+        user: admin.user.id.0,
+        now_ms: ops::clock::now_ms(),
+        ..Default::default()
+    };
+    let answer = replicas.reads.query_as_admin(request).await?;
+    let invitations = answer.invitations.into_iter();
+    let invitations = invitations.map(convert::invitation).collect();
+    Ok(Json(InvitationsAnswer { invitations }))
+}
+
+async fn create(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    JsonBody(request): JsonBody<CreateInvitation>,
+) -> Result<Created<InvitationAnswer>, Error> {
+    let body = create_command(&request)?;
+    match replicas.submit(admin.user.id, request.cid, body).await? {
+        outcome::Result::InvitationCreated(created) => {
+            let id = created.invitation;
+            Ok(Created(InvitationAnswer { id }))
+        }
+        _ => Err(Error::reused_cid()),
+    }
+}
+
+/// The released command where it suffices, because the other one waits for the end of an upgrade.
+fn create_command(request: &CreateInvitation) -> Result<command::Body, Error> {
+    let secret_hash = secret_hash("invitation", &request.secret)?;
+    let invitation = |uses| v1::CreateInvitation {
+        secret_hash,
+        uses,
+        role: request.role.to_wire().into(),
+        room: request.room.map_or(0, |room| room.0),
+    };
+    match (request.uses, request.max_uses, request.until_ms) {
+        (Some(uses), None, 0) | (None, Some(uses @ 1..), 0) => {
+            Ok(command::Body::CreateInvitation(invitation(uses)))
+        }
+        (None, Some(uses), until_ms) => {
+            let invitation = Some(invitation(uses));
+            let terms = CreateInvitationWithTerms {
+                invitation,
+                until_ms,
+                ..Default::default()
+            };
+            Ok(command::Body::CreateInvitationWithTerms(terms))
+        }
+        (Some(_), None, _) => Err(Error::bad_request(
+            "until_ms: requires max_uses instead of uses",
+        )),
+        _ => Err(Error::bad_request("send either uses or max_uses")),
+    }
+}
+
+async fn revoke(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    Path(id): Path<String>,
+) -> Result<NoContent, Error> {
+    let invitation = path_id(&id, "invitation")?;
+    let body = command::Body::RevokeInvitation(RevokeInvitation { invitation });
+    replicas.submit_once(admin.user.id, body).await?;
+    Ok(NoContent)
+}
+
+/// It needs no session. The secret is in the body, because proxies log addresses.
+async fn check(
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    client: ClientAddress,
+    JsonBody(request): JsonBody<CheckInvitation>,
+) -> Result<Json<InvitationCheck>, Error> {
+    auth.rate_limiter.invitation_check_from(client)?;
+    // A link that a mail program has cut off is unknown, like any other wrong one.
+    let Ok(secret_hash) = secret_hash("invitation", &request.invitation) else {
+        return Ok(Json(CheckInvitationResponse::default().into()));
+    };
+    let request = CheckInvitationRequest {
+        secret_hash,
+        now_ms: ops::clock::now_ms(),
+    };
+    let reads = &auth.replicas.reads;
+    let mut found = reads.query(request.clone()).await?;
+    // A replica that lags does not know a new invitation yet.
+    if found.state() == v1::InvitationState::Unspecified {
+        found = reads.query_leader(request).await?.unwrap_or_default();
+    }
+    Ok(Json(found.into()))
+}

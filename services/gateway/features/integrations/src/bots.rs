@@ -1,0 +1,131 @@
+//! The accounts of bots, and what they get through Slack's Socket Mode.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::response::NoContent;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use ops::clock::now_ms;
+use proto::v1::{self, BotInfo, BotState, command};
+
+use crate::Integrations;
+use crate::programs::slash_commands;
+use frames::ErrorCode::NameTaken;
+use frames::{
+    AccountRole, BotEntry, BotEventKind, BotTrouble, BotsAnswer, CommandEntry, ConfigureBot,
+    CreateBot, PersonEntry, TokenAnswer,
+};
+use gateway_core::auth::tokens::parent_hash;
+use gateway_core::auth::{Auth, Token};
+use gateway_core::describe::Describe as _;
+use gateway_core::errors::Error;
+use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use gateway_core::limits::BOT_READS_MAX;
+use gateway_core::replicas::Replicas;
+use gateway_core::routes::{Created, Routes, api_routes};
+use gateway_core::validate;
+use gateway_shared::bots::{commands, list};
+
+pub(crate) fn routes() -> Routes<Integrations> {
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/bots" => bots, "getBots", "List active bots";
+        post "/api/v1/bots" => create, "createBot", "Create a bot and its access token",
+            |op| op.fails(&[NameTaken, ConfirmationNeeded]);
+        put "/api/v1/bots/{id}" => configure,
+            "configureBot", "Set a bot's slash commands and events",
+            |op| op.fails(&[NameTaken, NotFound]);
+    }
+}
+
+async fn bots(
+    State(replicas): State<Replicas>,
+    Admin(admin): Admin,
+) -> Result<Json<BotsAnswer>, Error> {
+    let people = replicas.reads.people(admin.user.id).await?;
+    let known = list(&replicas, admin.user.id).await?;
+    let is_bot = |person: &PersonEntry| person.role == AccountRole::Bot && person.active;
+    let bots = people.into_iter().filter(is_bot);
+    let bots = stream::iter(bots.map(|bot| with_token(&replicas, bot, &known)));
+    let bots: Vec<_> = bots.buffered(BOT_READS_MAX).try_collect().await?;
+    let bots = bots.into_iter().flatten().collect();
+    Ok(Json(BotsAnswer { bots }))
+}
+
+/// `None` for a webhook, which has an account, but no token, and for a bot whose token has ended.
+async fn with_token(
+    replicas: &Replicas,
+    bot: PersonEntry,
+    known: &[BotInfo],
+) -> Result<Option<BotEntry>, Error> {
+    let request = v1::ListSessionsRequest {
+        user: bot.id.0,
+        ..Default::default()
+    };
+    let sessions = replicas.reads.query(request).await?.sessions;
+    // A revoked token is deleted, but an expired one stays in the state.
+    let is_valid = |token: &&v1::SessionInfo| token.until_ms == 0 || token.until_ms > now_ms();
+    let info = known.iter().find(|info| info.bot == bot.id.0);
+    let state: BotState = info.and_then(|info| info.state.clone()).unwrap_or_default();
+    let without_events = state.without_events().filter_map(BotEventKind::from_wire);
+    let troubles = state.troubles.iter().filter_map(BotTrouble::from_wire);
+    Ok(sessions.iter().find(is_valid).map(|token| BotEntry {
+        id: bot.id,
+        name: bot.name,
+        created_ms: token.created_ms,
+        used_ms: token.used_ms,
+        socket_opened_ms: state.opened_ms,
+        commands: info.into_iter().flat_map(commands).collect(),
+        without_events: without_events.collect(),
+        unknown_methods: state.unknown_methods.clone(),
+        troubles: troubles.collect(),
+    }))
+}
+
+async fn create(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    JsonBody(request): JsonBody<CreateBot>,
+) -> Result<Created<TokenAnswer>, Error> {
+    validate::secret(&request.secret)?;
+    let token = Token::from_secret(request.cid, &request.secret);
+    auth.require_confirmed_if_protected(&admin).await?;
+    let body = command::Body::CreateBot(v1::CreateBot {
+        name: validate::person_name(&request.name)?.to_owned(),
+        token_hash: token.hash().to_vec(),
+        parent_hash: parent_hash(&admin),
+    });
+    replicas.submit(admin.user.id, request.cid, body).await?;
+    let token = token.into_text();
+    Ok(Created(TokenAnswer { token }))
+}
+
+async fn configure(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    Path(id): Path<String>,
+    JsonBody(mut request): JsonBody<ConfigureBot>,
+) -> Result<NoContent, Error> {
+    let command = |entry: CommandEntry| {
+        let name = slash_commands::name(&entry.name);
+        if slash_commands::is_built_in(&name) {
+            let message = format!("commands: /{name} is built in; choose another name");
+            return Err(Error::new(NameTaken, message));
+        }
+        let description = entry.description.trim().to_owned();
+        Ok(v1::BotCommand { name, description })
+    };
+    request.without_events.sort_unstable();
+    request.without_events.dedup();
+    let (commands, kinds) = (request.commands.into_iter(), request.without_events.iter());
+    let body = command::Body::ConfigureBot(v1::ConfigureBot {
+        bot: path_id(&id, "bot")?,
+        commands: commands.map(command).collect::<Result<_, _>>()?,
+        without_events: kinds.map(|kind| kind.to_wire().into()).collect(),
+        clear_reports: request.clear_reports,
+    });
+    replicas.submit_once(admin.user.id, body).await?;
+    Ok(NoContent)
+}

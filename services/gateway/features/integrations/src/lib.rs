@@ -1,0 +1,63 @@
+//! Other programs: those that post into the chat, and those that the chat calls.
+
+mod bots;
+#[cfg(any(test, fuzzing))]
+pub mod fuzzing;
+pub mod http;
+
+mod incoming;
+pub mod programs;
+
+use std::sync::Arc;
+
+use tokio::sync::Semaphore;
+
+use gateway_core::auth::Auth;
+use gateway_core::limits::SLASH_COMMANDS_RUNNING_MAX;
+use gateway_core::replicas::Replicas;
+use gateway_core::routes::Routes;
+use gateway_core::state::{Config, SharedState};
+use gateway_shared::bots::BotCommands;
+use gateway_shared::outgoing::Outgoing;
+
+/// The state of webhooks and slash commands. Clones share everything.
+#[derive(Clone, Debug)]
+pub struct Integrations {
+    replicas: Replicas,
+    config: Config,
+    auth: Auth,
+    /// `None`: this machine has no certificates for TLS.
+    outgoing: Option<Outgoing>,
+    /// One permit per slash command that waits for its program.
+    slash_commands: Arc<Semaphore>,
+    /// Reaches the bots that have slash commands.
+    bots: Arc<dyn BotCommands>,
+}
+
+impl SharedState for Integrations {
+    fn auth(&self) -> &Auth {
+        &self.auth
+    }
+}
+
+impl Integrations {
+    pub fn new(
+        auth: &Auth,
+        config: Config,
+        outgoing: Option<Outgoing>,
+        bots: Arc<dyn BotCommands>,
+    ) -> Self {
+        Self {
+            replicas: auth.replicas.clone(),
+            config,
+            auth: auth.clone(),
+            outgoing,
+            bots,
+            slash_commands: Arc::new(Semaphore::new(SLASH_COMMANDS_RUNNING_MAX)),
+        }
+    }
+}
+
+pub fn routes() -> Routes<Integrations> {
+    http::routes().merge(bots::routes())
+}

@@ -1,0 +1,219 @@
+//! Mails about unread mentions and direct messages.
+//!
+//! Each user is a key of this job. A mail is reported after the server has taken it, so a crash in
+//! between repeats it, with the same `Message-ID`. Links in mails work without signing in: [`link`]
+//! proves that this cluster made them.
+
+pub(crate) mod link;
+pub(super) mod text;
+mod unread;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use ops::clock::now_ms;
+use proto::v1::{
+    GetNotificationPreferencesRequest, JobKind, ListMailAddressesRequest, MailAddress,
+    MailProgress, TailResponse, effect, room_event, user_event,
+};
+
+use crate::schedule;
+use frames::ids::UserId;
+use gateway_core::config::Options;
+use gateway_core::errors::Error;
+use gateway_core::jobs::{Attempt, Found, Kind, Pace, Progress, Subscriber};
+use gateway_core::limits::{MAIL_PACE, MAIL_RECHECK_MS, MAIL_SEND_TIMEOUT};
+use gateway_core::presence::PresenceService;
+use gateway_core::replicas::Replicas;
+
+use gateway_shared::mailer::{Mail, Mailer};
+use unread::Unread;
+
+pub struct MailJob {
+    replicas: Replicas,
+    presence: Arc<PresenceService>,
+    mailer: Mailer,
+    /// How long a message stays unread before a mail about it.
+    delay_ms: u64,
+    /// Between two mails to a user.
+    pause_ms: u64,
+    /// The users with unread messages, so that waiting for their time needs no reads.
+    candidates: Mutex<BTreeMap<UserId, Candidate>>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Candidate {
+    due_ms: u64,
+    /// If an attempt has postponed the mail: until when that holds even after a change of the state.
+    trusted_until_ms: u64,
+}
+
+impl MailJob {
+    pub fn new(
+        replicas: &Replicas,
+        presence: &Arc<PresenceService>,
+        mailer: &Mailer,
+        options: &Options,
+    ) -> Self {
+        Self {
+            replicas: replicas.clone(),
+            presence: Arc::clone(presence),
+            mailer: mailer.clone(),
+            delay_ms: u64::from(options.mail_after_minutes) * 60_000,
+            pause_ms: u64::from(options.mail_hours) * 3_600_000,
+            candidates: Mutex::default(),
+        }
+    }
+
+    fn candidates(&self) -> MutexGuard<'_, BTreeMap<UserId, Candidate>> {
+        self.candidates
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The addresses of users with unread messages: of this user, or of all.
+    async fn addresses(&self, user: Option<UserId>) -> Result<Vec<MailAddress>, Error> {
+        let request = ListMailAddressesRequest {
+            only_unread: true,
+            user: user.map_or(0, |user| user.0),
+            ..Default::default()
+        };
+        Ok(self.replicas.reads.query(request).await?.addresses)
+    }
+
+    /// The oldest message decides, or each new one would postpone the mail.
+    fn due_ms(&self, address: &MailAddress, oldest_ms: u64) -> u64 {
+        let after_pause_ms = address.mailed_ms.saturating_add(self.pause_ms);
+        after_pause_ms.max(oldest_ms.saturating_add(self.delay_ms))
+    }
+
+    /// Ends the attempts for a user until a time.
+    fn postpone(&self, user: UserId, due_ms: u64, trusted_until_ms: u64) -> Attempt {
+        let candidate = Candidate {
+            due_ms,
+            trusted_until_ms,
+        };
+        self.candidates().insert(user, candidate);
+        Attempt::Idle
+    }
+
+    async fn send(
+        &self,
+        to: &MailAddress,
+        unread: &Unread,
+        hide_text: bool,
+    ) -> Result<Attempt, Error> {
+        let page = &self.mailer.smtp.page;
+        let stop = format!("{page}{}", link::stop(&self.replicas, to).await?);
+        let words = text::of(&to.language);
+        let count: u32 = unread.rooms.iter().map(|room| room.count).sum();
+        let (user, through_ms) = (to.user, unread.newest_ms);
+        let cluster = self.replicas.cluster.view().cluster_id.clone();
+        let mail = Mail {
+            to: &to.address,
+            subject: &(words.reminder_subject)(count),
+            body: match hide_text {
+                true => words.reminder_without_text(count, page, &stop),
+                false => words.reminder(&unread.rooms, page, &stop),
+            },
+            identity: Some(format!("{cluster} {user} {} {through_ms}", to.sent_ms)),
+            stop: Some(stop),
+        };
+        let progress = Some(Progress::Mail(MailProgress { user, through_ms }));
+        Ok(match self.mailer.send(mail, MAIL_SEND_TIMEOUT).await {
+            Ok(()) => Attempt::Done(progress),
+            Err(failure) if failure.is_temporary => Attempt::Retry {
+                error: failure.error,
+                after: Duration::ZERO,
+            },
+            Err(failure) => Attempt::GiveUp {
+                error: failure.error,
+                progress,
+            },
+        })
+    }
+}
+
+impl Subscriber for MailJob {
+    /// Besides messages, edits, read markers and memberships change what is unread.
+    fn concerns(&self, response: &TailResponse) -> bool {
+        use room_event::Kind::{Message, Pinned, ReactionAdded, ReactionRemoved, Unpinned};
+        let may_mail = response.reach.is_none_or(|reach| reach.mail);
+        let mut effects = response.effects.iter().filter_map(|one| one.kind.as_ref());
+        effects.any(|effect| match effect {
+            effect::Kind::Room(event) => match event.kind {
+                Some(Message(_)) => may_mail,
+                Some(ReactionAdded(_) | ReactionRemoved(_) | Pinned(_) | Unpinned(_)) => false,
+                _ => true,
+            },
+            effect::Kind::User(event) => match &event.kind {
+                Some(user_event::Kind::Read(marker)) if !marker.unread => {
+                    self.candidates().contains_key(&UserId(event.user))
+                }
+                _ => true,
+            },
+        })
+    }
+}
+
+impl Kind for MailJob {
+    type Key = UserId;
+
+    const KIND: JobKind = JobKind::Mail;
+    const PACE: Pace = MAIL_PACE;
+
+    async fn find(&self, is_announced: bool) -> Result<Found<UserId>, Error> {
+        if is_announced {
+            let addresses = self.addresses(None).await?;
+            let mut candidates = self.candidates();
+            let before = std::mem::take(&mut *candidates);
+            for address in addresses {
+                let user = UserId(address.user);
+                let mut candidate = before.get(&user).copied().unwrap_or_default();
+                let postponed_ms = candidate.due_ms.min(candidate.trusted_until_ms);
+                candidate.due_ms = postponed_ms.max(self.due_ms(&address, address.unread_since_ms));
+                candidates.insert(user, candidate);
+            }
+        }
+        let (mut found, now) = (Found::default(), now_ms());
+        for (&user, &Candidate { due_ms, .. }) in self.candidates().iter() {
+            if due_ms <= now && !self.presence.is_active(user) {
+                found.due.push(user);
+            } else {
+                found.next_ms = Some(found.next_ms.map_or(due_ms, |next| next.min(due_ms)));
+            }
+        }
+        Ok(found)
+    }
+
+    async fn attempt(&self, &user: &UserId) -> Result<Attempt, Error> {
+        self.replicas.router.markers.settle(user).await;
+        let mut addresses = self.addresses(Some(user)).await?.into_iter();
+        let Some(address) = addresses.find(|address| address.user == user.0) else {
+            self.candidates().remove(&user);
+            return Ok(Attempt::Idle);
+        };
+        let due_ms = self.due_ms(&address, address.unread_since_ms);
+        if due_ms > now_ms() || self.presence.is_active(user) {
+            return Ok(self.postpone(user, due_ms, 0));
+        }
+        // Taken before the checks, so that a jump of the clock cannot prolong their result.
+        let now = now_ms();
+        let unread = unread::read(&self.replicas.reads, user, address.sent_ms, now).await?;
+        let request = GetNotificationPreferencesRequest {
+            user: user.0,
+            ..Default::default()
+        };
+        let preferences = self.replicas.reads.query(request).await?.preferences;
+        let preferences = preferences.unwrap_or_default();
+        let due_ms = self
+            .due_ms(&address, unread.oldest_ms)
+            .min(unread.muted_until_ms);
+        let due_ms = due_ms.max(schedule::quiet_until_ms(&preferences, now).unwrap_or(0));
+        if due_ms > now {
+            return Ok(self.postpone(user, due_ms, now + MAIL_RECHECK_MS));
+        }
+        self.send(&address, &unread, preferences.hide_text).await
+    }
+}

@@ -1,0 +1,156 @@
+//! Reads the unread mentions and direct messages that a mail is about.
+
+use proto::v1::list_messages_request::Which;
+use proto::v1::{ListMentionsRequest, ListMessagesRequest, SearchHit};
+
+use frames::ids::{Seq, Slot, UserId};
+use frames::{Event, EventKind, Joined, NotificationLevel, RoomKind};
+use gateway_core::convert;
+use gateway_core::errors::Error;
+use gateway_core::limits::{
+    HISTORY_PAGE_MAX, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, SEARCH_PAGE_MAX,
+};
+use gateway_core::replicas::reads::{Page, Reads};
+
+use super::text::{UnreadMessage, UnreadRoom};
+
+/// Times are milliseconds since 1970.
+pub(super) struct Unread {
+    pub(super) rooms: Vec<UnreadRoom>,
+    /// The time of the oldest message; `u64::MAX` if there is none.
+    pub(super) oldest_ms: u64,
+    pub(super) newest_ms: u64,
+    /// When the first of the rooms that were left out is not muted any more; `u64::MAX` if never.
+    pub(super) muted_until_ms: u64,
+}
+
+/// The messages after `since_ms`, in the rooms that are not muted at `now_ms`.
+pub(super) async fn read(
+    reads: &Reads,
+    user: UserId,
+    since_ms: u64,
+    now_ms: u64,
+) -> Result<Unread, Error> {
+    let state = reads.user_state(user, Slot(0)).await?;
+    let mut unread = Unread {
+        rooms: Vec::new(),
+        oldest_ms: u64::MAX,
+        newest_ms: 0,
+        muted_until_ms: u64::MAX,
+    };
+    let request = ListMentionsRequest {
+        user: user.0,
+        limit: SEARCH_PAGE_MAX,
+        ..Default::default()
+    };
+    let latest_mentions = reads.query(request).await?.hits;
+    for room in state.rooms {
+        let has_mentions = room.mentions > 0 || room.threads.iter().any(|one| one.mentions > 0);
+        if !has_mentions || room.level == NotificationLevel::Nothing || room.system {
+            continue;
+        }
+        if room.muted_until_ms > now_ms {
+            unread.muted_until_ms = unread.muted_until_ms.min(room.muted_until_ms);
+            continue;
+        }
+        let is_direct = room.about.kind == RoomKind::Direct;
+        // All rooms end where `state` saw them. A newer message of one room would move the progress
+        // past an unseen message of another.
+        let is_seen = |hit: &&SearchHit| hit.room == room.id.0 && hit.seq <= room.head.0;
+        let hits = latest_mentions.iter().filter(is_seen);
+        let hits: Vec<&SearchHit> = hits.filter(|_| !is_direct).collect();
+        let mut events = in_room(reads, user, &room, &hits).await?;
+        events.extend(in_threads(reads, user, &room, &hits, since_ms).await?);
+        events.sort_by_key(|event| event.seq);
+        let mut summary = UnreadRoom {
+            room: (!is_direct).then(|| room.name.clone()),
+            count: 0,
+            messages: Vec::new(),
+        };
+        for event in events {
+            let EventKind::Message {
+                body,
+                mentions,
+                reply_to,
+                deleted: false,
+                imported: false,
+                ..
+            } = event.kind
+            else {
+                continue;
+            };
+            let notifies = is_direct || mentions.iter().any(|one| *one == user || one.0 == 0);
+            if notifies && event.author.id != user && event.ts > since_ms {
+                summary.count += 1;
+                unread.oldest_ms = unread.oldest_ms.min(event.ts);
+                unread.newest_ms = unread.newest_ms.max(event.ts);
+                summary.messages.push(UnreadMessage {
+                    author: event.author.name,
+                    body,
+                    address: reply_to.map(|_| format!("#/rooms/{}/{}", room.id.0, event.seq.0)),
+                });
+            }
+        }
+        let surplus = summary.messages.len().saturating_sub(MAIL_MESSAGES_MAX);
+        summary.messages.drain(..surplus);
+        if summary.count > 0 {
+            unread.rooms.push(summary);
+        }
+    }
+    Ok(unread)
+}
+
+/// The latest events that are unread by the marker of the room. `hits`: its latest mentions.
+async fn in_room(
+    reads: &Reads,
+    user: UserId,
+    room: &Joined,
+    hits: &[&SearchHit],
+) -> Result<Vec<Event>, Error> {
+    // In a busy room, the last mention can be far behind the newest events.
+    let hits = hits.iter().filter(|hit| !hit.thread_only);
+    let last = hits.map(|hit| hit.seq).max().unwrap_or(room.head.0);
+    let page = Page::Before(Seq(last + 1));
+    let page = reads.history(user, room.id, page, MAIL_MESSAGES_EXAMINED, Slot(0));
+    let mut events = page.await?.events;
+    events.retain(|event| event.seq > room.read && !is_thread_only(event));
+    Ok(events)
+}
+
+/// Replies that are unread by the markers of their threads, from the threads with mentions.
+async fn in_threads(
+    reads: &Reads,
+    user: UserId,
+    room: &Joined,
+    hits: &[&SearchHit],
+    since_ms: u64,
+) -> Result<Vec<Event>, Error> {
+    let mut events = Vec::new();
+    for thread in room.threads.iter().filter(|thread| thread.mentions > 0) {
+        // In a busy thread, the first new mention can be far ahead of the marker.
+        let hits = hits.iter().filter(|hit| hit.reply_to == thread.thread.0);
+        let hits = hits.filter(|hit| hit.unread && hit.timestamp_ms > since_ms);
+        let first = hits.map(|hit| hit.seq).min().unwrap_or_default();
+        let request = ListMessagesRequest {
+            user: user.0,
+            room: room.id.0,
+            which: Some(Which::RepliesTo(thread.thread.0)),
+            after: first.saturating_sub(1).max(thread.read.0),
+            limit: HISTORY_PAGE_MAX,
+            ..Default::default()
+        };
+        events.extend(convert::messages(reads.query(request).await?)?.events);
+    }
+    events.retain(|event| event.seq <= room.head && is_thread_only(event));
+    Ok(events)
+}
+
+fn is_thread_only(event: &Event) -> bool {
+    matches!(
+        event.kind,
+        EventKind::Message {
+            thread_only: true,
+            ..
+        }
+    )
+}

@@ -1,0 +1,296 @@
+//! Notifications on their way to browsers.
+//!
+//! What arrives while a browser's request is in flight becomes one notification for each room. A
+//! notification that has waited is read again before it is sent: the message may have been deleted
+//! or the browser signed out in the meantime, and a push service can ask for an hour's pause.
+
+use std::collections::{HashMap, VecDeque};
+use std::time::Duration;
+
+use ops::clock::now_ms;
+use proto::v1::notification::Reason;
+use proto::v1::{Notification, PushSubscription};
+use serde::Serialize;
+use tokio::time::Instant;
+
+use super::due;
+use super::push::{Answer, Push};
+use frames::ids::UserId;
+use gateway_core::errors::Error;
+use gateway_core::limits::{
+    PUSH_EVENTS_MAX, PUSH_FRESH_FOR, PUSH_HOLDS_PROGRESS_FOR, PUSH_ROOMS_MAX, PUSH_WAITING_MAX,
+};
+use gateway_core::replicas::reads::Reads;
+
+/// The hash of the token of the browser's session.
+pub(super) type BrowserId = Vec<u8>;
+
+/// What the service worker of the page reads.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+struct Payload {
+    room: u64,
+    seq: u64,
+    /// Empty if the user hides texts.
+    title: String,
+    body: String,
+    /// The number of messages that this notification stands for.
+    count: u32,
+}
+
+impl Payload {
+    fn new(notification: &Notification, count: u32) -> Self {
+        let author = &notification.author_name;
+        let title = match notification.room_name.as_str() {
+            "" => author.clone(),
+            room => format!("{author} · #{room}"),
+        };
+        let preferences = notification.preferences.as_ref();
+        let hide_text = preferences.is_some_and(|preferences| preferences.hide_text);
+        let shown = |text: String| if hide_text { String::new() } else { text };
+        Self {
+            room: notification.room,
+            seq: notification.seq,
+            title: shown(title),
+            body: shown(notification.text.clone()),
+            count,
+        }
+    }
+}
+
+/// A notification for one browser, about one room.
+#[derive(Clone, Debug)]
+pub(super) struct Item {
+    pub(super) user: UserId,
+    to: PushSubscription,
+    payload: Payload,
+    is_urgent: bool,
+    /// The events of the newest messages that it stands for, the oldest first.
+    events: Vec<u64>,
+    /// The event of the oldest message that it stands for.
+    first_event: u64,
+    /// The time of the newest message.
+    timestamp_ms: u64,
+    /// Until then it can be sent as it is. `None`: it has waited, and must be read again.
+    fresh_until: Option<Instant>,
+}
+
+impl Item {
+    pub(super) fn new(notification: &Notification, to: &PushSubscription, will_wait: bool) -> Self {
+        Self {
+            user: UserId(notification.user),
+            to: to.clone(),
+            payload: Payload::new(notification, 1),
+            is_urgent: matches!(notification.reason(), Reason::Direct | Reason::Mention),
+            events: vec![notification.event],
+            first_event: notification.event,
+            timestamp_ms: notification.timestamp_ms,
+            fresh_until: (!will_wait).then(|| Instant::now() + PUSH_FRESH_FOR),
+        }
+    }
+
+    pub(super) fn age(&self) -> Duration {
+        Duration::from_millis(now_ms().saturating_sub(self.timestamp_ms))
+    }
+
+    pub(super) fn newest_event(&self) -> u64 {
+        self.events.last().copied().unwrap_or(self.first_event)
+    }
+
+    /// Lets a waiting notification stand for newer messages of its room, too.
+    fn merge(&mut self, newer: Self) {
+        self.payload.count = self.payload.count.saturating_add(newer.payload.count);
+        self.is_urgent |= newer.is_urgent;
+        self.timestamp_ms = newer.timestamp_ms;
+        self.fresh_until = None;
+        self.events.extend(newer.events);
+        let surplus = self.events.len().saturating_sub(PUSH_EVENTS_MAX);
+        self.events.drain(..surplus);
+    }
+
+    /// Makes it show the newest of its messages that is still due at this browser, and count only
+    /// those that are. Returns whether there is one.
+    pub(super) async fn refresh(&mut self, reads: &Reads) -> Result<bool, Error> {
+        if self.fresh_until.is_some_and(|until| Instant::now() < until) {
+            return Ok(true);
+        }
+        // Messages beyond `events` count unless the oldest of these is gone: users read in order.
+        let mut older = self.payload.count.saturating_sub(self.events.len() as u32);
+        let (mut newest, mut count) = (None, 0);
+        for &event in &self.events {
+            let older = std::mem::take(&mut older);
+            if let Some(found) = due::read(reads, self.user, event).await? {
+                (newest, count) = (Some(found), count + older + 1);
+            }
+        }
+        let Some(newest) = newest else {
+            return Ok(false);
+        };
+        let mut subscriptions = newest.subscriptions.iter();
+        let Some(to) = subscriptions.find(|to| to.token_hash == self.to.token_hash) else {
+            return Ok(false);
+        };
+        self.to = to.clone();
+        self.payload = Payload::new(&newest, count);
+        Ok(true)
+    }
+
+    pub(super) async fn send(&self, push: &Push) -> Answer {
+        let payload = serde_json::to_vec(&self.payload).unwrap_or_default();
+        let topic = self.payload.room.to_string();
+        push.send(&self.to, &payload, &topic, self.is_urgent).await
+    }
+}
+
+/// The notifications of one browser.
+#[derive(Debug, Default)]
+struct Queue {
+    /// The one that is being sent or retried.
+    current: Option<Item>,
+    /// One for each room.
+    waiting: VecDeque<Item>,
+    /// From then on the progress passes this browser, so that a crash would lose its notifications.
+    /// Otherwise one user at the page, or one dead service, would make the next lease holder repeat
+    /// the notifications of all others.
+    passed_from: Option<Instant>,
+}
+
+impl Queue {
+    fn position(&self, item: &Item) -> Option<usize> {
+        let mut waiting = self.waiting.iter();
+        waiting.position(|one| one.payload.room == item.payload.room)
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Outbox {
+    /// Messages up to this event were examined; 0: none yet.
+    pub(super) cursor: u64,
+    browsers: HashMap<BrowserId, Queue>,
+}
+
+impl Outbox {
+    /// Returns whether there was room for it.
+    pub(super) fn add(&mut self, mut item: Item) -> bool {
+        let browser = &item.to.token_hash;
+        if self.browsers.len() >= PUSH_WAITING_MAX && !self.browsers.contains_key(browser) {
+            return false;
+        }
+        let queue = self.browsers.entry(browser.clone()).or_default();
+        if queue.current.is_none() && item.fresh_until.is_some() {
+            // The user has left the page, so nothing is deferred any more.
+            queue.passed_from = None;
+        }
+        if let Some(same) = queue.position(&item) {
+            queue.waiting[same].merge(item);
+        } else if queue.waiting.len() < PUSH_ROOMS_MAX {
+            if queue.current.is_some() || !queue.waiting.is_empty() {
+                item.fresh_until = None;
+            }
+            queue.waiting.push_back(item);
+        } else {
+            return false;
+        }
+        true
+    }
+
+    /// A copy of the notification to send next. It stays current until it is finished or deferred.
+    pub(super) fn begin(&mut self, browser: &BrowserId) -> Option<Item> {
+        let queue = self.browsers.get_mut(browser)?;
+        queue.current = queue.current.take().or_else(|| queue.waiting.pop_front());
+        let Some(current) = &mut queue.current else {
+            self.browsers.remove(browser);
+            return None;
+        };
+        let item = current.clone();
+        current.fresh_until = None;
+        Some(item)
+    }
+
+    /// The current notification is sent, given up or not due any more.
+    pub(super) fn finish(&mut self, browser: &BrowserId) {
+        if let Some(queue) = self.browsers.get_mut(browser) {
+            (queue.current, queue.passed_from) = (None, None);
+        }
+    }
+
+    /// The current notification has failed, and will be sent again.
+    pub(super) fn retry(&mut self, browser: &BrowserId) {
+        if let Some(queue) = self.browsers.get_mut(browser) {
+            let from = Instant::now() + PUSH_HOLDS_PROGRESS_FOR;
+            queue.passed_from.get_or_insert(from);
+        }
+    }
+
+    /// Puts the current notification back, so that further messages of its room join it.
+    pub(super) fn defer(&mut self, browser: &BrowserId) {
+        if let Some(queue) = self.browsers.get_mut(browser)
+            && let Some(mut item) = queue.current.take()
+        {
+            if let Some(newer) = queue
+                .position(&item)
+                .and_then(|at| queue.waiting.remove(at))
+            {
+                item.merge(newer);
+            }
+            // At the back, so that the next check finds out whether another room was read.
+            queue.waiting.push_back(item);
+            queue.passed_from = Some(Instant::now());
+        }
+    }
+
+    /// The event up to which another gateway need not send any notification.
+    pub(super) fn done(&self) -> u64 {
+        let now = Instant::now();
+        let queues = self.browsers.values();
+        let holding = queues.filter(|queue| queue.passed_from.is_none_or(|from| now < from));
+        let items = holding.flat_map(|queue| queue.current.iter().chain(&queue.waiting));
+        let before = items.map(|item| item.first_event.saturating_sub(1));
+        before.min().unwrap_or(self.cursor)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn item(browser: u8, room: u64, event: u64) -> Item {
+        let notification = Notification {
+            room,
+            event,
+            ..Notification::default()
+        };
+        let to = PushSubscription {
+            token_hash: vec![browser],
+            ..PushSubscription::default()
+        };
+        Item::new(&notification, &to, false)
+    }
+
+    #[test]
+    fn holds_the_progress_back_for_a_retry_but_not_for_a_user_at_the_page() {
+        let mut outbox = Outbox::default();
+        assert!(outbox.add(item(1, 1, 10)) && outbox.add(item(2, 1, 20)));
+        outbox.cursor = 30;
+        assert_eq!(outbox.done(), 9);
+        let (at_page, failing) = (vec![1], vec![2]);
+        assert!(outbox.begin(&at_page).is_some() && outbox.begin(&failing).is_some());
+        outbox.defer(&at_page);
+        outbox.retry(&failing);
+        assert_eq!(outbox.done(), 19);
+        outbox.finish(&failing);
+        assert_eq!(outbox.done(), 30);
+        assert!(outbox.begin(&at_page).is_some() && outbox.begin(&failing).is_none());
+    }
+
+    #[test]
+    fn bounds_the_rooms_of_a_browser_but_not_the_messages_of_a_room() {
+        let mut outbox = Outbox::default();
+        let rooms = PUSH_ROOMS_MAX as u64;
+        assert!((1..=rooms).all(|room| outbox.add(item(1, room, room))));
+        assert!(!outbox.add(item(1, rooms + 1, 99)));
+        assert!((100..200).all(|event| outbox.add(item(1, 1, event))));
+        let first = outbox.begin(&vec![1]).expect("an item");
+        assert_eq!((first.payload.count, first.newest_event()), (101, 199));
+        assert_eq!(first.events.len(), PUSH_EVENTS_MAX);
+    }
+}

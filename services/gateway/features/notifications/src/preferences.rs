@@ -1,0 +1,24 @@
+//! Reads a user's notification preferences, which come with the key of the cluster.
+
+use proto::v1::{self, GetNotificationPreferencesRequest};
+
+use frames::ids::{Slot, UserId};
+use gateway_core::cluster_key;
+use gateway_core::errors::Error;
+use gateway_core::replicas::Replicas;
+
+/// Also creates the cluster's key if there is none.
+pub(crate) async fn read_with_key(
+    replicas: &Replicas,
+    user: UserId,
+) -> Result<v1::GetNotificationPreferencesResponse, Error> {
+    let request = GetNotificationPreferencesRequest {
+        user: user.0,
+        ..Default::default()
+    };
+    let mut found = replicas.reads.query_at(Slot(0), request).await?;
+    if found.private_key.is_empty() {
+        found.private_key = cluster_key::get(replicas).await?;
+    }
+    Ok(found)
+}

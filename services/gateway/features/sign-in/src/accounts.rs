@@ -1,0 +1,295 @@
+//! The caller's own account and sessions.
+//!
+//! Must hold: every session cookie belongs to a session that the replicas hold. A retried sign-up
+//! gets the account of the first attempt, so the gateway asks the replicas whether the session
+//! belongs to it, too.
+
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::http::HeaderMap;
+use axum::response::NoContent;
+use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
+use proto::v1::outcome::Result as CommandResult;
+use proto::v1::{
+    CreateAccount, ListSessionsRequest, Outcome, RevokeSession, SetActive, SetPassword, command,
+};
+use uuid::Uuid;
+
+use crate::SignIn;
+use crate::password::credentials_of;
+use frames::ids::{Cid, Slot, UserId};
+use frames::{
+    ChangeMe, ChangePassword, Deactivate, ErrorCode, Me, MeAnswer, Password, SessionEntry,
+    SessionsAnswer, SignUp, TokenScope,
+};
+use gateway_core::auth::cookies::{WithCookies, with_cookies};
+use gateway_core::auth::rate_limiter::AttemptedAccount;
+use gateway_core::auth::tokens::require_no_end;
+use gateway_core::auth::{Auth, Identity, Token, device_name, passwords, secret_hash};
+use gateway_core::describe::Describe as _;
+use gateway_core::errors::Error;
+use gateway_core::extract::{ALL, Caller, ENROLLING, JsonBody, READ, TrustedOrigin};
+use gateway_core::routes::{Created, Routes, api_routes};
+use gateway_core::validate;
+
+pub(crate) fn routes() -> Routes<SignIn> {
+    api_routes! {
+        tag "account";
+        post "/api/v1/sign-up" => sign_up, "signUp", "Create an account and sign in",
+            |op| op.fails(&[SignUpClosed, NameTaken]);
+        post "/api/v1/sign-out" => sign_out, "signOut", "Sign out";
+        get "/api/v1/me" => me, "getMe", "Get your account";
+        patch "/api/v1/me" => change_me, "changeMe", "Update your profile or status",
+            |op| op.fails(&[NameTaken]);
+        post "/api/v1/me/password" => change_password, "changeMyPassword", "Change your password",
+            |op| op.fails(&[WrongCredentials, ConfirmationNeeded]);
+        post "/api/v1/me/deactivate" => deactivate, "deactivateMe", "Deactivate your account",
+            |op| op.fails(&[WrongCredentials, ConfirmationNeeded]);
+        get "/api/v1/me/sessions" => sessions, "getMySessions", "List your sessions";
+        delete "/api/v1/me/sessions/{id}" => revoke_session, "deleteMySession", "Revoke a session",
+            |op| op.path_text("id", "^[0-9a-f]{64}$");
+    }
+}
+
+/// The author of a sign-up, which has no account yet.
+const NO_USER: UserId = UserId(0);
+
+async fn sign_up(
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    headers: HeaderMap,
+    JsonBody(request): JsonBody<SignUp>,
+) -> Result<WithCookies<Created<MeAnswer>>, Error> {
+    let name = validate::person_name(&request.name)?;
+    if let Some(secret) = &request.secret {
+        validate::secret(secret)?;
+    }
+    let invitation = match &request.invitation {
+        Some(secret) => secret_hash("invitation", secret)?,
+        None => Vec::new(),
+    };
+    if let Some(password) = &request.password {
+        passwords::require_strong(password)?;
+    }
+    auth.user_limiter.count_sign_up()?;
+    let token = Token::for_request(request.cid, request.secret.as_deref());
+    let password = match request.password {
+        Some(password) => auth.passwords.hash(password).await?,
+        None => String::new(),
+    };
+    let body = command::Body::CreateAccount(CreateAccount {
+        name: name.to_owned(),
+        token_hash: token.hash().to_vec(),
+        password,
+        invitation,
+        device: device_name(&headers),
+    });
+    let outcome = auth
+        .replicas
+        .router
+        .execute(NO_USER, request.cid, body)
+        .await?;
+    let user = created_user(&auth, &token, outcome).await?;
+    tracing::info!(user = %user.id, "signed up");
+    let cookies = auth.cookies().signed_in(&headers, &token);
+    Ok(with_cookies(Created(MeAnswer { user }), cookies))
+}
+
+async fn created_user(auth: &Auth, token: &Token, outcome: Outcome) -> Result<Me, Error> {
+    let created = match outcome.result {
+        Some(CommandResult::AccountCreated(created)) => created,
+        Some(CommandResult::Refusal(refusal)) => return Err(Error::from_refusal(&refusal)),
+        other => {
+            tracing::error!(?other, "unexpected outcome of a sign-up");
+            return Err(Error::internal(
+                "the replicas returned an unexpected result for the sign-up",
+            ));
+        }
+    };
+    // `duplicate` does not tell whether the session is the caller's: the same sign-up through
+    // another gateway, at the same time, is also reported as the first. The session decides, since
+    // only the client that created the account knows its secret.
+    match auth.find_session(token.hash(), Slot(0)).await? {
+        Some(owner) if owner.id == UserId(created.user) => Ok(owner),
+        _ => Err(Error::new(
+            ErrorCode::NameTaken,
+            "this name is already registered; choose another one",
+        )),
+    }
+}
+
+/// Verifies the password that the caller entered again. Returns the slot that set it, or 0 if the
+/// account has none.
+async fn reauthenticate(
+    auth: &Auth,
+    sign_in: &SignIn,
+    caller: &Identity,
+    entered: Option<Password>,
+) -> Result<u64, Error> {
+    let found = credentials_of(auth, caller.user.id).await?;
+    if found.password.is_empty() {
+        let others = found.sign_in.unwrap_or_default();
+        if others.has_second_factor() || !others.identities.is_empty() {
+            auth.require_confirmed(caller).await?;
+        }
+        return Ok(0);
+    }
+    auth.rate_limiter
+        .attempt_on(AttemptedAccount::Known(caller.user.id))?;
+    let entered = entered.unwrap_or(Password(String::new()));
+    match auth.passwords.verify(entered, found.password).await? {
+        true => Ok(found.password_slot),
+        false => Err(sign_in.wrong_password(caller.user.id).await),
+    }
+}
+
+async fn sign_out(
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    headers: HeaderMap,
+    Caller(caller): Caller<ALL, ENROLLING>,
+) -> Result<WithCookies<NoContent>, Error> {
+    end_session(&auth, &caller, &caller.token_hash).await?;
+    let cookies = auth.cookies().signed_out(&headers, &caller.token_hash);
+    Ok(with_cookies(NoContent, cookies))
+}
+
+async fn me(
+    State(auth): State<Auth>,
+    headers: HeaderMap,
+    Caller(caller): Caller<READ, ENROLLING>,
+) -> WithCookies<Json<MeAnswer>> {
+    // Someone has opened the page.
+    auth.token_uses
+        .note_activity(&caller.user, caller.token_hash);
+    let missing = auth.cookies().missing(&headers, &caller.token_hash);
+    with_cookies(Json(MeAnswer { user: caller.user }), missing)
+}
+
+async fn change_me(
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller,
+    JsonBody(request): JsonBody<ChangeMe>,
+) -> Result<NoContent, Error> {
+    let name = request
+        .name
+        .as_deref()
+        .map(validate::person_name)
+        .transpose()?;
+    validate::time_zone(request.time_zone.as_deref().unwrap_or_default())?;
+    let body = command::Body::ChangeProfile(request.to_wire(name.unwrap_or_default()));
+    submit(&auth, &caller, request.cid, body).await
+}
+
+async fn change_password(
+    State(auth): State<Auth>,
+    State(sign_in): State<SignIn>,
+    _: TrustedOrigin,
+    Caller(caller): Caller,
+    JsonBody(request): JsonBody<ChangePassword>,
+) -> Result<NoContent, Error> {
+    passwords::require_strong(&request.password)?;
+    let password_slot = reauthenticate(&auth, &sign_in, &caller, request.current).await?;
+    if password_slot == 0 {
+        // No password was entered, so the token alone would turn into a sign-in.
+        require_no_end(&caller.user, "set a first password")?;
+    }
+    let password = auth.passwords.hash(request.password).await?;
+    auth.require_session(&caller).await?;
+    let body = command::Body::SetPassword(SetPassword {
+        password,
+        password_slot,
+        kept_token_hash: caller.token_hash.to_vec(),
+    });
+    submit(&auth, &caller, request.cid, body).await
+}
+
+async fn deactivate(
+    State(auth): State<Auth>,
+    State(sign_in): State<SignIn>,
+    _: TrustedOrigin,
+    headers: HeaderMap,
+    Caller(caller): Caller,
+    JsonBody(request): JsonBody<Deactivate>,
+) -> Result<WithCookies<NoContent>, Error> {
+    let answer = deactivate_self(&auth, &sign_in, &caller, request).await?;
+    let cookies = auth.cookies().signed_out(&headers, &caller.token_hash);
+    Ok(with_cookies(answer, cookies))
+}
+
+/// Every route that deactivates the caller's own account does it here, so that all need the same proof.
+pub(super) async fn deactivate_self(
+    auth: &Auth,
+    sign_in: &SignIn,
+    caller: &Identity,
+    request: Deactivate,
+) -> Result<NoContent, Error> {
+    reauthenticate(auth, sign_in, caller, request.current).await?;
+    auth.require_session(caller).await?;
+    let body = command::Body::SetActive(SetActive {
+        user: caller.user.id.0,
+        active: false,
+    });
+    submit(auth, caller, request.cid, body).await
+}
+
+async fn sessions(
+    State(auth): State<Auth>,
+    Caller(caller): Caller,
+) -> Result<Json<SessionsAnswer>, Error> {
+    let request = ListSessionsRequest {
+        user: caller.user.id.0,
+        ..Default::default()
+    };
+    let sessions = auth.replicas.reads.query(request).await?.sessions;
+    let sessions = sessions.into_iter().map(|session| SessionEntry {
+        current: session.token_hash[..] == caller.token_hash[..],
+        id: HEXLOWER.encode(&session.token_hash),
+        created_ms: session.created_ms,
+        scope: TokenScope::from_wire(session.scope()),
+        until_ms: session.until_ms,
+        used_ms: session.used_ms,
+        device: session.device,
+    });
+    Ok(Json(SessionsAnswer {
+        sessions: sessions.collect(),
+    }))
+}
+
+async fn revoke_session(
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller,
+    Path(id): Path<String>,
+) -> Result<NoContent, Error> {
+    let token_hash = HEXLOWER_PERMISSIVE.decode(id.as_bytes()).ok();
+    let token_hash = token_hash.filter(|hash| hash.len() == caller.token_hash.len());
+    let token_hash = token_hash.ok_or_else(|| Error::no_such("session"))?;
+    end_session(&auth, &caller, &token_hash).await?;
+    Ok(NoContent)
+}
+
+async fn end_session(auth: &Auth, caller: &Identity, token_hash: &[u8]) -> Result<(), Error> {
+    let body = command::Body::RevokeSession(RevokeSession {
+        token_hash: token_hash.to_vec(),
+    });
+    submit(auth, caller, Cid(Uuid::now_v7()), body).await?;
+    auth.sessions.remove(token_hash);
+    Ok(())
+}
+
+/// Submits a command of the caller and drops the caller's cached sessions, which may show the old
+/// state.
+async fn submit(
+    auth: &Auth,
+    caller: &Identity,
+    cid: Cid,
+    body: command::Body,
+) -> Result<NoContent, Error> {
+    auth.replicas.submit(caller.user.id, cid, body).await?;
+    // The log reports the change to all gateways a moment later, but this caller has the answer
+    // now.
+    auth.sessions.remove_all_of(caller.user.id);
+    Ok(NoContent)
+}

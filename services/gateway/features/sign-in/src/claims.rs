@@ -1,0 +1,139 @@
+//! The links with which imported people claim their accounts. Each is a link for a new password.
+
+use axum::Json;
+use axum::extract::State;
+use futures_util::{StreamExt as _, stream};
+use proto::v1::command::Body;
+use proto::v1::restore_access::Change;
+use proto::v1::{
+    OutlineRequest, RestoreAccess, TransferRequest, transfer_request, transfer_response,
+};
+
+use super::{SignIn, mails, password_links};
+use frames::ids::UserId;
+use frames::{
+    CLAIM_LINKS_MAX, ClaimLink, ClaimLinksAnswer, MakeClaimLinks, UnclaimedAnswer, UnclaimedPerson,
+};
+use gateway_core::auth::{Identity, Token, secret_hash};
+use gateway_core::describe::Describe as _;
+use gateway_core::errors::Error;
+use gateway_core::extract::{Admin, JsonBody, TrustedOrigin};
+use gateway_core::limits::CLAIM_LINKS_PARALLEL;
+use gateway_core::routes::{Routes, api_routes};
+use gateway_core::state::SharedState;
+
+pub(crate) fn routes() -> Routes<SignIn> {
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/unclaimed" => list, "getUnclaimed",
+            "List imported users who cannot sign in yet";
+        post "/api/v1/unclaimed/links" => make_links, "createClaimLinks",
+            "Create password links for imported users and optionally email them",
+            |op| op.fails(&[ConfirmationNeeded]);
+    }
+}
+
+async fn list(
+    State(state): State<SignIn>,
+    Admin(admin): Admin,
+) -> Result<Json<UnclaimedAnswer>, Error> {
+    Ok(Json(UnclaimedAnswer {
+        people: state.unclaimed(&admin).await?,
+    }))
+}
+
+/// Leaves out the people who have claimed their account meanwhile.
+async fn make_links(
+    State(state): State<SignIn>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    JsonBody(request): JsonBody<MakeClaimLinks>,
+) -> Result<Json<ClaimLinksAnswer>, Error> {
+    if request.people.len() > CLAIM_LINKS_MAX {
+        return Err(Error::bad_request(format!(
+            "people: at most {CLAIM_LINKS_MAX} in one request"
+        )));
+    }
+    state.auth.require_confirmed(&admin).await?;
+    if request.mail {
+        state.require_mailer()?;
+    }
+    let (mut people, setup) = tokio::try_join!(state.unclaimed(&admin), state.setup())?;
+    people.retain(|person| request.people.contains(&person.id));
+    let links = stream::iter(people)
+        .map(|person| state.claim_link(&admin, &request, setup.title(), person));
+    Ok(Json(ClaimLinksAnswer {
+        links: links.buffered(CLAIM_LINKS_PARALLEL).collect().await,
+    }))
+}
+
+impl SignIn {
+    /// The outline has no check of its own, and the cache of sessions may still have the admin's earlier role.
+    async fn unclaimed(&self, admin: &Identity) -> Result<Vec<UnclaimedPerson>, Error> {
+        let request = TransferRequest {
+            kind: Some(transfer_request::Kind::Outline(OutlineRequest::default())),
+        };
+        let found = self.replicas().reads.query_leader(request).await?;
+        let Some(transfer_response::Kind::Outline(outline)) = found.and_then(|found| found.kind)
+        else {
+            return Err(Error::behind());
+        };
+        use proto::v1::Role::{Admin, Owner};
+        if !outline.people.iter().any(|one| {
+            one.user == admin.user.id.0 && one.active && matches!(one.role(), Owner | Admin)
+        }) {
+            return Err(Error::role_too_low());
+        }
+        let people = transfer::unclaimed(outline).map(|person| UnclaimedPerson {
+            id: UserId(person.user),
+            name: person.name,
+            email: Some(person.address).filter(|address| !address.is_empty()),
+        });
+        Ok(people.collect())
+    }
+
+    async fn claim_link(
+        &self,
+        admin: &Identity,
+        request: &MakeClaimLinks,
+        team: &str,
+        person: UnclaimedPerson,
+    ) -> ClaimLink {
+        let secret = Token::random().into_text();
+        let stored = async {
+            let change = Some(Change::PasswordLink(secret_hash(
+                password_links::PURPOSE,
+                &secret,
+            )?));
+            let body = Body::RestoreAccess(RestoreAccess {
+                session: admin.token_hash.to_vec(),
+                user: person.id.0,
+                change,
+            });
+            self.replicas().submit_once(admin.user.id, body).await
+        };
+        if let Err(error) = stored.await {
+            return ClaimLink {
+                person,
+                secret: None,
+                mailed: false,
+                error: Some(error.message.into_owned()),
+            };
+        }
+        let sent = match (self.mailer.as_ref().filter(|_| request.mail), &person.email) {
+            (Some(mailer), Some(address)) => {
+                let link = mailer.link(&format!("#/password/{secret}"));
+                let (subject, text) = mails::claim(&request.language, team, &person.name, &link);
+                Some(mailer.send_text(address, &subject, text).await)
+            }
+            _ => None,
+        };
+        let mailed = sent == Some(Ok(()));
+        ClaimLink {
+            person,
+            secret: (!mailed).then_some(secret),
+            mailed,
+            error: sent.and_then(Result::err),
+        }
+    }
+}

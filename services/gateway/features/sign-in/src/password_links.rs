@@ -1,0 +1,167 @@
+//! A forgotten password: the request for a mail, and the link that sets a new one.
+//!
+//! Must hold: the answer to the request, and its time, are the same for every name. The link is made
+//! from `public_url`, never from a header, and its secret travels in bodies, which proxies do not log.
+
+use std::sync::LazyLock;
+
+use axum::Json;
+use axum::extract::State;
+use axum::response::NoContent;
+use ops::clock::now_ms;
+use proto::v1::command::Body;
+use proto::v1::get_credentials_request::Of;
+use proto::v1::{self, CheckPasswordLinkRequest, RequestPasswordLink, outcome};
+use sha2::{Digest as _, Sha256};
+use tokio::sync::Semaphore;
+use uuid::Uuid;
+
+use super::password::credentials;
+use super::{NO_USER, SignIn, mails};
+use crate::limits::LINK_MAILS_MAX;
+use frames::ErrorCode::NotFound;
+use frames::ids::Cid;
+use frames::{CheckPasswordLink, ForgotPassword, Password, PasswordLinkAnswer, UsePasswordLink};
+use gateway_core::auth::{Token, passwords, secret_hash};
+use gateway_core::describe::Describe as _;
+use gateway_core::errors::Error;
+use gateway_core::extract::{JsonBody, TrustedOrigin};
+use gateway_core::proxies::ClientAddress;
+use gateway_core::replicas::router::for_client;
+use gateway_core::routes::{Routes, api_routes};
+use gateway_core::state::SharedState;
+
+/// What the hash of a link's secret is for. `chatterbox user reset-password` computes the same.
+pub(super) const PURPOSE: &str = "password link";
+
+static MAILING: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(LINK_MAILS_MAX));
+
+pub(crate) fn routes() -> Routes<SignIn> {
+    api_routes! {
+        tag "account";
+        post "/api/v1/sign-in/forgot" => forgot,
+            "forgotPassword", "Email a password reset link if the account has an email address";
+        post "/api/v1/sign-in/check-link" => check, "checkPasswordLink",
+            "Look up the account for a password reset link",
+            |op| op.fails(&[NotFound]);
+        post "/api/v1/sign-in/password" => set, "usePasswordLink",
+            "Set a password with a password reset link",
+            |op| op.fails(&[NotFound]);
+    }
+}
+
+async fn forgot(
+    State(state): State<SignIn>,
+    _: TrustedOrigin,
+    client: ClientAddress,
+    JsonBody(request): JsonBody<ForgotPassword>,
+) -> Result<NoContent, Error> {
+    state.require_mailer()?;
+    state.auth.rate_limiter.attempt_from(client)?;
+    let permit = MAILING.try_acquire();
+    let permit = permit
+        .map_err(|_| Error::overloaded("too many emails at once; try again shortly", 1000))?;
+    // Before the answer, so that a cluster that cannot store a link says so, whatever the name.
+    let found = credentials(&state.auth, Of::Name(request.name)).await?;
+    let mailing = async move {
+        let _permit = permit;
+        if let Some(account) = found
+            && let Err(error) = state.mail_password_link(account).await
+        {
+            tracing::info!(%error, "did not send a password reset email");
+        }
+    };
+    tokio::spawn(for_client(client, mailing));
+    Ok(NoContent)
+}
+
+async fn check(
+    State(state): State<SignIn>,
+    _: TrustedOrigin,
+    client: ClientAddress,
+    JsonBody(request): JsonBody<CheckPasswordLink>,
+) -> Result<Json<PasswordLinkAnswer>, Error> {
+    state.auth.rate_limiter.invitation_check_from(client)?;
+    let request = CheckPasswordLinkRequest {
+        secret_hash: hash_of(&request.link)?,
+        now_ms: now_ms(),
+    };
+    let name = state
+        .replicas()
+        .reads
+        .query_leader(request)
+        .await?
+        .ok_or_else(invalid)?
+        .name;
+    Ok(Json(PasswordLinkAnswer { name }))
+}
+
+async fn set(
+    State(state): State<SignIn>,
+    _: TrustedOrigin,
+    client: ClientAddress,
+    JsonBody(request): JsonBody<UsePasswordLink>,
+) -> Result<Json<PasswordLinkAnswer>, Error> {
+    passwords::require_strong(&request.password)?;
+    let secret_hash = hash_of(&request.link)?;
+    state.auth.rate_limiter.attempt_from(client)?;
+    // All visitors are one author, so the client's own cid could fetch the answer of another.
+    let digest = Sha256::new()
+        .chain_update(&secret_hash)
+        .chain_update(request.cid.0.as_bytes())
+        .finalize();
+    let cid = Cid(Uuid::from_slice(&digest[..16]).unwrap_or_default());
+    let password = state.auth.passwords.hash(request.password).await?;
+    let body = Body::UsePasswordLink(v1::UsePasswordLink {
+        secret_hash,
+        password,
+    });
+    let outcome::Result::AccountCreated(account) =
+        state.replicas().submit(NO_USER, cid, body).await?
+    else {
+        return Err(Error::reused_cid());
+    };
+    state
+        .auth
+        .sessions
+        .remove_all_of(frames::ids::UserId(account.user));
+    state.auth.rate_limiter.refund_attempt(client);
+    Ok(Json(PasswordLinkAnswer { name: account.name }))
+}
+
+/// A link that a mail program has cut off is unknown, like any other wrong one.
+fn hash_of(link: &Password) -> Result<Vec<u8>, Error> {
+    secret_hash(PURPOSE, &link.0).map_err(|_| invalid())
+}
+
+fn invalid() -> Error {
+    Error::new(
+        NotFound,
+        "this link has expired, was already used or is incomplete: request a new one",
+    )
+}
+
+impl SignIn {
+    /// The state machine decides whether the account gets one.
+    async fn mail_password_link(&self, account: v1::GetCredentialsResponse) -> Result<(), Error> {
+        let to = account.sign_in.unwrap_or_default();
+        if to.address.is_empty() {
+            return Ok(());
+        }
+        let (mailer, setup) = (self.require_mailer()?, self.setup().await?);
+        let secret = Token::random().into_text();
+        let body = Body::RequestPasswordLink(RequestPasswordLink {
+            user: account.user,
+            secret_hash: secret_hash(PURPOSE, &secret)?,
+            address: to.address.clone(),
+        });
+        self.replicas().submit_once(NO_USER, body).await?;
+        let link = mailer.link(&format!("#/password/{secret}"));
+        let (subject, text) =
+            mails::password_link(&to.language, setup.title(), &account.name, &link);
+        mailer
+            .send_text(&to.address, &subject, text)
+            .await
+            .map_err(Error::internal)
+    }
+}

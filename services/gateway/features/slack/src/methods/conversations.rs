@@ -1,0 +1,179 @@
+//! `conversations.*`: rooms, their members and their history.
+
+use content::markup::plain;
+use proto::limits::BOT_PAGE_MAX;
+use proto::v1::read_messages_request::Which;
+use proto::v1::{
+    JoinRoom, ListMembersRequest, ReadMessagesRequest, ReadMessagesResponse, SetTopic, command,
+};
+use serde_json::{Value, json};
+
+use super::{Answer, Call, next_cursor};
+use crate::failure::{Failure, NO_CHANNEL};
+use crate::ids;
+use crate::ids::{Channel, Ts};
+use crate::limits::MESSAGE_PAGE_DEFAULT;
+use crate::objects;
+use frames::RoomSummary;
+
+pub(super) async fn list(call: &Call) -> Answer {
+    listed(call, call.actor.rooms().await?)
+}
+
+pub(super) async fn own(call: &Call) -> Answer {
+    let user = call.arguments.text("user");
+    if !user.is_empty() && user != ids::user(call.actor.id.0) {
+        return Err(Failure::new(
+            "restricted_action",
+            "omit user: you can list only your own rooms",
+        ));
+    }
+    let mut rooms = call.actor.rooms().await?;
+    rooms.retain(|room| room.joined);
+    listed(call, rooms)
+}
+
+fn listed(call: &Call, mut rooms: Vec<RoomSummary>) -> Answer {
+    let kind = |name: &String| match name.as_str() {
+        "public_channel" => Ok("channel"),
+        "private_channel" => Ok("group"),
+        "im" => Ok("im"),
+        "mpim" => Ok("mpim"),
+        _ => Err(Failure::new(
+            "invalid_types",
+            "valid types are public_channel, private_channel, im and mpim",
+        )),
+    };
+    let mut kinds: Vec<&str> = call
+        .arguments
+        .words("types")
+        .iter()
+        .map(kind)
+        .collect::<Result<_, _>>()?;
+    if kinds.is_empty() {
+        kinds.push("channel");
+    }
+    let hides_archived = call.arguments.is_set("exclude_archived");
+    rooms.retain(|room| {
+        kinds.contains(&Channel::of(room).kind) && !(hides_archived && room.about.archived)
+    });
+    call.page(
+        "channels",
+        rooms,
+        |room| room.id.0,
+        |room| objects::channel(room, call.actor.id),
+    )
+}
+
+pub(super) async fn info(call: &Call) -> Answer {
+    Ok(about(call, &call.room().await?))
+}
+
+fn about(call: &Call, room: &RoomSummary) -> Value {
+    json!({"channel": objects::channel(room, call.actor.id)})
+}
+
+pub(super) async fn open(call: &Call) -> Answer {
+    let users = call.arguments.words("users");
+    if users.is_empty() && call.arguments.has("channel") {
+        return info(call).await;
+    }
+    if users.is_empty() {
+        return Err(Failure::new(
+            "users_list_not_supplied",
+            "specify users or channel",
+        ));
+    }
+    let people: Option<Vec<u64>> = users.iter().map(|user| ids::number(user, "U")).collect();
+    let people = people.ok_or_else(|| Failure::new("user_not_found", "users must be ids"))?;
+    let room = call.actor.direct_room(people).await;
+    Ok(about(
+        call,
+        &room.map_err(|failure| failure.renamed(NO_CHANNEL, "user_not_found"))?,
+    ))
+}
+
+pub(super) async fn join(call: &Call) -> Answer {
+    let room = call.room().await?;
+    if room.joined {
+        let mut answer = about(call, &room);
+        answer["warning"] = "already_in_channel".into();
+        return Ok(answer);
+    }
+    call.actor
+        .submit(command::Body::JoinRoom(JoinRoom { room: room.id.0 }))
+        .await?;
+    info(call).await
+}
+
+pub(super) async fn set_topic(call: &Call) -> Answer {
+    let (room, topic) = (
+        call.room().await?.id.0,
+        plain(&call.arguments.text("topic")),
+    );
+    call.actor
+        .submit(command::Body::SetTopic(SetTopic { room, topic }))
+        .await?;
+    info(call).await
+}
+
+pub(super) async fn members(call: &Call) -> Answer {
+    let request = ListMembersRequest {
+        user: call.actor.id.0,
+        room: call.room().await?.id.0,
+        ..Default::default()
+    };
+    let members = call.actor.query(request).await?.members;
+    call.page(
+        "members",
+        members,
+        |one| one.user,
+        |one| ids::user(one.user).into(),
+    )
+}
+
+pub(super) async fn history(call: &Call) -> Answer {
+    let request = request(call, Which::InRoom(true)).await?;
+    Ok(messages(call, &call.actor.query(request).await?))
+}
+
+pub(super) async fn replies(call: &Call) -> Answer {
+    let ts = call.arguments.ts("ts", "thread_not_found")?;
+    let ts = ts.ok_or_else(|| Failure::invalid("missing required field: ts"))?;
+    let request = request(call, Which::Thread(ts.key())).await?;
+    // Only the first page is sure to have a message.
+    let found = match request.cursor {
+        0 => call.actor.read(request).await,
+        _ => call.actor.query(request).await.map_err(Failure::from),
+    };
+    let found = found.map_err(|failure| failure.renamed("message_not_found", "thread_not_found"));
+    Ok(messages(call, &found?))
+}
+
+async fn request(call: &Call, which: Which) -> Result<ReadMessagesRequest, Failure> {
+    let arguments = &call.arguments;
+    Ok(ReadMessagesRequest {
+        oldest: arguments
+            .ts("oldest", "invalid_ts_oldest")?
+            .and_then(Ts::bound),
+        latest: arguments
+            .ts("latest", "invalid_ts_latest")?
+            .and_then(Ts::bound),
+        inclusive: arguments.is_set("inclusive"),
+        cursor: arguments.cursor()?,
+        limit: arguments.limit(MESSAGE_PAGE_DEFAULT, BOT_PAGE_MAX)? as u32,
+        ..call.actor.reading(call.room().await?.id.0, which)
+    })
+}
+
+fn messages(call: &Call, found: &ReadMessagesResponse) -> Value {
+    let messages = found
+        .messages
+        .iter()
+        .map(|one| objects::message(one, &call.addresses));
+    json!({
+        "messages": messages.collect::<Value>(),
+        "has_more": found.next > 0,
+        "response_metadata": next_cursor(found.next),
+    })
+}

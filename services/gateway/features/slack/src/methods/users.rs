@@ -1,0 +1,104 @@
+//! Who the caller is, its team, and the people that it can see.
+
+use proto::v1::{FindPersonRequest, GetSettingsRequest};
+use serde_json::json;
+
+use super::{Answer, Call};
+use crate::failure::Failure;
+use crate::ids;
+use crate::ids::TEAM;
+use crate::objects;
+use frames::{AccountRole, PersonEntry};
+use gateway_shared::team::domain;
+
+async fn team_name(call: &Call) -> Result<String, Failure> {
+    let name = call.actor.query(GetSettingsRequest::default()).await?.team;
+    Ok(if name.is_empty() {
+        "Chatterbox".to_owned()
+    } else {
+        name
+    })
+}
+
+pub(super) async fn auth_test(call: &Call) -> Answer {
+    let mut answer = json!({
+        "url": call.addresses.page,
+        "team": team_name(call).await?,
+        "team_id": TEAM,
+        "user": call.actor.name,
+        "user_id": ids::user(call.actor.id.0),
+        "is_enterprise_install": false,
+    });
+    if call.actor.is_bot {
+        answer["bot_id"] = ids::bot(call.actor.id.0).into();
+    }
+    Ok(answer)
+}
+
+pub(super) async fn team_info(call: &Call) -> Answer {
+    let name = team_name(call).await?;
+    Ok(
+        json!({"team": {"id": TEAM, "domain": domain(&name), "name": name, "url": call.addresses.page}}),
+    )
+}
+
+/// The account whose id is in an argument, if the caller can see it.
+async fn person(call: &Call, argument: &str, letter: &str) -> Result<Option<PersonEntry>, Failure> {
+    let id = ids::number(&call.arguments.required(argument)?, letter);
+    Ok(call
+        .actor
+        .people(id.into_iter().collect(), true)
+        .await?
+        .pop())
+}
+
+fn unseen(word: &'static str) -> Failure {
+    Failure::new(
+        word,
+        "the user does not exist or does not share a room with the caller",
+    )
+}
+
+pub(super) async fn info(call: &Call) -> Answer {
+    let person = person(call, "user", "U")
+        .await?
+        .ok_or_else(|| unseen("user_not_found"))?;
+    Ok(json!({"user": objects::user(&person)}))
+}
+
+pub(super) async fn bot_info(call: &Call) -> Answer {
+    let bot = person(call, "bot", "B")
+        .await?
+        .filter(|person| person.role == AccountRole::Bot);
+    let PersonEntry {
+        id, name, active, ..
+    } = bot.ok_or_else(|| unseen("bot_not_found"))?;
+    Ok(json!({"bot": {
+        "id": ids::bot(id.0),
+        "user_id": ids::user(id.0),
+        "app_id": ids::app(id.0),
+        "name": name,
+        "deleted": !active,
+    }}))
+}
+
+pub(super) async fn list(call: &Call) -> Answer {
+    let people = call.actor.everyone().await?;
+    call.page("members", people, |person| person.id.0, objects::user)
+}
+
+pub(super) async fn by_address(call: &Call) -> Answer {
+    let (user, address) = (call.actor.id.0, call.arguments.required("email")?);
+    let found = call.actor.query(FindPersonRequest { user, address }).await;
+    let mut found = found.map_err(|error| match error.code {
+        frames::ErrorCode::NotMember => {
+            Failure::new("missing_scope", "only bots and admins can call this method")
+        }
+        _ => error.into(),
+    })?;
+    let person = found
+        .people
+        .pop()
+        .ok_or_else(|| unseen("users_not_found"))?;
+    Ok(json!({"user": objects::user(&PersonEntry::from_wire(person))}))
+}

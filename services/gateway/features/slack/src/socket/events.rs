@@ -1,0 +1,145 @@
+//! What has happened in a room, as Slack's events.
+
+use content::tones::slack_name;
+use proto::v1::room_event::Kind;
+use proto::v1::{BotEventKind, LinkedEvent, NewsItem, mention_span};
+use serde_json::{Value, json};
+
+use super::Connection;
+use crate::ids;
+use crate::ids::{Channel, TEAM, Ts};
+use crate::objects;
+use frames::RoomKind;
+
+/// The payload of an envelope.
+#[derive(Debug)]
+pub(super) struct Event {
+    pub(super) kind: BotEventKind,
+    pub(super) payload: Value,
+}
+
+/// A mention is two events, as in Slack.
+pub(super) fn of(item: &NewsItem, connection: &Connection) -> Vec<Event> {
+    let Some(event) = item.event.as_ref().and_then(|linked| linked.event.as_ref()) else {
+        return Vec::new();
+    };
+    let bot = connection.bot.id.0;
+    let kind = match item.room_kind() {
+        proto::v1::RoomKind::Direct => RoomKind::Direct,
+        proto::v1::RoomKind::Private => RoomKind::Private,
+        _ => RoomKind::Public,
+    };
+    let channel = Channel::new(event.room, kind, item.members);
+    let wrapped = |(kind, mut inner): (BotEventKind, Value)| {
+        inner["event_ts"] = Ts::of(event).to_string().into();
+        let suffix = if kind == BotEventKind::Mention {
+            "M"
+        } else {
+            ""
+        };
+        // After a restore, room and `seq` alone can be those of an event that the bot has seen.
+        let second = event.timestamp_ms / 1000;
+        let payload = json!({
+            "type": "event_callback",
+            "team_id": TEAM,
+            "api_app_id": ids::app(bot),
+            "event_id": format!("Ev{}X{}T{second}{suffix}", event.room, event.seq),
+            "event_time": second,
+            "authorizations": [{
+                "team_id": TEAM,
+                "user_id": ids::user(bot),
+                "is_bot": true,
+                "is_enterprise_install": false,
+            }],
+            "event": inner,
+        });
+        Event { kind, payload }
+    };
+    let events = inner(item, channel, connection).unwrap_or_default();
+    events.into_iter().map(wrapped).collect()
+}
+
+fn inner(
+    item: &NewsItem,
+    channel: Channel,
+    connection: &Connection,
+) -> Option<Vec<(BotEventKind, Value)>> {
+    let linked = item.event.as_ref()?;
+    let event = linked.event.as_ref()?;
+    let (user, ts) = (ids::user(event.author), Ts::of(event).to_string());
+    let target = || {
+        Some(objects::message(
+            item.target.as_ref()?,
+            &connection.addresses,
+        ))
+    };
+    let message = |mut message: Value| {
+        (message["channel"], message["channel_type"]) = (channel.id().into(), channel.kind.into());
+        (BotEventKind::Message, message)
+    };
+    let change = |subtype: &str, before: Value| json!({"type": "message", "subtype": subtype, "hidden": true, "ts": ts, "previous_message": before});
+    let reaction = |kind: &str, emoji: &str| {
+        let target = target()?;
+        let item = json!({"type": "message", "channel": channel.id(), "ts": target["ts"]});
+        let name = slack_name(emoji);
+        let inner = json!({"type": kind, "user": user, "reaction": name, "item": item, "item_user": target["user"]});
+        Some((BotEventKind::Reaction, inner))
+    };
+    let member = |kind: &str| {
+        let letter = if channel.kind == "channel" { "C" } else { "G" };
+        let inner = json!({"type": kind, "user": user, "channel": channel.id(), "channel_type": letter, "team": TEAM});
+        (BotEventKind::Member, inner)
+    };
+    let mention = |shown: &Value| {
+        let bot = connection.bot.id.0;
+        let names_bot = |text: &LinkedEvent| {
+            text.mentions
+                .iter()
+                .any(|one| one.of == Some(mention_span::Of::User(bot)))
+        };
+        // An edit counts only if it adds the mention.
+        let is_meant = names_bot(linked) && !item.target.as_ref().is_some_and(names_bot);
+        // In a direct room the bot is always meant, and would otherwise answer twice.
+        (is_meant && event.author != bot && channel.kind != "im").then(|| {
+            let (_, mut mention) = message(shown.clone());
+            mention["type"] = "app_mention".into();
+            mention
+                .as_object_mut()
+                .map(|fields| fields.remove("subtype"));
+            (BotEventKind::Mention, mention)
+        })
+    };
+    Some(match event.kind.as_ref()? {
+        Kind::Message(_) => {
+            let posted = message(objects::message(linked, &connection.addresses));
+            let mention = mention(&posted.1);
+            [posted].into_iter().chain(mention).collect()
+        }
+        Kind::Edited(edited) => {
+            let (mut after, mut changed) = (target()?, change("message_changed", target()?));
+            objects::set_content(&mut after, linked, &edited.body, &edited.blocks);
+            after["edited"] = json!({"user": user, "ts": ts});
+            let mention = mention(&after);
+            changed["message"] = after;
+            [message(changed)].into_iter().chain(mention).collect()
+        }
+        Kind::Deleted(_) => {
+            let mut before = target()?;
+            before.as_object_mut()?.remove("subtype");
+            let deleted_ts = before["ts"].clone();
+            let mut deleted = change("message_deleted", before);
+            deleted["deleted_ts"] = deleted_ts;
+            vec![message(deleted)]
+        }
+        Kind::ReactionAdded(added) => vec![reaction("reaction_added", &added.emoji)?],
+        Kind::ReactionRemoved(removed) => vec![reaction("reaction_removed", &removed.emoji)?],
+        Kind::Joined(_) => vec![member("member_joined_channel")],
+        Kind::Added(added) => {
+            let mut joined = member("member_joined_channel");
+            joined.1["inviter"] = ids::user(added.by).into();
+            vec![joined]
+        }
+        Kind::Left(_) | Kind::Removed(_) => vec![member("member_left_channel")],
+        _ => Vec::new(),
+    })
+}

@@ -1,0 +1,250 @@
+//! Downloads of the whole chat, of one's own data, and of a room.
+
+use std::io::{self, BufWriter, Write};
+
+use axum::extract::{Path, State};
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::response::{IntoResponse as _, Response};
+use bytes::Bytes;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::json;
+use transfer::export::{self, Own, Team};
+
+use super::link::{ADMINS, EVERYONE, Link, OWNERS};
+use super::{Pieces, Transfers, api_error, streamed};
+use frames::ErrorCode::ForbiddenOrigin;
+use frames::ids::{RoomId, Seq, Slot};
+use gateway_core::auth::Identity;
+use gateway_core::describe::Describe as _;
+use gateway_core::errors::Error;
+use gateway_core::extract::{Admin, Caller, Params, READ, path_id};
+use gateway_core::limits::shares::Permit;
+use gateway_core::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT};
+use gateway_core::proxies::ClientAddress;
+use gateway_core::replicas::reads::Page;
+use gateway_core::routes::{Routes, api_routes};
+use gateway_core::state::SharedState;
+use gateway_shared::files::names::disposition;
+use gateway_shared::later;
+
+const ZIP: &str = "application/zip";
+const PROBED: &str = "Response to `probe`: the download is allowed";
+
+pub fn routes() -> Routes<Transfers> {
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/export" => team, "export",
+            "Export the team's messages and files in Mattermost's bulk format",
+            |op| op.responds(200, "A ZIP archive", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
+        get "/api/v1/me/export" => own, "exportOwnData", "Export your profile, messages and files",
+            |op| op.without(&["private"]).responds(200, "A ZIP archive", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
+        get "/api/v1/rooms/{id}/export" => room, "exportRoom", "Export a room as an HTML page",
+            |op| op.responds(200, "An HTML file", &["text/html"]).fails(&[NotFound, NotMember, Overloaded]);
+    }
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct ExportParams {
+    /// Includes private rooms and direct messages. Only owners can use this option.
+    private: bool,
+    /// Checks whether the caller can download the export, without starting it.
+    probe: bool,
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct RoomParams {
+    /// The language of the labels in the HTML export: `en` or `de`.
+    language: String,
+}
+
+async fn team(
+    State(transfers): State<Transfers>,
+    headers: HeaderMap,
+    Admin(admin): Admin,
+    client: ClientAddress,
+    Params(params): Params<ExportParams>,
+) -> Result<Response, Error> {
+    require_own_page(&headers)?;
+    let link = Link::open(
+        &transfers,
+        &admin,
+        client,
+        if params.private { OWNERS } else { ADMINS },
+    )
+    .await?;
+    transfers.auth.require_confirmed(&admin).await?;
+    if params.probe {
+        return transfers.probe(&admin).await;
+    }
+    let begin = move |link: &Link| {
+        Ok((
+            "chatterbox-export.zip".to_owned(),
+            Team::begin(link, params.private)?,
+        ))
+    };
+    transfers
+        .download(&admin, link, ZIP, begin, |team, link, out| {
+            team.write(link, out).map(drop)
+        })
+        .await
+}
+
+async fn own(
+    State(transfers): State<Transfers>,
+    headers: HeaderMap,
+    Caller(caller): Caller,
+    client: ClientAddress,
+    Params(params): Params<ExportParams>,
+) -> Result<Response, Error> {
+    require_own_page(&headers)?;
+    let link = Link::open(&transfers, &caller, client, EVERYONE).await?;
+    transfers.auth.require_confirmed(&caller).await?;
+    if params.probe {
+        return transfers.probe(&caller).await;
+    }
+    let user = caller.user.id;
+    let later = later::of(&transfers.auth.replicas, user, false, Slot(0)).await?;
+    let profile =
+        json!({"saved": later.saved, "reminders": later.reminders, "scheduled": later.scheduled});
+    let begin = move |link: &Link| Ok(("my-data.zip".to_owned(), Own::begin(link, user.0)?));
+    transfers
+        .download(&caller, link, ZIP, begin, |own, link, out| {
+            own.write(link, profile, out)
+        })
+        .await
+}
+
+async fn room(
+    State(transfers): State<Transfers>,
+    Caller(caller): Caller<READ>,
+    client: ClientAddress,
+    Path(id): Path<String>,
+    Params(params): Params<RoomParams>,
+) -> Result<Response, Error> {
+    let id = path_id(&id, "room")?;
+    let mut link = Link::open(&transfers, &caller, client, EVERYONE).await?;
+    link.room = Some(RoomId(id));
+    let user = caller.user.id;
+    let reads = transfers.auth.replicas.reads.clone();
+    // The caller may save what the caller may read, and nothing that is written after this check.
+    let head = reads
+        .history(user, RoomId(id), Page::After(Seq(0)), 1, Slot(0))
+        .await?
+        .head;
+    let begin = move |link: &Link| {
+        let outline = transfer::outline(link, "")?;
+        let room = outline.rooms.iter().find(|room| room.room == id).cloned();
+        let room = room.ok_or_else(|| {
+            transfer::Error::Input("the cluster room cannot be exported".to_owned())
+        })?;
+        let name = format!(
+            "{}.html",
+            if room.name.is_empty() {
+                "conversation"
+            } else {
+                &room.name
+            }
+        );
+        Ok((
+            name,
+            (
+                outline,
+                proto::v1::OutlineRoom {
+                    head: head.0,
+                    ..room
+                },
+            ),
+        ))
+    };
+    let write = move |(outline, room), link: &Link, out: &mut dyn Write| {
+        export::room(link, &outline, &room, &params.language, out)
+    };
+    transfers
+        .download(&caller, link, "text/html; charset=utf-8", begin, write)
+        .await
+}
+
+impl Transfers {
+    async fn probe(&self, caller: &Identity) -> Result<Response, Error> {
+        self.place(caller).await?;
+        Ok(StatusCode::NO_CONTENT.into_response())
+    }
+
+    async fn place(&self, caller: &Identity) -> Result<Permit, Error> {
+        let place = self
+            .exports
+            .acquire_within(caller.user.id, EXPORT_WAIT_TIMEOUT)
+            .await;
+        place.ok_or_else(|| {
+            Error::overloaded(
+                "another export is being downloaded: wait for it to finish",
+                5000,
+            )
+        })
+    }
+
+    /// `begin` returns the name of the file, and its errors still have a status. `write` runs while the client reads.
+    async fn download<T: Send + 'static>(
+        &self,
+        caller: &Identity,
+        link: Link,
+        media_type: &'static str,
+        begin: impl FnOnce(&Link) -> Result<(String, T), transfer::Error> + Send + 'static,
+        write: impl FnOnce(T, &Link, &mut dyn Write) -> Result<(), transfer::Error> + Send + 'static,
+    ) -> Result<Response, Error> {
+        let place = self.place(caller).await?;
+        let begun =
+            tokio::task::spawn_blocking(move || begin(&link).map(|begun| (begun, link, place)))
+                .await;
+        let ((name, begun), link, place) = begun
+            .map_err(|_| Error::internal("the export failed"))?
+            .map_err(api_error)?;
+        let (pieces, mut response) = streamed(media_type);
+        if let Ok(value) = HeaderValue::try_from(disposition(&name, false)) {
+            response
+                .headers_mut()
+                .insert(header::CONTENT_DISPOSITION, value);
+        }
+        tokio::task::spawn_blocking(move || {
+            let mut out = BufWriter::with_capacity(EXPORT_PIECE_BYTES, Sending(&pieces, &link));
+            let written = write(begun, &link, &mut out).and_then(|()| Ok(out.flush()?));
+            drop((out.into_parts(), place));
+            if let Err(error) = written {
+                tracing::info!(%error, "an export was interrupted");
+                pieces
+                    .blocking_send(Err(io::Error::other(error)))
+                    .unwrap_or_default();
+            }
+        });
+        Ok(response)
+    }
+}
+
+/// No other website may start an export, which costs much and is in the audit log. A download has no `Origin`.
+fn require_own_page(headers: &HeaderMap) -> Result<(), Error> {
+    match headers.get("sec-fetch-site").map(HeaderValue::as_bytes) {
+        Some(b"cross-site" | b"same-site") => Err(Error::new(
+            ForbiddenOrigin,
+            "start the export from the Chatterbox web app",
+        )),
+        _ => Ok(()),
+    }
+}
+
+struct Sending<'a>(&'a Pieces, &'a Link);
+
+impl Write for Sending<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.1.require_current_right().map_err(io::Error::other)?;
+        let sent = self.0.blocking_send(Ok(Bytes::copy_from_slice(bytes)));
+        sent.map(|()| bytes.len())
+            .map_err(|_| io::Error::other("the client disconnected"))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

@@ -1,0 +1,256 @@
+//! The content of files, between clients and the disks of the replicas.
+//!
+//! In: bodies of uploads and requests for downloads, after the routes have checked who may do what. Out:
+//! chunks on a majority of the voters, and their hashes in the log.
+//! Must hold: an upload or a download needs the same memory whatever the size of the file, and one user
+//! can take only a share of each limit.
+
+pub mod records;
+
+pub mod download;
+pub mod metadata;
+pub mod names;
+mod pictures;
+pub(crate) mod preview;
+#[cfg(any(test, fuzzing))]
+pub(crate) mod properties;
+pub(crate) mod range;
+pub mod upload;
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use content::media_type;
+use proto::v1::files_client::FilesClient;
+use proto::v1::{FileChunk, GetChunkRequest, PutChunkRequest, PutChunkResponse};
+use ring::digest::{SHA256, digest};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, timeout};
+use tonic::transport::Channel;
+use tonic::{Code, Status};
+
+use crate::files::preview::Previews;
+use frames::ErrorCode;
+use frames::ids::FileId;
+use gateway_core::errors::Error;
+use gateway_core::limits::shares::Shares;
+use gateway_core::limits::{
+    DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX, FILE_CHUNK_TIMEOUT, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
+    FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX,
+    UPLOADS_MAX, UPLOADS_PER_USER_MAX,
+};
+use gateway_core::replicas::Replicas;
+use gateway_core::replicas::cluster::{SHARD, View};
+use gateway_core::state::Config;
+
+/// Stores and reads chunks. Clones share everything.
+#[derive(Clone, Debug)]
+pub struct Files {
+    replicas: Replicas,
+    config: Config,
+    /// One permit per request whose body is being received.
+    uploads: Arc<Shares>,
+    /// One permit per chunk on its way to the replicas.
+    upload_chunks: Arc<Shares>,
+    downloads: Arc<Shares>,
+    previews: Arc<Previews>,
+}
+
+impl Files {
+    pub fn new(replicas: Replicas, config: Config) -> Self {
+        Self {
+            replicas,
+            config,
+            uploads: Arc::new(Shares::new(UPLOADS_MAX, UPLOADS_PER_USER_MAX)),
+            upload_chunks: Arc::new(Shares::new(UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX)),
+            downloads: Arc::new(Shares::new(DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX)),
+            previews: Arc::default(),
+        }
+    }
+
+    /// Stores a chunk on a majority of the voters. Tries again for some time, because the same
+    /// replicas may be back in a moment.
+    pub async fn store(&self, file: FileId, data: Bytes) -> Result<FileChunk, Error> {
+        // Before the hash, so that the replicas notice memory that changes meanwhile.
+        let mut crc32 = crc32fast::Hasher::new();
+        crc32.update(&data);
+        let sha256 = digest(&SHA256, &data).as_ref().to_vec();
+        crc32.update(&sha256);
+        let size = u32::try_from(data.len()).unwrap_or(u32::MAX);
+        let request = PutChunkRequest {
+            shard: SHARD,
+            file: file.0,
+            sha256: sha256.clone(),
+            data,
+            crc32: Some(crc32.finalize()),
+        };
+        let until = Instant::now() + FILE_STORE_TIMEOUT;
+        loop {
+            match self.store_once(&request).await {
+                Ok(holders) => {
+                    return Ok(FileChunk {
+                        sha256,
+                        size,
+                        holders,
+                    });
+                }
+                Err(error) if error.code != ErrorCode::NoQuorum || Instant::now() >= until => {
+                    return Err(error);
+                }
+                Err(_) => {
+                    self.replicas.cluster.poll_now();
+                    sleep(FILE_RETRY_DELAY).await;
+                }
+            }
+        }
+    }
+
+    /// Returns the voters that have the chunk.
+    async fn store_once(&self, request: &PutChunkRequest) -> Result<Vec<u64>, Error> {
+        let view = self.replicas.cluster.view();
+        if view.shares_files() {
+            return self.store_shared(&view, request).await;
+        }
+        let (mut voters, mut answers) = (0, JoinSet::new());
+        for node in view.voters() {
+            voters += 1;
+            let Some(channels) = self.replicas.channels.get(&node.address) else {
+                continue;
+            };
+            answers.spawn(put(channels.files, request.clone()));
+        }
+        let (mut holders, mut full, mut overfed) = (Vec::new(), 0, 0);
+        while let Some(answer) = answers.join_next().await {
+            match answer {
+                Ok(Ok(answer)) => holders.push(answer.node),
+                // The file was deleted meanwhile.
+                Ok(Err(status)) if status.code() == Code::NotFound => return Err(no_such_file()),
+                Ok(Err(status)) if status.code() == Code::ResourceExhausted => full += 1,
+                Ok(Err(status)) if status.code() == Code::InvalidArgument => overfed += 1,
+                Ok(Err(_)) | Err(_) => {}
+            }
+            if holders.len() * 2 > voters {
+                // The others fetch the chunk if they do not get it now.
+                tokio::spawn(async move {
+                    let rest = async { while answers.join_next().await.is_some() {} };
+                    let _ = timeout(FILE_STORE_REST_TIMEOUT, rest).await;
+                });
+                return Ok(holders);
+            }
+        }
+        if full > 0 && (holders.len() + full) * 2 > voters {
+            return Err(no_space());
+        }
+        if overfed > 0 && (voters - overfed) * 2 <= voters {
+            return Err(too_much_content());
+        }
+        Err(Error::no_quorum())
+    }
+
+    /// Stores a chunk through one voter, in the storage of all.
+    async fn store_shared(
+        &self,
+        view: &View,
+        request: &PutChunkRequest,
+    ) -> Result<Vec<u64>, Error> {
+        let mut voters: Vec<_> = view.voters().filter(|node| node.serves()).collect();
+        let leader = view.leader().map(|node| node.id);
+        voters.sort_by_cached_key(|node| (Some(node.id) == leader, rand::random::<u8>()));
+        for node in voters {
+            let Some(channels) = self.replicas.channels.get(&node.address) else {
+                continue;
+            };
+            match put(channels.files, request.clone()).await {
+                Ok(_) => return Ok(view.voters().map(|node| node.id.0).collect()),
+                Err(status) if status.code() == Code::NotFound => return Err(no_such_file()),
+                Err(status) if status.code() == Code::InvalidArgument => {
+                    return Err(too_much_content());
+                }
+                Err(_) => {}
+            }
+        }
+        Err(Error::no_quorum())
+    }
+
+    /// Reads a chunk from any replica that has it. Tries again while one that may have it does not
+    /// answer: the response has begun, so an error would leave the client with half a file.
+    pub async fn read(&self, file: FileId, sha256: &[u8]) -> Result<Bytes, Error> {
+        let request = GetChunkRequest {
+            file: file.0,
+            sha256: sha256.to_vec(),
+            report_deleted: false,
+        };
+        let until = Instant::now() + FILE_READ_TIMEOUT;
+        loop {
+            match self.read_once(&request).await {
+                Ok(data) => return Ok(data),
+                Err(Missing::ForNow) if Instant::now() < until => {
+                    self.replicas.cluster.poll_now();
+                    sleep(FILE_RETRY_DELAY).await;
+                }
+                Err(_) => {
+                    tracing::warn!(%file, "part of this file is missing on every reachable replica");
+                    return Err(Error::internal("no reachable replica has this file"));
+                }
+            }
+        }
+    }
+
+    async fn read_once(&self, request: &GetChunkRequest) -> Result<Bytes, Missing> {
+        let view = self.replicas.cluster.view();
+        let mut nodes: Vec<_> = view.nodes.iter().filter(|node| node.serves()).collect();
+        // Downloads share the replicas, and the leader has enough to do.
+        let leader = view.leader().map(|node| node.id);
+        nodes.sort_by_cached_key(|node| (Some(node.id) == leader, rand::random::<u8>()));
+        let mut lacking = 0;
+        for node in nodes {
+            let Some(channels) = self.replicas.channels.get(&node.address) else {
+                continue;
+            };
+            let mut client = FilesClient::new(channels.files);
+            match timeout(FILE_CHUNK_TIMEOUT, client.get_chunk(request.clone())).await {
+                Ok(Ok(answer)) => return Ok(answer.into_inner().data),
+                Ok(Err(status)) if status.code() == Code::NotFound => lacking += 1,
+                Ok(Err(_)) | Err(_) => {}
+            }
+        }
+        match lacking == view.nodes.len() {
+            true => Err(Missing::Everywhere),
+            false => Err(Missing::ForNow),
+        }
+    }
+}
+
+/// Why a chunk was not read.
+enum Missing {
+    /// Each replica has answered that it lacks the chunk.
+    Everywhere,
+    /// A replica that did not answer may have it.
+    ForNow,
+}
+
+async fn put(channel: Channel, request: PutChunkRequest) -> Result<PutChunkResponse, Status> {
+    let mut client = FilesClient::new(channel);
+    match timeout(FILE_CHUNK_TIMEOUT, client.put_chunk(request)).await {
+        Ok(answer) => answer.map(tonic::Response::into_inner),
+        Err(_) => Err(Status::deadline_exceeded("the replica does not respond")),
+    }
+}
+
+/// The replicas bound what an upload stores that does not become a part of its file.
+fn too_much_content() -> Error {
+    Error::bad_request(
+        "this upload received far more data than its declared size: delete it, start a new \
+         upload, and send one request at a time",
+    )
+}
+
+pub(crate) fn no_space() -> Error {
+    let message = "the replicas' disks have no space for more files";
+    Error::new(ErrorCode::NoSpace, message)
+}
+
+/// The same for a file that does not exist and for one that the user may not read.
+pub fn no_such_file() -> Error {
+    Error::no_such("file")
+}

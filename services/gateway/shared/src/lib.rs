@@ -1,0 +1,15 @@
+//! Code that several gateway features need and that is not on the path of a message.
+
+pub mod bots;
+pub mod fetch;
+pub mod files;
+#[cfg(any(test, fuzzing))]
+pub mod fuzzing;
+pub mod gzip;
+pub mod later;
+pub mod mailer;
+pub mod outgoing;
+pub mod rooms;
+pub mod sealed;
+pub mod search;
+pub mod team;

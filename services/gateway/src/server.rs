@@ -1,0 +1,8 @@
+//! The HTTP routes with their middleware, and the web app's files.
+
+mod client_limits;
+mod request_limits;
+pub(crate) mod routes;
+
+mod health;
+pub(super) mod page;

@@ -1,0 +1,413 @@
+//! The limits that every request passes: the size of its body, the time for the body and for the
+//! response, and the number of requests in progress.
+//!
+//! Must hold: a client that sends slowly delays no ordinary request. So a request counts as in
+//! progress only when its body has arrived, and only large bodies share a limit before that.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use axum::body::{Body, Bytes, HttpBody as _};
+use axum::extract::{Request, State};
+use axum::http::{HeaderValue, Method, StatusCode, header};
+use axum::middleware::Next;
+use axum::response::{IntoResponse as _, Response};
+use bytes::BytesMut;
+use futures_util::StreamExt as _;
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::time::{Instant, timeout};
+
+use frames::ErrorCode;
+use gateway_core::errors::Error;
+use gateway_core::limits::overload::{
+    READS_PER_ACCOUNT_MAX, READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX, REQUEST_WAIT,
+    RETRY_DELAY_MAX, RETRY_SPACING,
+};
+use gateway_core::limits::shares::{Permit, Shares};
+use gateway_core::limits::{
+    FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HOOK_BODY_BYTES_MAX, HOOK_REQUEST_TIMEOUT,
+    HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX, HTTP_LARGE_BODIES_MAX, HTTP_TIMEOUT,
+    SOCKET_UPGRADES_MAX,
+};
+use gateway_core::port::connection_limiter::Client;
+use gateway_core::read_queue::ReadQueue;
+use gateway_core::telemetry::metrics::{METRICS, Rejection};
+use gateway_core::telemetry::overload::Queue;
+use gateway_integrations::http as hooks;
+use gateway_slack::limits::REQUEST_TIMEOUT;
+
+/// Routes that share their limits. Each group counts its own requests, so a flood of webhooks leaves
+/// the API alone, and health checks succeed when the API is overloaded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Group {
+    Api,
+    /// Requests of other programs, which expect the responses of Slack.
+    Hooks,
+    /// Slack's API for bots.
+    Slack,
+    Files,
+    /// The upgrade to a WebSocket. The socket has the limits of its session.
+    Sockets,
+    /// The page and the health checks, which never wait for anything.
+    Page,
+}
+
+impl Group {
+    /// Whether requests count for `requests_per_second_address`. A whole office behind one address
+    /// loads the page and reconnects at the same moment.
+    pub(super) const fn has_rate_limit(self) -> bool {
+        match self {
+            Self::Api | Self::Hooks | Self::Slack | Self::Files => true,
+            Self::Sockets | Self::Page => false,
+        }
+    }
+}
+
+/// The limits of a group, and how much of them is in use.
+#[derive(Debug)]
+pub(super) struct RequestLimits {
+    group: Group,
+    body_bytes_max: usize,
+    body_timeout: Duration,
+    /// From the end of the body to the head of the response.
+    response_timeout: Duration,
+    /// Groups without a rate limit do not tell clients apart.
+    in_progress: Shares<Option<Client>>,
+    /// Requests that post a message wait only for each other.
+    messages: Shares<Option<Client>>,
+    /// The API reads of known accounts. Each has a small share, because replicas answer reads in order.
+    reads: Shares<Option<Client>>,
+    /// Keeps one client from filling `read_queue`.
+    waiting_reads: Shares<Option<Client>>,
+    queue_timeout: Duration,
+    /// When the request that was rejected last will return.
+    last_retry: Mutex<Instant>,
+    read_queue: Arc<ReadQueue>,
+    /// Bodies above [`HTTP_BODY_BYTES_MAX`] that are in memory, whole or in part.
+    large_bodies: Semaphore,
+}
+
+/// Why a request does not get the response of its handler.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Exceeded {
+    BodySize,
+    BodyTime,
+    /// The connection ended within the body, or its chunks are malformed.
+    BodyBroken,
+    LargeBodies,
+    InProgress,
+    ResponseTime,
+}
+
+/// Enforces the limits. The layers of tower-http would answer without the bodies that clients expect.
+pub(super) async fn enforce(
+    State(limits): State<Arc<RequestLimits>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let handled = limits.run(request, move |request| next.run(request)).await;
+    handled.unwrap_or_else(|exceeded| limits.refusal(exceeded))
+}
+
+impl RequestLimits {
+    pub(super) fn new(group: Group, body_timeout: Duration, read_queue: Arc<ReadQueue>) -> Self {
+        let (body_bytes_max, response_timeout, in_progress_max) = match group {
+            Group::Api | Group::Page => (HTTP_BODY_BYTES_MAX, HTTP_TIMEOUT, HTTP_CONCURRENT_MAX),
+            Group::Hooks => (
+                HOOK_BODY_BYTES_MAX,
+                HOOK_REQUEST_TIMEOUT,
+                HTTP_CONCURRENT_MAX,
+            ),
+            Group::Slack => (HOOK_BODY_BYTES_MAX, REQUEST_TIMEOUT, HTTP_CONCURRENT_MAX),
+            Group::Files => (HTTP_BODY_BYTES_MAX, FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX),
+            Group::Sockets => (HTTP_BODY_BYTES_MAX, HTTP_TIMEOUT, SOCKET_UPGRADES_MAX),
+        };
+        Self {
+            group,
+            body_bytes_max,
+            body_timeout,
+            response_timeout,
+            in_progress: Shares::new(
+                in_progress_max,
+                if group.has_rate_limit() {
+                    in_progress_max / 2
+                } else {
+                    in_progress_max
+                },
+            ),
+            messages: Shares::new(in_progress_max, in_progress_max / 2),
+            reads: Shares::new(in_progress_max / 2, READS_PER_ACCOUNT_MAX),
+            waiting_reads: Shares::new(READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX),
+            queue_timeout: REQUEST_WAIT,
+            last_retry: Mutex::new(Instant::now()),
+            read_queue,
+            large_bodies: Semaphore::new(HTTP_LARGE_BODIES_MAX),
+        }
+    }
+
+    async fn run<F: Future<Output = Response>>(
+        &self,
+        request: Request,
+        handler: impl FnOnce(Request) -> F,
+    ) -> Result<Response, Exceeded> {
+        let client = request.extensions().get::<Client>().copied();
+        let queue = self.queue(&request, client);
+        let is_read = self.group == Group::Api && request.method() == Method::GET;
+        if self.is_upload(&request) {
+            let _in_progress = self.begin(queue, client, is_read).await?;
+            return Ok(handler(request).await);
+        }
+        let (parts, body) = request.into_parts();
+        let read = timeout(self.body_timeout, self.read(body)).await;
+        let (bytes, _large_body) = read.map_err(|_| Exceeded::BodyTime)??;
+        let _in_progress = self.begin(queue, client, is_read).await?;
+        let response = handler(Request::from_parts(parts, Body::from(bytes)));
+        let response = timeout(self.response_timeout, response).await;
+        response.map_err(|_| Exceeded::ResponseTime)
+    }
+
+    fn queue(&self, request: &Request, client: Option<Client>) -> &Shares<Option<Client>> {
+        match (self.group, request.method(), client) {
+            (Group::Api, &Method::POST, _) if request.uri().path().ends_with("/messages") => {
+                &self.messages
+            }
+            (Group::Api, &Method::GET, Some(Client::Account(_))) => &self.reads,
+            _ => &self.in_progress,
+        }
+    }
+
+    /// The content of a file may take hours and gigabytes. `files::upload` reads it after the caller
+    /// is authenticated, up to the size of the file and until it stalls.
+    fn is_upload(&self, request: &Request) -> bool {
+        self.group == Group::Files
+            && matches!(
+                *request.method(),
+                Method::PUT | Method::PATCH | Method::POST
+            )
+            && !request.body().is_end_stream()
+    }
+
+    async fn begin(
+        &self,
+        queue: &Shares<Option<Client>>,
+        client: Option<Client>,
+        is_read: bool,
+    ) -> Result<Permit, Exceeded> {
+        let turn = async {
+            if !is_read {
+                return Some(queue.acquire(client).await);
+            }
+            let _waiting = self.waiting_reads.try_acquire(client)?;
+            self.read_queue.wait_for(queue.acquire(client)).await
+        };
+        timeout(self.queue_timeout, turn)
+            .await
+            .ok()
+            .flatten()
+            .ok_or(Exceeded::InProgress)
+    }
+
+    /// The whole body, with its permit if it is a large one.
+    async fn read(&self, body: Body) -> Result<(Bytes, Option<SemaphorePermit<'_>>), Exceeded> {
+        if body.size_hint().lower() > self.body_bytes_max as u64 {
+            return Err(Exceeded::BodySize);
+        }
+        let (mut bytes, mut permit) = (BytesMut::new(), None);
+        let mut chunks = body.into_data_stream();
+        while let Some(chunk) = chunks.next().await {
+            let chunk = chunk.map_err(|_| Exceeded::BodyBroken)?;
+            let length = bytes.len() + chunk.len();
+            if length > self.body_bytes_max {
+                return Err(Exceeded::BodySize);
+            }
+            if length > HTTP_BODY_BYTES_MAX && permit.is_none() {
+                let acquired = self.large_bodies.try_acquire();
+                permit = Some(acquired.map_err(|_| Exceeded::LargeBodies)?);
+            }
+            bytes.extend_from_slice(&chunk);
+        }
+        Ok((bytes.freeze(), permit))
+    }
+
+    fn overloaded(&self) -> Error {
+        let now = Instant::now();
+        let mut last_retry = self
+            .last_retry
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        *last_retry = (*last_retry + RETRY_SPACING).clamp(now, now + RETRY_DELAY_MAX);
+        let mut error = Error::queue_full(Queue::Requests);
+        error.retry_ms = error
+            .retry_ms
+            .max(u32::try_from((*last_retry - now).as_millis()).ok());
+        error
+    }
+
+    fn refusal(&self, exceeded: Exceeded) -> Response {
+        let error = match exceeded {
+            Exceeded::BodySize => {
+                METRICS.rejected(Rejection::LargeBody);
+                let bytes_max = self.body_bytes_max;
+                let message = format!("the request body can be at most {bytes_max} bytes");
+                Error::new(ErrorCode::TooLarge, message)
+            }
+            Exceeded::BodyTime => {
+                METRICS.rejected(Rejection::SlowBody);
+                Error::bad_request("the request body took too long to arrive")
+            }
+            Exceeded::BodyBroken => Error::bad_request("the request body ended early"),
+            Exceeded::LargeBodies | Exceeded::InProgress => self.overloaded(),
+            Exceeded::ResponseTime => Error::internal("the request timed out"),
+        };
+        let status = match exceeded {
+            Exceeded::BodyTime => StatusCode::REQUEST_TIMEOUT,
+            _ => error.status(),
+        };
+        let mut response = match self.group {
+            Group::Hooks => hooks::over_limit(status),
+            Group::Slack => gateway_slack::over_limit(error),
+            _ => (status, error).into_response(),
+        };
+        // The rest of the body is not read, so the connection cannot carry another request.
+        if !matches!(exceeded, Exceeded::InProgress | Exceeded::ResponseTime) {
+            let close = HeaderValue::from_static("close");
+            response.headers_mut().insert(header::CONNECTION, close);
+        }
+        response
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::convert::Infallible;
+    use std::future::{pending, ready};
+
+    use futures_util::{FutureExt as _, stream};
+
+    use super::*;
+    use gateway_core::task_group::TaskGroup;
+
+    const GROUPS: [Group; 6] = [
+        Group::Api,
+        Group::Hooks,
+        Group::Slack,
+        Group::Files,
+        Group::Sockets,
+        Group::Page,
+    ];
+    const NEVER: Duration = Duration::from_secs(3600);
+
+    /// Why a request with this body fails, whose handler responds at once.
+    async fn exceeded(limits: &RequestLimits, body: Body) -> Option<Exceeded> {
+        let handled = limits.run(Request::new(body), |_| ready(().into_response()));
+        handled.await.err()
+    }
+
+    #[tokio::test]
+    async fn refuses_requests_while_too_many_are_in_progress() {
+        for group in GROUPS {
+            let limits = RequestLimits {
+                in_progress: Shares::new(1, 1),
+                queue_timeout: Duration::ZERO,
+                ..RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)))
+            };
+            let waiting = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
+            let mut waiting = Box::pin(waiting);
+            assert!(waiting.as_mut().now_or_never().is_none());
+            let refused = exceeded(&limits, Body::empty()).await;
+            assert_eq!(refused, Some(Exceeded::InProgress), "{group:?}");
+            let response = limits.refusal(Exceeded::InProgress);
+            assert_eq!(response.status(), StatusCode::SERVICE_UNAVAILABLE);
+            assert!(response.headers().contains_key(header::RETRY_AFTER));
+            drop(waiting);
+            assert_eq!(exceeded(&limits, Body::empty()).await, None, "{group:?}");
+        }
+    }
+
+    #[tokio::test]
+    async fn queues_the_flood_of_one_client_and_serves_the_others() {
+        let limits = RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)));
+        let begin = |user| {
+            let client = Some(Client::Account(frames::ids::UserId(user)));
+            let queue = limits.queue(&Request::new(Body::empty()), client);
+            Box::pin(tokio::task::unconstrained(
+                limits.begin(queue, client, true),
+            ))
+        };
+        let running: Vec<_> = std::iter::from_fn(|| begin(1).now_or_never()).collect();
+        assert_eq!(running.len(), READS_PER_ACCOUNT_MAX);
+        let mut waiting: Vec<_> = (0..READS_WAITING_PER_CLIENT_MAX)
+            .map(|_| begin(1))
+            .collect();
+        assert!(waiting.iter_mut().all(|read| read.now_or_never().is_none()));
+        assert!(begin(1).now_or_never().unwrap().is_err());
+        assert!(begin(2).now_or_never().unwrap().is_ok());
+        drop(running);
+        assert!(waiting.swap_remove(0).await.is_ok());
+    }
+
+    #[test]
+    fn asks_for_longer_pauses_the_more_requests_it_rejects() {
+        let limits = RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)));
+        let mut pauses = (0..50_000).filter_map(|_| limits.overloaded().retry_ms);
+        assert!(pauses.next().unwrap() < 4000);
+        assert_eq!(pauses.max(), Some(15_000));
+    }
+
+    #[tokio::test]
+    async fn lets_a_message_pass_the_other_requests() {
+        let limits = RequestLimits {
+            in_progress: Shares::new(0, 0),
+            queue_timeout: Duration::ZERO,
+            ..RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)))
+        };
+        for (path, passes) in [
+            ("/api/v1/rooms/1/messages", true),
+            ("/api/v1/sign-in", false),
+        ] {
+            let request = Request::post(path).body(Body::empty()).unwrap();
+            let handled = limits.run(request, |_| ready(().into_response())).await;
+            assert_eq!(handled.is_ok(), passes, "{path}");
+        }
+    }
+
+    #[tokio::test]
+    async fn counts_uploads_as_in_progress() {
+        let limits = RequestLimits {
+            in_progress: Shares::new(0, 0),
+            queue_timeout: Duration::ZERO,
+            ..RequestLimits::new(Group::Files, NEVER, ReadQueue::new(TaskGroup::new(1)))
+        };
+        let mut upload = Request::new(Body::from(vec![0_u8; 2 * HTTP_BODY_BYTES_MAX]));
+        *upload.method_mut() = Method::PUT;
+        let handled = limits.run(upload, |_| ready(().into_response())).await;
+        assert_eq!(handled.err(), Some(Exceeded::InProgress));
+    }
+
+    #[tokio::test]
+    async fn ends_requests_whose_handler_hangs() {
+        for group in GROUPS {
+            let limits = RequestLimits {
+                response_timeout: Duration::from_millis(1),
+                ..RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)))
+            };
+            let handled = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
+            let refused = handled.await.err();
+            assert_eq!(refused, Some(Exceeded::ResponseTime), "{group:?}");
+        }
+    }
+
+    #[tokio::test]
+    async fn limits_bodies_that_announce_no_length() {
+        for group in GROUPS {
+            let limits = RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)));
+            let chunks = |last: usize| {
+                let chunks = [vec![0_u8; limits.body_bytes_max - 1], vec![0_u8; last]];
+                Body::from_stream(stream::iter(chunks.map(Ok::<_, Infallible>)))
+            };
+            assert_eq!(exceeded(&limits, chunks(1)).await, None, "{group:?}");
+            let refused = exceeded(&limits, chunks(2)).await;
+            assert_eq!(refused, Some(Exceeded::BodySize), "{group:?}");
+        }
+    }
+}
