@@ -1,6 +1,6 @@
 //! Links in Markdown. What a link says may be false, so its host is always seen.
 
-use reqwest::Url;
+use url::Url;
 
 pub fn link(text: &str, url: &str) -> String {
     let (text, url) = (text.trim().replace('\n', " "), url.trim());
