@@ -5,26 +5,31 @@ use std::convert::Infallible;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
-use aide::OperationInput;
-use aide::generate::GenContext;
-use aide::openapi::Operation;
-use aide::operation::{ParamLocation, add_parameters, parameters_from_schema};
 use axum::Json;
 use axum::extract::{ConnectInfo, FromRequest, FromRequestParts, Query, Request};
+use axum::http::Extensions;
 use axum::http::request::Parts;
-use axum::http::{Extensions, StatusCode};
-use schemars::JsonSchema;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde_json::json;
 
 use crate::auth::{Auth, Identity};
-use crate::describe::{Describe as _, TOKEN_SCOPE, add_body, request_schema};
 use crate::errors::Error;
 use crate::proxies::ClientAddress;
 use crate::state::SharedState;
 use frames::ids::Slot;
 use frames::{AccountRole, ErrorCode, Me, TokenScope};
+
+#[cfg(feature = "openapi")]
+use {
+    crate::describe::{Describe as _, TOKEN_SCOPE, add_body, request_schema},
+    aide::OperationInput,
+    aide::generate::GenContext,
+    aide::openapi::Operation,
+    aide::operation::{ParamLocation, add_parameters, parameters_from_schema},
+    axum::http::StatusCode,
+    schemars::JsonSchema,
+    serde_json::json,
+};
 
 /// The scopes of access tokens, as parameters of [`Caller`]. Each includes those before it.
 pub const READ: usize = 0;
@@ -67,6 +72,7 @@ impl<S: SharedState, const NEEDED: usize, const MAY_ENROL: bool> FromRequestPart
     }
 }
 
+#[cfg(feature = "openapi")]
 impl<const NEEDED: usize, const MAY_ENROL: bool> OperationInput for Caller<NEEDED, MAY_ENROL> {
     fn operation_input(_: &mut GenContext, operation: &mut Operation) {
         operation
@@ -95,6 +101,7 @@ impl<S: SharedState> FromRequestParts<S> for Device {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl OperationInput for Device {
     fn operation_input(context: &mut GenContext, operation: &mut Operation) {
         Caller::<ALL, ENROLLING>::operation_input(context, operation);
@@ -114,6 +121,7 @@ impl<S: SharedState> FromRequestParts<S> for Confirmed {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl OperationInput for Confirmed {
     fn operation_input(context: &mut GenContext, operation: &mut Operation) {
         Device::operation_input(context, operation);
@@ -151,6 +159,7 @@ impl<S: SharedState> FromRequestParts<S> for Admin {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl OperationInput for Admin {
     fn operation_input(context: &mut GenContext, operation: &mut Operation) {
         Caller::<ALL>::operation_input(context, operation);
@@ -170,6 +179,7 @@ impl<S: SharedState> FromRequestParts<S> for TrustedOrigin {
 }
 
 /// A route that changes something also has the errors of a command.
+#[cfg(feature = "openapi")]
 impl OperationInput for TrustedOrigin {
     fn operation_input(_: &mut GenContext, operation: &mut Operation) {
         use ErrorCode::{BadRequest, ForbiddenOrigin, NoQuorum, NoSpace};
@@ -177,6 +187,7 @@ impl OperationInput for TrustedOrigin {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl OperationInput for ClientAddress {}
 
 /// The address of the client, which a trusted proxy may forward. The limits per address count it.
@@ -227,6 +238,7 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for JsonBody<T> {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl<T: JsonSchema> OperationInput for JsonBody<T> {
     fn operation_input(context: &mut GenContext, operation: &mut Operation) {
         add_body(
@@ -242,7 +254,8 @@ impl<T: JsonSchema> OperationInput for JsonBody<T> {
 }
 
 /// The query of a read that a frame has caused, which may have come from another gateway.
-#[derive(Deserialize, JsonSchema)]
+#[derive(Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Freshness {
     /// The response includes all changes up to this slot. For example, pass the `slot` of a
     /// `changed` frame.
@@ -264,6 +277,7 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Params<T> {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl<T: JsonSchema> OperationInput for Params<T> {
     fn operation_input(context: &mut GenContext, operation: &mut Operation) {
         let params = parameters_from_schema(context, request_schema::<T>(), ParamLocation::Query);
@@ -278,8 +292,9 @@ pub fn path_id(text: &str, what: &str) -> Result<u64, Error> {
 }
 
 /// The page size.
-#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
-#[schemars(extend("minimum" = 1, "maximum" = MAX, "default" = DEFAULT))]
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", schemars(extend("minimum" = 1, "maximum" = MAX, "default" = DEFAULT)))]
 pub struct Limit<const DEFAULT: u32, const MAX: u32>(Option<u32>);
 
 impl<const DEFAULT: u32, const MAX: u32> Limit<DEFAULT, MAX> {

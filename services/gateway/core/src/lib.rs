@@ -11,6 +11,7 @@ pub mod blocks;
 pub mod cluster_key;
 pub mod config;
 pub mod convert;
+#[cfg(feature = "openapi")]
 pub mod describe;
 pub mod errors;
 pub mod extract;

@@ -17,6 +17,8 @@ use serde::Serialize;
 /// Builds [`Routes`] from lines such as `get "/path" => handler, "operationId", "Summary";`. A closure
 /// after the summary can add to the description, with the names in `describe::prelude`. Generated
 /// clients have a module per tag and a function per operation id, so released ones must not change.
+///
+/// The description is compiled only with the `openapi` feature of the crate that calls this macro.
 #[macro_export]
 macro_rules! api_routes {
     (tag $tag:literal; $($method:ident $path:literal => $handler:expr, $id:literal, $summary:literal
@@ -24,6 +26,7 @@ macro_rules! api_routes {
         let mut routes = $crate::routes::Routes::default();
         $(
             routes.api_route($path, $crate::routes::methods::$method, $handler);
+            #[cfg(feature = "openapi")]
             routes.operations.push(($path, stringify!($method), || {
                 use $crate::describe::prelude::*;
                 operation_of($handler, |op| op.id($id).summary($summary)$(.with($more))?.tag($tag))
@@ -53,6 +56,7 @@ type BoxedHandler<S> = Box<dyn Fn(Request, &S) -> BoxFuture<'static, Response> +
 /// Routes whose handlers need the state `S`.
 pub struct Routes<S> {
     handlers: Vec<(&'static str, MethodFilter, BoxedHandler<S>)>,
+    #[cfg(feature = "openapi")]
     pub operations: Vec<crate::describe::DeclaredOperation>,
 }
 
@@ -60,6 +64,7 @@ impl<S> Default for Routes<S> {
     fn default() -> Self {
         Self {
             handlers: Vec::new(),
+            #[cfg(feature = "openapi")]
             operations: Vec::new(),
         }
     }
@@ -81,6 +86,7 @@ impl<S: Send + Sync + 'static> Routes<S> {
 
     pub fn merge(mut self, mut other: Self) -> Self {
         self.handlers.append(&mut other.handlers);
+        #[cfg(feature = "openapi")]
         self.operations.append(&mut other.operations);
         self
     }
@@ -91,6 +97,7 @@ impl<S: Send + Sync + 'static> Routes<S> {
             let call = move |request, state: &S| handler(request, part(state));
             self.handlers.push((path, method, Box::new(call)));
         }
+        #[cfg(feature = "openapi")]
         self.operations.extend(other.operations);
         self
     }

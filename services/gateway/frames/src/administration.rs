@@ -7,7 +7,8 @@ use super::{AccountRole, BotEntry, Person, SignInMethod};
 use crate::ids::{RoomId, UserId};
 
 /// The action that an audit log entry records.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AuditAction {
     SignedUp,
@@ -131,7 +132,8 @@ impl AuditAction {
 }
 
 /// Response to `GET /api/v1/audit`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct AuditAnswer {
     /// Newest first. A page can be empty even if older entries exist.
     pub entries: Vec<AuditEntry>,
@@ -140,7 +142,8 @@ pub struct AuditAnswer {
     pub next: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct AuditEntry {
     pub id: String,
     /// Unix time in milliseconds.
@@ -219,7 +222,8 @@ impl AuditEntry {
 }
 
 /// Response to `GET /api/v1/storage`. Sizes are in bytes. An omitted limit means unlimited.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct StorageAnswer {
     /// The total size of all files, including uploads in progress.
     pub used: u64,
@@ -235,7 +239,8 @@ pub struct StorageAnswer {
     pub accounts: Vec<AccountStorage>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct AccountStorage {
     pub id: UserId,
     pub name: String,
@@ -243,7 +248,8 @@ pub struct AccountStorage {
 }
 
 /// Response to `GET /api/v1/bots`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct BotsAnswer {
     pub bots: Vec<BotEntry>,
 }

@@ -8,7 +8,8 @@ use crate::Person;
 use crate::ids::{RoomId, Seq};
 
 /// A layout block in a bot's message. Clients that render blocks show them instead of `body`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub enum Block {
     Header {
@@ -43,7 +44,8 @@ pub enum Block {
 }
 
 /// An element in a block. Only `text` elements use Markdown; all other strings are plain text.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub enum BlockElement {
     Text {
@@ -80,7 +82,8 @@ pub enum BlockElement {
 }
 
 /// An externally hosted image. The gateway proxies it, so the host cannot track readers.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct BlockImage {
     /// For a stored message, fetch the image from `rooms/{room}/messages/{seq}/images/{id}`.
     pub id: String,
@@ -90,14 +93,16 @@ pub struct BlockImage {
     pub alt: String,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ButtonStyle {
     Primary,
     Danger,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct BlockOption {
     pub label: String,
     /// The group heading. Adjacent options with the same heading form a group.
@@ -107,7 +112,8 @@ pub struct BlockOption {
 
 /// A confirmation dialog to show before sending an action. The client supplies its own wording for
 /// empty strings.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct BlockQuestion {
     pub title: String,
     /// Markdown.
@@ -117,7 +123,8 @@ pub struct BlockQuestion {
 }
 
 /// A bot message that only one user sees. It is not stored.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Ephemeral {
     /// A later ephemeral message with the same id replaces this message.
     pub id: String,
@@ -137,7 +144,8 @@ pub struct Ephemeral {
 }
 
 /// Request body for `POST /api/v1/rooms/{room}/actions`: a button click or menu selection.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct BlockAction {
     /// The `seq` of the message. Send either `seq` or `proof`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -156,7 +164,8 @@ pub struct BlockAction {
 }
 
 /// Response to `POST /api/v1/rooms/{room}/actions`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct BlockActionAnswer {
     /// Why the bot did not acknowledge the action. Omitted on success.
     #[serde(skip_serializing_if = "Option::is_none", default)]

@@ -4,10 +4,14 @@ use proto::v1;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::UserId;
-use crate::{CommandEntry, is_zero, limits};
+use crate::{CommandEntry, is_zero};
+
+#[cfg(feature = "openapi")]
+use crate::limits;
 
 /// An active bot with an access token.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct BotEntry {
     pub id: UserId,
     pub name: String,
@@ -32,11 +36,12 @@ pub struct BotEntry {
 
 /// Request body for `PUT /api/v1/bots/{id}`. Replaces the commands and events that the bot receives
 /// through Socket Mode.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ConfigureBot {
     /// The bot's slash commands. The leading slash is optional.
     #[serde(default)]
-    #[schemars(length(max = limits::BOT_COMMANDS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::BOT_COMMANDS_MAX)))]
     pub commands: Vec<CommandEntry>,
     /// The event types that the bot does not receive.
     #[serde(default)]
@@ -46,9 +51,8 @@ pub struct ConfigureBot {
     pub clear_reports: bool,
 }
 
-#[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum BotEventKind {
     /// `message` events, including edits and deletions.
@@ -83,14 +87,16 @@ impl BotEventKind {
 }
 
 /// A problem detected with a bot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct BotTrouble {
     pub kind: BotTroubleKind,
     /// When the problem last occurred, to within ten minutes.
     pub at_ms: u64,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum BotTroubleKind {
     /// The bot exceeded its write rate limit, and calls were rejected.

@@ -6,7 +6,8 @@ use super::{NotificationSettings, RoomSeqs};
 use crate::ids::{Cid, FileId, RoomId, Seq, Slot, UserId, UserSeq, number};
 
 /// A frame from a client.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(tag = "t", rename_all = "snake_case")]
 pub enum ClientFrame {
     /// The first frame: tells the gateway where to resume.

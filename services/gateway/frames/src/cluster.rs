@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{NodeId, Slot};
 
 /// The role of a replica, as far as this gateway knows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Role {
     /// The replica orders all commands.
@@ -18,7 +19,8 @@ pub enum Role {
     Unreachable,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Replica {
     pub node: NodeId,
     /// The replica's display name, such as `r1`.
@@ -49,7 +51,8 @@ pub struct Replica {
     pub suspected: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Cluster {
     /// The name that the operator gave the cluster.
     pub cluster: String,

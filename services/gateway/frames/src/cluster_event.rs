@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::ids::NodeId;
 
 /// Something that happened in the cluster.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(tag = "what")]
 pub enum ClusterEvent {
     /// A new leader was elected.

@@ -7,7 +7,8 @@ use crate::ids::{Cid, FileId, MsgNo, Seq, Slot, UserId};
 use super::{Author, ClusterEvent, LinkPreview, Person};
 
 /// A room event. Replicas store every event.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Event {
     /// The event's sequence number in the room. The numbers have no gaps.
     pub seq: Seq,
@@ -22,7 +23,8 @@ pub struct Event {
     pub kind: EventKind,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "snake_case")]
 #[allow(clippy::large_enum_variant, reason = "most events are messages")]
 pub enum EventKind {
@@ -177,7 +179,8 @@ pub enum EventKind {
 }
 
 /// A file attached to a message. Download it from `files/{id}`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct File {
     pub id: FileId,
     pub name: String,
@@ -198,14 +201,16 @@ pub struct File {
 }
 
 /// An attachment of an imported message whose content is missing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct MissingFile {
     pub name: String,
     pub reason: MissingFileReason,
 }
 
 /// Why a file has no content.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MissingFileReason {
     NotIncluded,
@@ -231,7 +236,8 @@ impl From<proto::v1::MissingFile> for MissingFile {
 }
 
 /// The edit that produced a message's current text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Edit {
     /// The `seq` of the edit event.
     pub seq: Seq,
@@ -240,7 +246,8 @@ pub struct Edit {
 }
 
 /// All reactions to a message with the same emoji.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Reaction {
     pub emoji: String,
     /// The users who reacted, earliest first.

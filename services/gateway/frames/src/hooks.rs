@@ -2,21 +2,23 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::ErrorCode;
 use crate::ids::{Cid, RoomId, UserId};
+
+#[cfg(feature = "openapi")]
 use crate::limits;
 
-use super::ErrorCode;
-
 /// Request body for `POST /api/v1/hooks`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CreateHook {
     pub cid: Cid,
     /// The name of the bot that posts the messages.
-    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX)))]
     pub name: String,
     /// 32 to 128 random characters that form the end of the webhook URL. The server stores only a
     /// hash.
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: String,
     pub room: RoomId,
     /// Whether the webhook's messages may notify everyone in the room.
@@ -25,19 +27,22 @@ pub struct CreateHook {
 }
 
 /// Response to `POST /api/v1/hooks`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct HookAnswer {
     pub id: UserId,
 }
 
 /// Response to `GET /api/v1/hooks`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct HooksAnswer {
     /// Newest first.
     pub hooks: Vec<HookEntry>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct HookEntry {
     /// The user id of the integration's bot.
     pub id: UserId,
@@ -56,26 +61,27 @@ pub struct HookEntry {
 
 /// Request body for `POST /api/v1/outgoing-hooks`. Creates a slash command, or an outgoing webhook
 /// for a room.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CreateOutgoingHook {
     pub cid: Cid,
     /// The name of the bot that posts the responses.
-    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX)))]
     pub name: String,
     /// The URL at which the integration receives requests.
-    #[schemars(length(max = limits::HOOK_URL_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::HOOK_URL_BYTES_MAX)))]
     pub url: String,
     /// The signing secret, 16 to 128 characters. Generate a new secret or reuse the integration's
     /// existing one.
-    #[schemars(length(min = *limits::HOOK_SECRET_BYTES.start(), max = *limits::HOOK_SECRET_BYTES.end()))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = *limits::HOOK_SECRET_BYTES.start(), max = *limits::HOOK_SECRET_BYTES.end())))]
     pub secret: String,
     /// The slash command. Send either `command` or `room`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(min = 1, max = limits::SLASH_COMMAND_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::SLASH_COMMAND_BYTES_MAX)))]
     pub command: Option<String>,
     /// What the command does.
     #[serde(default)]
-    #[schemars(length(max = limits::HOOK_DESCRIPTION_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::HOOK_DESCRIPTION_CHARS_MAX)))]
     pub description: String,
     /// The room whose messages are sent to the webhook.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -83,20 +89,22 @@ pub struct CreateOutgoingHook {
     /// Trigger words. A message is sent only if it begins with one of them. If the list is empty,
     /// all messages are sent.
     #[serde(default)]
-    #[schemars(length(max = limits::TRIGGER_WORDS_MAX))]
-    #[schemars(inner(length(min = 1, max = limits::TRIGGER_WORD_CHARS_MAX)))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::TRIGGER_WORDS_MAX)))]
+    #[cfg_attr(feature = "openapi", schemars(inner(length(min = 1, max = limits::TRIGGER_WORD_CHARS_MAX))))]
     pub words: Vec<String>,
 }
 
 /// Response to `GET /api/v1/outgoing-hooks`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct OutgoingHooksAnswer {
     /// Newest first.
     pub hooks: Vec<OutgoingHookEntry>,
 }
 
 /// A slash command or an outgoing webhook.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct OutgoingHookEntry {
     /// The user id of the integration's bot.
     pub id: UserId,
@@ -118,14 +126,16 @@ pub struct OutgoingHookEntry {
 }
 
 /// Response to `GET /api/v1/commands`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CommandsAnswer {
     /// Sorted by name.
     pub commands: Vec<CommandEntry>,
 }
 
 /// A slash command provided by an integration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CommandEntry {
     /// The command name, without the slash.
     pub name: String,
@@ -133,15 +143,17 @@ pub struct CommandEntry {
 }
 
 /// Request body for `POST /api/v1/rooms/{room}/commands`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RunCommand {
     /// The command as typed, such as `/deploy web`.
-    #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::MESSAGE_BYTES_MAX)))]
     pub text: String,
 }
 
 /// Response to `POST /api/v1/rooms/{room}/commands`. Only the caller sees it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CommandAnswer {
     /// The integration's name.
     pub name: String,
@@ -166,7 +178,8 @@ pub struct CommandAnswer {
 }
 
 /// Why a request to an integration failed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ProgramFailure {
     /// The integration did not receive the command.

@@ -30,7 +30,7 @@ macro_rules! number {
         #[derive(
             Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
         )]
-        #[derive(schemars::JsonSchema)]
+        #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
         pub struct $name(
             #[serde(deserialize_with = "number")]
             pub u64,
@@ -74,10 +74,15 @@ number! {
 }
 
 /// A file id. It is a JSON string, because it can exceed JavaScript's safe integer range.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, schemars::JsonSchema,
-)]
-pub struct FileId(#[schemars(with = "String", regex(pattern = "^[0-9]{1,19}$"))] pub u64);
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct FileId(
+    #[cfg_attr(
+        feature = "openapi",
+        schemars(with = "String", regex(pattern = "^[0-9]{1,19}$"))
+    )]
+    pub u64,
+);
 
 impl fmt::Display for FileId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -114,9 +119,13 @@ impl Seq {
 }
 
 /// A client-generated request id: a UUIDv7 that stays the same across retries.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, schemars::JsonSchema)]
-pub struct Cid(#[schemars(with = "String", regex(pattern = CID))] pub Uuid);
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct Cid(
+    #[cfg_attr(feature = "openapi", schemars(with = "String", regex(pattern = CID)))] pub Uuid,
+);
 
+#[cfg(feature = "openapi")]
 const CID: &str = "^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$";
 
 impl Cid {

@@ -1,12 +1,15 @@
 //! The state of the jobs, and the test mail, for admins.
 
-use proto::limits::{LANGUAGE_BYTES_MAX, MAIL_ADDRESS_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 
 use crate::ids::Cid;
 
+#[cfg(feature = "openapi")]
+use proto::limits::{LANGUAGE_BYTES_MAX, MAIL_ADDRESS_BYTES_MAX};
+
 /// A background job that one gateway runs for the whole cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum JobKind {
     Push,
@@ -18,7 +21,8 @@ pub enum JobKind {
 }
 
 /// The results of a job's latest attempts. Times are in Unix milliseconds.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct JobEntry {
     pub kind: JobKind,
     /// `false` if the gateway lacks the mail server or certificates that this job needs, or if
@@ -34,25 +38,28 @@ pub struct JobEntry {
 }
 
 /// Response to `GET /api/v1/jobs`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct JobsAnswer {
     pub jobs: Vec<JobEntry>,
 }
 
 /// Request body for `POST /api/v1/jobs/test-mail`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SendTestMail {
     pub cid: Cid,
-    #[schemars(length(max = MAIL_ADDRESS_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = MAIL_ADDRESS_BYTES_MAX)))]
     pub email: String,
     /// The language of the email, such as `de`.
     #[serde(default)]
-    #[schemars(length(max = LANGUAGE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = LANGUAGE_BYTES_MAX)))]
     pub language: String,
 }
 
 /// Response to `POST /api/v1/jobs/test-mail`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct TestMailAnswer {
     /// The mail server has accepted the email.
     pub sent: bool,

@@ -3,10 +3,14 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, FileId, RoomId, Seq, Slot, number};
-use crate::{Event, File, limits};
+use crate::{Event, File};
+
+#[cfg(feature = "openapi")]
+use crate::limits;
 
 /// Response to `GET /api/v1/later`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct LaterAnswer {
     /// The saved messages that the caller can read, most recently saved first.
     pub saved: Vec<MessageReference>,
@@ -18,7 +22,8 @@ pub struct LaterAnswer {
     pub slot: Slot,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct MessageReference {
     pub room: RoomId,
     pub seq: Seq,
@@ -31,7 +36,8 @@ pub struct MessageReference {
     pub message: Option<Event>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct WaitingReminder {
     pub id: String,
     /// Unix time in milliseconds.
@@ -42,7 +48,8 @@ pub struct WaitingReminder {
     pub about: Option<MessageReference>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ScheduledMessage {
     /// The `cid` of the request that scheduled the message.
     pub id: Cid,
@@ -63,7 +70,8 @@ pub struct ScheduledMessage {
 }
 
 /// Why a scheduled message was not posted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SendFailure {
     NotMember,
@@ -92,7 +100,8 @@ impl SendFailure {
 }
 
 /// The subject of a message from the reminder bot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct LaterNote {
     pub room: RoomId,
     /// The message that the reminder is about. Users with access can load it from the room's
@@ -115,7 +124,8 @@ impl LaterNote {
 }
 
 /// Request body for `POST /api/v1/later/reminders`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RemindOfMessage {
     pub cid: Cid,
@@ -126,12 +136,13 @@ pub struct RemindOfMessage {
     pub seq: Seq,
     /// The caller's note.
     #[serde(default)]
-    #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::MESSAGE_BYTES_MAX)))]
     pub text: String,
 }
 
 /// Request body for `PATCH /api/v1/later/reminders/{id}`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MoveReminder {
     pub cid: Cid,
@@ -141,7 +152,8 @@ pub struct MoveReminder {
 }
 
 /// Request body for `POST /api/v1/later/scheduled`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ScheduleMessage {
     /// Becomes the id of the scheduled message. A retry with the same `cid` does not schedule a
@@ -152,7 +164,7 @@ pub struct ScheduleMessage {
     pub at_ms: u64,
     pub room: RoomId,
     #[serde(default)]
-    #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::MESSAGE_BYTES_MAX)))]
     pub body: String,
     /// The `seq` of the parent message, for a reply.
     #[serde(default)]
@@ -162,12 +174,13 @@ pub struct ScheduleMessage {
     pub also_in_room: bool,
     /// The ids of completed uploads.
     #[serde(default)]
-    #[schemars(length(max = limits::FILES_PER_MESSAGE_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::FILES_PER_MESSAGE_MAX)))]
     pub files: Vec<FileId>,
 }
 
 /// Request body for `PATCH /api/v1/later/scheduled/{id}`. Omitted fields are unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeScheduled {
     pub cid: Cid,
@@ -175,7 +188,7 @@ pub struct ChangeScheduled {
     #[serde(default)]
     pub at_ms: Option<u64>,
     #[serde(default)]
-    #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::MESSAGE_BYTES_MAX)))]
     pub body: Option<String>,
     /// Deletes all of the message's attachments.
     #[serde(default)]
@@ -183,7 +196,8 @@ pub struct ChangeScheduled {
 }
 
 /// Request body for `POST /api/v1/later/scheduled/{id}/send`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SendScheduledNow {
     /// A new `cid` for the posted message.

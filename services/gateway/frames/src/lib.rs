@@ -74,7 +74,8 @@ pub use threads::{FollowThread, MarkThreadRead, ThreadState, UnreadCounts};
 pub use transfer::*;
 
 /// A user, with the name that they had at that time.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Person {
     pub id: UserId,
     pub name: String,
@@ -84,7 +85,8 @@ pub struct Person {
 pub type Author = Person;
 
 /// A room that the user is a member of.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Joined {
     pub id: RoomId,
     pub name: String,
@@ -133,7 +135,8 @@ pub struct Joined {
 }
 
 /// A room that the user is a member of or can join.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RoomSummary {
     pub id: RoomId,
     pub name: String,
@@ -147,7 +150,8 @@ pub struct RoomSummary {
 }
 
 /// Why a request failed. See "Errors" in docs/protocol.md for the HTTP status of each code.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ErrorCode {
     /// The input is invalid. The message names the field and the allowed values.
@@ -201,7 +205,8 @@ pub enum ErrorCode {
 }
 
 /// Why the gateway is closing the connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ByeReason {
     /// The gateway is shutting down.
@@ -209,7 +214,8 @@ pub enum ByeReason {
 }
 
 /// The progress of a message that the client sent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SendState {
     /// The leader has assigned a slot.
@@ -219,7 +225,8 @@ pub enum SendState {
 }
 
 /// A frame to the client.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(tag = "t", rename_all = "snake_case")]
 pub enum ServerFrame {
     /// The first frame: names the gateway and its limits.

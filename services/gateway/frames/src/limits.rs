@@ -15,6 +15,7 @@ pub const PASSWORD_CHARS_MIN: usize = 8;
 pub const PASSWORD_BYTES_MAX: usize = 512;
 
 /// The regular expression for a secret that a client chooses.
+#[cfg(feature = "openapi")]
 pub(crate) fn secret_pattern() -> String {
     let (least, most) = SECRET_CHARS.into_inner();
     format!("^[A-Za-z0-9_-]{{{least},{most}}}$")

@@ -5,12 +5,13 @@ use serde::{Deserialize, Serialize};
 
 use super::event::is_zero;
 use crate::ids::{Cid, RoomId, number};
+
+#[cfg(feature = "openapi")]
 use crate::limits;
 
 /// Which messages in a room notify the user.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NotificationLevel {
     /// Direct messages, and messages that mention the user or the whole room.
@@ -21,7 +22,8 @@ pub enum NotificationLevel {
 }
 
 /// A user's settings for a room.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct NotificationSettings {
     pub room: RoomId,
     pub level: NotificationLevel,
@@ -32,24 +34,25 @@ pub struct NotificationSettings {
 }
 
 /// A user's preferences for all notifications.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default)]
 pub struct NotificationPreferences {
     /// Notifications are paused until this time, in Unix milliseconds.
     #[serde(deserialize_with = "number")]
     pub paused_until_ms: u64,
     /// The start of quiet hours, in minutes after midnight.
-    #[schemars(range(max = 24 * 60 - 1))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = 24 * 60 - 1)))]
     pub quiet_from: u32,
     /// The end of quiet hours, in minutes after midnight. Quiet hours are off if start and end are
     /// equal.
-    #[schemars(range(max = 24 * 60 - 1))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = 24 * 60 - 1)))]
     pub quiet_until: u32,
     /// The time zone for quiet hours, such as `Europe/Berlin`.
-    #[schemars(length(max = limits::TIME_ZONE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::TIME_ZONE_BYTES_MAX)))]
     pub time_zone: String,
     /// A message that contains one of these words notifies the user like a mention.
-    #[schemars(length(max = limits::KEYWORDS_MAX), inner(length(max = limits::KEYWORD_CHARS_MAX)))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::KEYWORDS_MAX), inner(length(max = limits::KEYWORD_CHARS_MAX))))]
     pub keywords: Vec<String>,
     /// Hides the author and message text in notifications.
     pub hide_text: bool,
@@ -82,7 +85,8 @@ impl From<NotificationPreferences> for v1::NotificationPreferences {
 }
 
 /// Response to `GET /api/v1/me/notifications`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct NotificationsAnswer {
     pub preferences: NotificationPreferences,
     /// The key for `PushManager.subscribe`. Omitted if this gateway cannot reach push services.
@@ -98,34 +102,38 @@ pub struct NotificationsAnswer {
 }
 
 /// Request body for `PUT /api/v1/me/email`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SetEmail {
-    #[schemars(length(max = limits::MAIL_ADDRESS_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::MAIL_ADDRESS_BYTES_MAX)))]
     pub email: String,
     /// The language for emails: `en` or `de`.
     #[serde(default)]
-    #[schemars(length(max = limits::LANGUAGE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::LANGUAGE_BYTES_MAX)))]
     pub language: String,
 }
 
 /// Request body for `PUT /api/v1/me/notifications`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ChangeNotifications {
     pub cid: Cid,
     pub preferences: NotificationPreferences,
 }
 
 /// Request body for `PUT /api/v1/me/push`: the browser's serialised `PushSubscription`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SubscribePush {
     pub cid: Cid,
-    #[schemars(length(max = limits::PUSH_ENDPOINT_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::PUSH_ENDPOINT_BYTES_MAX)))]
     pub endpoint: String,
     pub keys: PushKeys,
 }
 
 /// The subscription's keys, encoded as base64url.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PushKeys {
     pub p256dh: String,
     pub auth: String,

@@ -8,10 +8,13 @@ use proto::v1;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, FileId, RoomId, UserId, number};
+
+#[cfg(feature = "openapi")]
 use crate::limits;
 
 /// A plaintext password. It is redacted from debug output to keep it out of logs.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Password(pub String);
 
 impl fmt::Debug for Password {
@@ -21,7 +24,8 @@ impl fmt::Debug for Password {
 }
 
 /// An account's role. See "Roles and permissions" in docs/protocol.md.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AccountRole {
     /// Has all permissions.
@@ -69,14 +73,15 @@ impl AccountRole {
 }
 
 /// What a user is doing, such as "🌴 On holiday until Monday".
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default)]
 pub struct UserStatus {
     /// One emoji, or empty.
-    #[schemars(length(max = limits::EMOJI_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::EMOJI_BYTES_MAX)))]
     pub emoji: String,
     /// At most 100 characters.
-    #[schemars(length(max = limits::STATUS_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::STATUS_CHARS_MAX)))]
     pub text: String,
     /// When the status expires, in Unix milliseconds. 0 means never.
     #[serde(deserialize_with = "number")]
@@ -104,7 +109,8 @@ impl From<UserStatus> for v1::Status {
 }
 
 /// What a profile says about the person. Empty texts are left out.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PersonDetails {
     /// The user's job title, such as `Release manager`.
     #[serde(skip_serializing_if = "String::is_empty", default)]
@@ -131,7 +137,8 @@ impl From<v1::ProfileDetails> for PersonDetails {
 }
 
 /// The signed-in user.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Me {
     pub id: UserId,
     pub name: String,
@@ -163,7 +170,7 @@ pub struct Me {
 /// What an access token allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[derive(schemars::JsonSchema)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub enum TokenScope {
     /// Read rooms, messages and files.
     Read,
@@ -226,7 +233,8 @@ impl Me {
 }
 
 /// Request body for `POST /api/v1/sign-in`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SignIn {
     pub cid: Cid,
     /// The account name, confirmed email address or LDAP username.
@@ -238,35 +246,36 @@ pub struct SignIn {
     pub code: Option<Password>,
     /// See the same field in `SignUp`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: Option<String>,
 }
 
 /// Request body for `PATCH /api/v1/me`. Missing fields stay unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ChangeMe {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX)))]
     pub name: Option<String>,
     /// 0 to 12, as in `Me`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(range(max = limits::COLOUR_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = limits::COLOUR_MAX)))]
     pub colour: Option<u32>,
     /// An empty status clears the current status.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<UserStatus>,
     /// The user's job title. An empty string clears it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(max = limits::TITLE_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::TITLE_CHARS_MAX)))]
     pub title: Option<String>,
     /// Pronouns, such as `they/them`. An empty string clears them.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(max = limits::PRONOUNS_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::PRONOUNS_CHARS_MAX)))]
     pub pronouns: Option<String>,
     /// A time zone, such as `Europe/Berlin`. An empty string clears it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(max = limits::TIME_ZONE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::TIME_ZONE_BYTES_MAX)))]
     pub time_zone: Option<String>,
 }
 
@@ -286,19 +295,21 @@ impl ChangeMe {
 }
 
 /// Request body for `POST /api/v1/me/password`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ChangePassword {
     pub cid: Cid,
     /// The current password, if the account has one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub current: Option<Password>,
     /// The new password.
-    #[schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX)))]
     pub password: Password,
 }
 
 /// Request body for `POST /api/v1/me/deactivate`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Deactivate {
     pub cid: Cid,
     /// The current password, if the account has one.
@@ -307,7 +318,8 @@ pub struct Deactivate {
 }
 
 /// An entry in the user's list of sessions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SessionEntry {
     /// The id for `DELETE /api/v1/me/sessions/{id}`. It cannot be used to sign in.
     pub id: String,
@@ -330,13 +342,14 @@ pub struct SessionEntry {
 }
 
 /// Request body for `POST /api/v1/me/tokens`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CreateToken {
     pub cid: Cid,
     /// A name that describes the token's purpose.
     pub name: String,
     /// 32 to 128 random characters. Retrying the request returns the same token.
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: String,
     pub scope: TokenScope,
     /// When the token expires, in Unix milliseconds. If omitted, the token never expires.
@@ -345,31 +358,35 @@ pub struct CreateToken {
 }
 
 /// Request body for `POST /api/v1/bots`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CreateBot {
     pub cid: Cid,
-    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX)))]
     pub name: String,
     /// See the same field in `CreateToken`.
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: String,
 }
 
 /// Response to `POST /api/v1/me/tokens` and `POST /api/v1/bots`. The token is not shown again.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct TokenAnswer {
     pub token: String,
 }
 
 /// Response to `GET /api/v1/me/sessions`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SessionsAnswer {
     /// Newest first.
     pub sessions: Vec<SessionEntry>,
 }
 
 /// An entry in the user list.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PersonEntry {
     pub id: UserId,
     /// The current name.
@@ -420,7 +437,8 @@ impl From<Me> for PersonEntry {
 }
 
 /// Response to `GET /api/v1/people`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PeopleAnswer {
     /// Sorted by id.
     pub people: Vec<PersonEntry>,
@@ -430,7 +448,8 @@ pub struct PeopleAnswer {
 }
 
 /// Request body for `PATCH /api/v1/people/{id}`, with either `role` or `active`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ChangePerson {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -444,16 +463,18 @@ pub struct ChangePerson {
 }
 
 /// Request body for `POST /api/v1/people/{id}/password`: replaces a forgotten password.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ResetPassword {
     pub cid: Cid,
     /// The new password, which the caller passes on to the user.
-    #[schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX)))]
     pub password: Password,
 }
 
 /// Who can sign up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SignUpMode {
     /// Anyone who can reach the web app.
@@ -464,7 +485,8 @@ pub enum SignUpMode {
 }
 
 /// Response to `GET /api/v1/settings`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SettingsAnswer {
     pub sign_up: SignUpMode,
     /// Whether any account exists. The first account becomes the owner.
@@ -476,31 +498,33 @@ pub struct SettingsAnswer {
 
 /// Request body for `PATCH /api/v1/settings`. Send at least one setting. Omitted settings are
 /// unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ChangeSettings {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub sign_up: Option<SignUpMode>,
     /// The team name: 1 to 64 characters, or empty for none.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(max = limits::TEAM_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::TEAM_NAME_CHARS_MAX)))]
     pub team: Option<String>,
 }
 
 /// Request body for `POST /api/v1/invitations`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CreateInvitation {
     pub cid: Cid,
     /// 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`.
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: String,
     /// How many accounts the invitation can create: 1 to 1000. Send either `uses` or `max_uses`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(range(min = 1, max = limits::INVITATION_USES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = limits::INVITATION_USES_MAX)))]
     pub uses: Option<u32>,
     /// Like `uses`, but 0 means unlimited.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(range(max = limits::INVITATION_USES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = limits::INVITATION_USES_MAX)))]
     pub max_uses: Option<u32>,
     /// When the invitation expires, in Unix milliseconds. If omitted or 0, it never expires.
     /// Requires `max_uses`, so that an older gateway rejects the request instead of ignoring the
@@ -512,7 +536,7 @@ pub struct CreateInvitation {
     )]
     pub until_ms: u64,
     /// The role for invited users: member or guest.
-    #[schemars(extend("enum" = ["member", "guest"]))]
+    #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["member", "guest"])))]
     pub role: AccountRole,
     /// A room that invited users join. The caller must be a member.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -520,14 +544,16 @@ pub struct CreateInvitation {
 }
 
 /// Response to `POST /api/v1/invitations`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct InvitationAnswer {
     /// The id for `DELETE /api/v1/invitations/{id}`.
     pub id: u64,
 }
 
 /// An invitation that is still valid.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct InvitationEntry {
     pub id: u64,
     /// The name of the user who created the invitation.
@@ -553,7 +579,8 @@ pub struct InvitationEntry {
 }
 
 /// Response to `GET /api/v1/invitations`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct InvitationsAnswer {
     /// Newest first.
     pub invitations: Vec<InvitationEntry>,

@@ -4,10 +4,13 @@ use proto::v1;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, FileId, UserId};
+
+#[cfg(feature = "openapi")]
 use crate::limits::LINK_BYTES_MAX;
 
 /// A custom emoji, written as `:name:` in messages and reactions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct EmojiEntry {
     /// The emoji name, without colons.
     pub name: String,
@@ -32,7 +35,8 @@ impl From<v1::CustomEmoji> for EmojiEntry {
 }
 
 /// Response to `GET /api/v1/emoji`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct EmojiAnswer {
     /// Ordered by name.
     pub emoji: Vec<EmojiEntry>,
@@ -40,7 +44,8 @@ pub struct EmojiAnswer {
 
 /// Metadata from an external web page. All strings are plain text and must never be rendered as
 /// markup.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct LinkPreview {
     /// The URL as written in the message.
     pub url: String,
@@ -56,7 +61,8 @@ pub struct LinkPreview {
 }
 
 /// The server's copy of a link preview image.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct LinkPicture {
     /// Download the image from `files/{id}`.
     pub id: FileId,
@@ -83,30 +89,34 @@ impl From<v1::LinkPreview> for LinkPreview {
 }
 
 /// Response to `GET /api/v1/rooms/{room}/messages/{seq}/previews`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct LinkPreviewsAnswer {
     /// In the order in which the links appear.
     pub previews: Vec<LinkPreview>,
 }
 
 /// Request body for `POST /api/v1/rooms/{room}/messages/{seq}/previews/remove`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RemoveLinkPreview {
     pub cid: Cid,
     /// The `url` of the preview to remove.
-    #[schemars(length(max = LINK_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = LINK_BYTES_MAX)))]
     pub url: String,
 }
 
 /// Response to `GET /api/v1/link-previews`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct LinkPreviewSettingsAnswer {
     /// Whether new messages get link previews.
     pub enabled: bool,
 }
 
 /// Request body for `PUT /api/v1/link-previews`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct EnableLinkPreviews {
     pub cid: Cid,
     pub enabled: bool,

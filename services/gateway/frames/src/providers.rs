@@ -4,10 +4,14 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, UserId, number};
-use crate::{AccountRole, Password, limits};
+use crate::{AccountRole, Password};
+
+#[cfg(feature = "openapi")]
+use crate::limits;
 
 /// Who must use two-factor authentication.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SecondFactorRule {
     Optional,
@@ -16,32 +20,35 @@ pub enum SecondFactorRule {
     All,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SignInPolicy {
     /// Allows sign-in with a Chatterbox password. If `false`, only owners can use such a password,
     /// and sign-up is disabled.
     pub passwords: bool,
     pub second_factor: SecondFactorRule,
     /// Sessions expire this many minutes after sign-in. Use at least 5, or 0 for no limit.
-    #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = *limits::SIGN_IN_MINUTES.end())))]
     pub session_minutes: u32,
     /// Sessions expire after this many minutes of inactivity. Use at least 5, or 0 for no limit.
-    #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = *limits::SIGN_IN_MINUTES.end())))]
     pub idle_minutes: u32,
     /// Who to contact for help with signing in. Visible to all visitors.
-    #[schemars(length(max = limits::SIGN_IN_HELP_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::SIGN_IN_HELP_CHARS_MAX)))]
     pub help: String,
 }
 
 /// Request body for `PUT /api/v1/sign-in/policy`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SetSignInPolicy {
     pub cid: Cid,
     pub policy: SignInPolicy,
 }
 
 /// Response to `GET /api/v1/sign-in/settings`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SignInSettings {
     pub policy: SignInPolicy,
     pub providers: Vec<ProviderEntry>,
@@ -54,7 +61,8 @@ pub struct SignInSettings {
     pub comparison_error: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ProviderEntry {
     pub id: u64,
     /// The provider's settings, without the secret.
@@ -78,7 +86,8 @@ pub struct ProviderEntry {
 }
 
 /// A sync that changed nothing, because it would have removed access from too many people.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct HeldSync {
     pub affected: u32,
     /// The number of accounts that the sync checked.
@@ -88,7 +97,8 @@ pub struct HeldSync {
 }
 
 /// Request body for `POST /api/v1/providers/{id}/sync`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SyncProvider {
     pub cid: Cid,
     /// To approve a sync that is on hold, pass its `affected` count.
@@ -97,10 +107,11 @@ pub struct SyncProvider {
 }
 
 /// An identity provider. Set either `openid` for OpenID Connect or `directory` for LDAP.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ProviderSettings {
     /// The name shown on the sign-in button.
-    #[schemars(length(min = 1, max = limits::SIGN_IN_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::SIGN_IN_NAME_CHARS_MAX)))]
     pub name: String,
     pub enabled: bool,
     /// Creates an account when a new user first signs in.
@@ -115,21 +126,21 @@ pub struct ProviderSettings {
     /// Allows only users with a verified email address in one of these domains. An empty list
     /// allows everyone.
     #[serde(default)]
-    #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::PROVIDER_LIST_MAX)))]
     pub allowed_domains: Vec<String>,
     /// Allows only members of these provider groups. An empty list allows everyone.
     #[serde(default)]
-    #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::PROVIDER_LIST_MAX)))]
     pub allowed_groups: Vec<String>,
     /// The role for users who match no entry in `roles`.
-    #[schemars(extend("enum" = ["member", "guest"]))]
+    #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["member", "guest"])))]
     pub default_role: AccountRole,
     /// Maps provider groups to roles. The highest matching role applies. Owners keep their role.
     #[serde(default)]
-    #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::PROVIDER_LIST_MAX)))]
     pub roles: Vec<RoleMapping>,
     #[serde(default)]
-    #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::PROVIDER_LIST_MAX)))]
     pub groups: Vec<GroupMapping>,
     /// PEM certificates to trust in addition to the system's CA certificates.
     #[serde(default)]
@@ -144,15 +155,17 @@ pub struct ProviderSettings {
     pub directory: Option<DirectorySettings>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RoleMapping {
     /// A group at the identity provider.
     pub group: String,
-    #[schemars(extend("enum" = ["admin", "moderator", "member", "guest"]))]
+    #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["admin", "moderator", "member", "guest"])))]
     pub role: AccountRole,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct GroupMapping {
     /// A group at the identity provider.
     pub group: String,
@@ -161,7 +174,8 @@ pub struct GroupMapping {
     pub id: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct OpenIdSettings {
     /// The issuer URL exactly as the provider reports it, including any trailing slash.
     pub issuer: String,
@@ -178,12 +192,13 @@ pub struct OpenIdSettings {
     /// Minutes between checks that users still have access at the provider. Use at least 5, or 0 to
     /// turn the checks off. If omitted, the stored value is kept; the default is 60.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = *limits::SIGN_IN_MINUTES.end())))]
     pub recheck_minutes: Option<u32>,
 }
 
 /// LDAP server settings. An empty filter or attribute uses the default, which suits OpenLDAP.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct DirectorySettings {
     /// `ldaps://HOST`, or `ldap://HOST` for StartTLS.
     pub url: String,
@@ -210,12 +225,13 @@ pub struct DirectorySettings {
     #[serde(default)]
     pub groups_attribute: String,
     /// Minutes between LDAP syncs. Use at least 5, or 0 to turn syncing off.
-    #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = *limits::SIGN_IN_MINUTES.end())))]
     pub compare_minutes: u32,
 }
 
 /// Request body for `POST /api/v1/providers` and `PUT /api/v1/providers/{id}`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SaveProvider {
     pub cid: Cid,
     pub provider: ProviderSettings,
@@ -226,7 +242,8 @@ pub struct SaveProvider {
 }
 
 /// Request body for `POST /api/v1/providers/test`. Nothing is stored.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct TestProvider {
     pub provider: ProviderSettings,
     /// The stored provider whose secret is used if `provider` has none.
@@ -237,14 +254,16 @@ pub struct TestProvider {
     pub person: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ProviderTest {
     /// The checks in the order in which they ran. The test stops when a failure prevents further
     /// checks.
     pub checks: Vec<ProviderCheck>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ProviderCheck {
     pub step: ProviderStep,
     /// Omitted if the check passed.
@@ -256,7 +275,8 @@ pub struct ProviderCheck {
     pub detail: String,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ProviderStep {
     Discovery,
@@ -273,7 +293,8 @@ pub enum ProviderStep {
     Person,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ProviderProblem {
     /// The host is neither public nor in `outgoing_networks`, or the URL does not use TLS.

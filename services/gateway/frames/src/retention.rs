@@ -1,12 +1,15 @@
 //! How long messages are kept, and the erasure of an account.
 
-use proto::limits::RETENTION_DAYS_MAX;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, RoomId};
 
+#[cfg(feature = "openapi")]
+use proto::limits::RETENTION_DAYS_MAX;
+
 /// Response to `GET /api/v1/retention`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RetentionAnswer {
     /// The team's retention period in days. 0 keeps messages forever.
     pub days: u32,
@@ -19,7 +22,8 @@ pub struct RetentionAnswer {
     pub has_more: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RoomRetention {
     pub id: RoomId,
     /// The room name. For direct messages, the members' names.
@@ -33,21 +37,23 @@ pub struct RoomRetention {
 }
 
 /// Request body for `PUT /api/v1/retention`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SetRetention {
     pub cid: Cid,
     /// The retention period in days. 0 keeps messages forever.
-    #[schemars(range(max = RETENTION_DAYS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = RETENTION_DAYS_MAX)))]
     pub days: u32,
 }
 
 /// Request body for `PUT /api/v1/rooms/{id}/retention`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SetRoomRetention {
     pub cid: Cid,
     /// The retention period in days. 0 uses the team's policy.
     #[serde(default)]
-    #[schemars(range(max = RETENTION_DAYS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = RETENTION_DAYS_MAX)))]
     pub days: u32,
     /// Whether the room is under legal hold, so that nothing in it expires.
     #[serde(default)]
@@ -55,7 +61,8 @@ pub struct SetRoomRetention {
 }
 
 /// Request body for `POST /api/v1/people/{id}/erase`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct EraseAccount {
     pub cid: Cid,
     /// Also deletes the account's messages and files, except in rooms under legal hold.

@@ -5,9 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::ids::UserId;
 
 /// The room type, which controls who can see and join the room. The type never changes.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RoomKind {
     /// Everyone except guests and bots can join.
@@ -20,7 +19,8 @@ pub enum RoomKind {
 }
 
 /// The properties that both lists of rooms have.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct About {
     #[serde(default)]
     pub kind: RoomKind,

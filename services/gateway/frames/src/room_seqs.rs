@@ -9,7 +9,8 @@ use serde::{Deserialize, Deserializer, Serialize};
 use crate::ids::{RoomId, Seq};
 
 /// Maps room ids to a `seq`. The ids are strings, because they are JSON keys.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RoomSeqs(pub BTreeMap<RoomId, Seq>);
 
 impl<'de> Deserialize<'de> for RoomSeqs {
@@ -38,7 +39,8 @@ impl<'de> Deserialize<'de> for RoomSeqs {
 }
 
 /// How far a user has read a room.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ReadMarker {
     pub room: RoomId,
     /// The last event that the user has read.

@@ -5,10 +5,14 @@ use proto::v1;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, RoomId, UserId, number};
-use crate::{AccountRole, Password, limits};
+use crate::{AccountRole, Password};
+
+#[cfg(feature = "openapi")]
+use crate::limits;
 
 /// Response to `GET /api/v1/sign-in/methods`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SignInMethods {
     /// Whether users other than owners can sign in with a Chatterbox password.
     pub passwords: bool,
@@ -22,7 +26,8 @@ pub struct SignInMethods {
     pub providers: Vec<ProviderName>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ProviderKind {
     /// OpenID Connect. The browser is redirected to the provider.
@@ -31,7 +36,8 @@ pub enum ProviderKind {
     Directory,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ProviderName {
     pub id: u64,
     pub name: String,
@@ -40,7 +46,8 @@ pub struct ProviderName {
 
 /// Response to `GET /api/v1/sign-in/pending`. Lists the second factors that can complete the
 /// sign-in. A recovery code is always an option.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PendingSignIn {
     pub name: String,
     pub totp: bool,
@@ -48,12 +55,13 @@ pub struct PendingSignIn {
 }
 
 /// Request body for `POST /api/v1/sign-in/second-factor`, with either `code` or `passkey`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CompleteSignIn {
     pub cid: Cid,
     /// See the same field in `SignUp`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: Option<String>,
     /// A 6-digit authenticator app code or a recovery code.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -63,18 +71,20 @@ pub struct CompleteSignIn {
 }
 
 /// Request body for `POST /api/v1/sign-in/passkey`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SignInWithPasskey {
     pub cid: Cid,
     /// See the same field in `SignUp`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: Option<String>,
     pub passkey: PasskeyAssertion,
 }
 
 /// The purpose of a passkey challenge.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PasskeyPurpose {
     SignIn,
@@ -85,13 +95,15 @@ pub enum PasskeyPurpose {
 }
 
 /// Request body for `POST /api/v1/sign-in/passkey-challenge`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RequestPasskeyChallenge {
     pub purpose: PasskeyPurpose,
 }
 
 /// A single-use challenge for the browser. It expires after five minutes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PasskeyChallenge {
     /// Send this value back with the browser's response.
     pub state: String,
@@ -100,7 +112,8 @@ pub struct PasskeyChallenge {
 }
 
 /// The result of `navigator.credentials.get`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PasskeyAssertion {
     /// See the same field in `PasskeyChallenge`.
     pub state: String,
@@ -113,13 +126,14 @@ pub struct PasskeyAssertion {
 }
 
 /// Request body for `POST /api/v1/me/passkeys`, with the result of `navigator.credentials.create`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct AddPasskey {
     pub cid: Cid,
     /// 32 to 128 random characters. Retrying the request returns the same recovery codes.
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: String,
-    #[schemars(length(min = 1, max = limits::SIGN_IN_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::SIGN_IN_NAME_CHARS_MAX)))]
     pub name: String,
     /// See the same field in `PasskeyChallenge`.
     pub state: String,
@@ -128,7 +142,8 @@ pub struct AddPasskey {
 }
 
 /// Response to `POST /api/v1/me/totp-secret`. Nothing is stored before `PUT /api/v1/me/totp`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct TotpOffer {
     /// Send this value back with the first code.
     pub state: String,
@@ -143,11 +158,12 @@ pub struct TotpOffer {
 }
 
 /// Request body for `PUT /api/v1/me/totp`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct AddTotp {
     pub cid: Cid,
     /// See the same field in `AddPasskey`.
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: String,
     /// See the same field in `TotpOffer`.
     pub state: String,
@@ -155,23 +171,26 @@ pub struct AddTotp {
 }
 
 /// A request that is safe to retry, because its result is derived from a random secret.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct WithSecret {
     pub cid: Cid,
     /// 32 to 128 random characters.
-    #[schemars(regex(pattern = limits::secret_pattern()))]
+    #[cfg_attr(feature = "openapi", schemars(regex(pattern = limits::secret_pattern())))]
     pub secret: String,
 }
 
 /// New recovery codes. They are shown only once.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RecoveryCodes {
     /// Empty if the account already had a second factor. The existing codes then stay valid.
     pub recovery_codes: Vec<Password>,
 }
 
 /// Request body for `POST /api/v1/me/confirm`, with one of `password`, `code` and `passkey`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ConfirmSession {
     pub cid: Cid,
     /// The Chatterbox password, or the password of a linked LDAP account.
@@ -185,7 +204,8 @@ pub struct ConfirmSession {
 }
 
 /// Response to `GET /api/v1/me/sign-in`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct MySignIn {
     pub has_password: bool,
     /// The confirmed email address, used for sign-in and password resets.
@@ -207,7 +227,8 @@ pub struct MySignIn {
     pub confirmed: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PasskeyEntry {
     pub id: String,
     pub name: String,
@@ -219,37 +240,42 @@ pub struct PasskeyEntry {
 }
 
 /// Request body for `POST /api/v1/sign-in/forgot`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ForgotPassword {
     /// The account name or confirmed email address.
     pub name: String,
 }
 
 /// Request body for `POST /api/v1/sign-in/check-link`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CheckPasswordLink {
     /// The secret at the end of `#/password/SECRET`.
     pub link: Password,
 }
 
 /// Request body for `POST /api/v1/sign-in/password`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct UsePasswordLink {
     pub cid: Cid,
     /// See the same field in `CheckPasswordLink`.
     pub link: Password,
-    #[schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX)))]
     pub password: Password,
 }
 
 /// The account that a password reset link belongs to.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PasswordLinkAnswer {
     pub name: String,
 }
 
 /// Why the browser is redirected to an identity provider.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RedirectPurpose {
     SignIn,
@@ -260,19 +286,22 @@ pub enum RedirectPurpose {
 }
 
 /// Request body for `POST /api/v1/sign-in/providers/{id}`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct StartRedirect {
     pub purpose: RedirectPurpose,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RedirectAnswer {
     /// The URL to send the browser to. The browser returns to the web app with `?sign_in=RESULT`.
     pub url: String,
 }
 
 /// Request body for `POST /api/v1/me/providers/{id}`. Links the caller's account to an LDAP entry.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct LinkDirectory {
     pub cid: Cid,
     pub name: String,
@@ -280,7 +309,8 @@ pub struct LinkDirectory {
 }
 
 /// Response to `GET /api/v1/people/{id}/sign-in`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PersonSignIn {
     pub id: UserId,
     pub has_password: bool,
@@ -295,16 +325,17 @@ pub struct PersonSignIn {
 
 /// Request body for `POST /api/v1/invitations/mail`. Creates a single-use invitation. Only the
 /// email's recipient gets the link.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct MailInvitation {
     pub cid: Cid,
-    #[schemars(length(max = limits::MAIL_ADDRESS_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::MAIL_ADDRESS_BYTES_MAX)))]
     pub email: String,
     /// The language of the email, such as `de`.
     #[serde(default)]
-    #[schemars(length(max = limits::LANGUAGE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::LANGUAGE_BYTES_MAX)))]
     pub language: String,
-    #[schemars(extend("enum" = ["member", "guest"]))]
+    #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["member", "guest"])))]
     pub role: AccountRole,
     /// See the same field in `CreateInvitation`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -314,7 +345,8 @@ pub struct MailInvitation {
     pub until_ms: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct MailInvitationAnswer {
     pub id: u64,
     /// Whether the mail server accepted the email. If not, the invitation is revoked.
@@ -325,7 +357,8 @@ pub struct MailInvitationAnswer {
 }
 
 /// The method used in a sign-in attempt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SignInMethod {
     Password,

@@ -4,11 +4,15 @@
 use proto::v1;
 use serde::{Deserialize, Serialize};
 
+use crate::AccountRole;
 use crate::ids::{Cid, RoomId, UserId};
-use crate::{AccountRole, limits};
+
+#[cfg(feature = "openapi")]
+use crate::limits;
 
 /// A user group that can be mentioned.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct GroupEntry {
     pub id: u64,
     /// The group name, without the `@`.
@@ -31,46 +35,50 @@ impl From<v1::GroupInfo> for GroupEntry {
 }
 
 /// Response to `GET /api/v1/groups`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct GroupsAnswer {
     /// Sorted by name.
     pub groups: Vec<GroupEntry>,
 }
 
 /// Request body for `POST /api/v1/groups`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CreateGroup {
     pub cid: Cid,
     /// The group name, without the `@`. It must differ from all user names and other group names.
-    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX)))]
     pub name: String,
     #[serde(skip_serializing_if = "String::is_empty", default)]
-    #[schemars(length(max = limits::GROUP_DESCRIPTION_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::GROUP_DESCRIPTION_CHARS_MAX)))]
     pub description: String,
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
-    #[schemars(length(max = limits::GROUP_MEMBERS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::GROUP_MEMBERS_MAX)))]
     pub members: Vec<UserId>,
 }
 
 /// Response to `POST /api/v1/groups`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct GroupAnswer {
     pub id: u64,
 }
 
 /// Request body for `PATCH /api/v1/groups/{id}`. Omitted fields are unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ChangeGroup {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX)))]
     pub name: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(max = limits::GROUP_DESCRIPTION_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::GROUP_DESCRIPTION_CHARS_MAX)))]
     pub description: Option<String>,
     /// New members.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
-    #[schemars(length(max = limits::GROUP_MEMBERS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::GROUP_MEMBERS_MAX)))]
     pub add: Vec<UserId>,
     /// Members to remove, even if they are in `add`.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
@@ -78,7 +86,8 @@ pub struct ChangeGroup {
 }
 
 /// Response to `GET /api/v1/team`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct TeamAnswer {
     /// The rooms that new members join in addition to the team's first room. Archived rooms are
     /// excluded. Empty for guests and bots.
@@ -91,28 +100,31 @@ pub struct TeamAnswer {
 
 /// Request body for `PATCH /api/v1/team`. Send at least one setting. Omitted settings are
 /// unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ChangeTeam {
     pub cid: Cid,
     /// Replaces the list. The rooms must be public, and not archived.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(max = limits::DEFAULT_ROOMS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::DEFAULT_ROOMS_MAX)))]
     pub default_rooms: Option<Vec<RoomId>>,
     /// An HTTPS URL. An empty string clears it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(length(max = limits::CALL_URL_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = limits::CALL_URL_BYTES_MAX)))]
     pub call_url: Option<String>,
 }
 
 /// Request body for `POST /api/v1/check-invitation`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CheckInvitation {
     /// The secret in the link.
     pub invitation: String,
 }
 
 /// Whether an account can be created with an invitation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum InvitationState {
     Valid,
@@ -127,7 +139,8 @@ pub enum InvitationState {
 }
 
 /// Response to `POST /api/v1/check-invitation`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct InvitationCheck {
     pub state: InvitationState,
     /// The role of the new account. Only for a valid invitation.
@@ -158,7 +171,8 @@ impl From<v1::CheckInvitationResponse> for InvitationCheck {
 }
 
 /// The data that a client should reload. Clients ignore unknown values.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Reload {
     /// `GET /people`.

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, RoomId, Seq};
 
 /// A thread as the user sees it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ThreadState {
     pub room: RoomId,
     /// The `seq` of the thread's first message.
@@ -24,7 +25,8 @@ pub struct ThreadState {
 }
 
 /// A room's unread counts, excluding replies that appear only in threads.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct UnreadCounts {
     /// Capped at 100.
     pub unread: u32,
@@ -36,7 +38,8 @@ pub struct UnreadCounts {
 }
 
 /// Request body for `POST /api/v1/rooms/{room}/messages/{seq}/read`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MarkThreadRead {
     pub cid: Cid,
@@ -48,7 +51,8 @@ pub struct MarkThreadRead {
 }
 
 /// Request body for `POST /api/v1/rooms/{room}/messages/{seq}/follow`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct FollowThread {
     pub cid: Cid,

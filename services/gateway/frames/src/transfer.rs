@@ -1,16 +1,19 @@
 //! What an import reports, and the links with which imported people claim their accounts.
 
-use proto::limits::LANGUAGE_BYTES_MAX;
 use serde::{Deserialize, Serialize};
 
 use crate::ErrorCode;
 use crate::ids::UserId;
 
+#[cfg(feature = "openapi")]
+use proto::limits::LANGUAGE_BYTES_MAX;
+
 /// The people for whom one request makes links.
 pub const CLAIM_LINKS_MAX: usize = 50;
 
 /// One line of the response to `POST /api/v1/import`. The last line contains `report` or `error`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportUpdate {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub progress: Option<ImportProgress>,
@@ -20,7 +23,8 @@ pub struct ImportUpdate {
     pub error: Option<ImportFailure>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportProgress {
     pub step: ImportStep,
     /// How much of `total` is complete. The unit depends on the step.
@@ -31,7 +35,8 @@ pub struct ImportProgress {
     pub seconds_left: Option<u64>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ImportStep {
     Reading,
@@ -41,15 +46,15 @@ pub enum ImportStep {
     Checking,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportFailure {
     pub code: ErrorCode,
     pub message: String,
 }
 
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct TransferCounts {
     pub people: u64,
     pub rooms: u64,
@@ -62,7 +67,8 @@ pub struct TransferCounts {
 
 /// The result of an import. The top-level counts cover the whole export, including entries that
 /// already existed.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportReport {
     /// The access changes that this import made, or would make in the case of a dry run.
     #[serde(default)]
@@ -86,7 +92,8 @@ pub struct ImportReport {
     pub findings: Vec<ImportFinding>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct AccessChange {
     pub kind: AccessChangeKind,
     /// Empty if the change is not about a specific user.
@@ -98,9 +105,8 @@ pub struct AccessChange {
 }
 
 // Reports list the kinds in this order.
-#[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AccessChangeKind {
     OlderExport,
@@ -117,21 +123,24 @@ pub enum AccessChangeKind {
     OtherReaders,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportRenamed {
     pub kind: RenamedKind,
     pub from: String,
     pub to: String,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RenamedKind {
     Person,
     Room,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportMatched {
     /// The name in the export.
     pub from: String,
@@ -139,7 +148,8 @@ pub struct ImportMatched {
     pub to: String,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportRoomReport {
     pub name: String,
     pub messages: u64,
@@ -148,7 +158,8 @@ pub struct ImportRoomReport {
 }
 
 /// An entry in the export that is missing or different in Chatterbox.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportFinding {
     /// Empty if the entry belongs to no room.
     pub room: String,
@@ -159,7 +170,8 @@ pub struct ImportFinding {
     pub detail: String,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum FindingReason {
     Event,
@@ -181,13 +193,15 @@ pub enum FindingReason {
 }
 
 /// Response to `GET /api/v1/unclaimed`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct UnclaimedAnswer {
     pub people: Vec<UnclaimedPerson>,
 }
 
 /// An active imported account that has no sign-in method yet.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct UnclaimedPerson {
     pub id: UserId,
     pub name: String,
@@ -196,26 +210,29 @@ pub struct UnclaimedPerson {
 }
 
 /// Request body for `POST /api/v1/unclaimed/links`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct MakeClaimLinks {
-    #[schemars(length(max = CLAIM_LINKS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = CLAIM_LINKS_MAX)))]
     pub people: Vec<UserId>,
     /// Emails the link to each user who has an email address.
     #[serde(default)]
     pub mail: bool,
     /// The language of the emails, such as `de`.
     #[serde(default)]
-    #[schemars(length(max = LANGUAGE_BYTES_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = LANGUAGE_BYTES_MAX)))]
     pub language: String,
 }
 
 /// Response to `POST /api/v1/unclaimed/links`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ClaimLinksAnswer {
     pub links: Vec<ClaimLink>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ClaimLink {
     #[serde(flatten)]
     pub person: UnclaimedPerson,

@@ -7,14 +7,14 @@
 
 use std::time::Duration;
 
-use aide::OperationOutput;
-use aide::generate::GenContext;
-use aide::openapi::Operation;
 use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::{AppendHeaders, IntoResponse, Response};
 
 use super::Token;
 use super::origin::is_secure;
+
+#[cfg(feature = "openapi")]
+use {aide::OperationOutput, aide::generate::GenContext, aide::openapi::Operation};
 
 /// The cookie that all clusters of a host share.
 const SHARED: &str = "chatterbox_session";
@@ -132,6 +132,7 @@ impl<R: IntoResponse> IntoResponse for WithCookies<R> {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl<R: OperationOutput> OperationOutput for WithCookies<R> {
     type Inner = R::Inner;
 

@@ -4,7 +4,6 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{self, ListMentionsRequest, ListThreadsRequest, command};
-use schemars::JsonSchema;
 use serde::Deserialize;
 
 use crate::Chat;
@@ -12,7 +11,6 @@ use frames::ids::{Slot, number};
 use frames::{FollowThread, MarkThreadRead, MentionsAnswer, ThreadsAnswer};
 use gateway_core::auth::Auth;
 use gateway_core::convert;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id};
 use gateway_core::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
@@ -34,7 +32,8 @@ pub(crate) fn routes() -> Routes<Chat> {
 }
 
 /// The query parameters of a page.
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 struct PageParams {
     /// The `next` value from the previous page.

@@ -11,14 +11,12 @@ use axum::http::header;
 use axum::response::{IntoResponse as _, Response};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::ListAuditRequest;
-use schemars::JsonSchema;
 use serde::Deserialize;
 
 use crate::Chat;
 use frames::ids::UserId;
 use frames::{AuditAction, AuditAnswer, AuditEntry};
 use gateway_core::auth::Identity;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, Limit, Params};
 use gateway_core::limits::{AUDIT_READ, AUDIT_READS_MAX, HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
@@ -36,7 +34,8 @@ pub(crate) fn routes() -> Routes<Chat> {
     }
 }
 
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 struct AuditParams {
     /// The `next` value from the previous page.
@@ -45,7 +44,7 @@ struct AuditParams {
     /// Returns only actions that this user performed or was affected by.
     person: Option<u64>,
     /// Returns only entries with this action. See `AuditAction`.
-    #[schemars(with = "Option<String>")]
+    #[cfg_attr(feature = "openapi", schemars(with = "Option<String>"))]
     action: Option<AuditAction>,
 }
 

@@ -1,23 +1,19 @@
 //! Files: docs/protocol.md, section 1.4. Uploads in parts are in `tus`.
 
-use aide::transform::TransformOperation;
 use axum::body::{Body, HttpBody as _};
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use proto::v1::GetFileResponse;
-use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::time::{Instant, sleep};
 
-use crate::Chat;
-use crate::tus;
+use crate::{Chat, tus};
 use frames::ids::FileId;
 use frames::{ErrorCode, FileAnswer};
 use gateway_core::auth::{Auth, Identity};
 use gateway_core::convert;
-use gateway_core::describe::{Describe as _, LONG_ID};
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
 use gateway_core::limits::{
@@ -29,6 +25,12 @@ use gateway_shared::files::metadata::Metadata;
 use gateway_shared::files::records::{create, delete, find, received};
 use gateway_shared::files::upload::{Position, receive};
 use gateway_shared::files::{Files, no_such_file};
+
+#[cfg(feature = "openapi")]
+use {
+    aide::transform::TransformOperation,
+    gateway_core::describe::{Describe as _, LONG_ID},
+};
 
 pub(crate) fn routes() -> Routes<Chat> {
     let routes = api_routes! {
@@ -47,7 +49,8 @@ pub(crate) fn routes() -> Routes<Chat> {
     routes.merge(tus::routes())
 }
 
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default)]
 struct DownloadQuery {
     /// If present, browsers download the file instead of displaying it.
@@ -183,6 +186,7 @@ pub(super) fn file_id(text: &str) -> Result<FileId, Error> {
     text.parse().map(FileId).map_err(|_| no_such_file())
 }
 
+#[cfg(feature = "openapi")]
 fn describe_download(op: TransformOperation<'_>) -> TransformOperation<'_> {
     // Generated clients return the content only if a concrete type stands beside the wildcard.
     let any = ["application/octet-stream", "*/*"];

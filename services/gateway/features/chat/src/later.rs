@@ -7,13 +7,11 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{SaveMessage, command};
-use schemars::JsonSchema;
 use serde::Deserialize;
 
 use crate::Chat;
 use frames::LaterAnswer;
 use frames::ids::{Slot, UserId};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, Params, READ, TrustedOrigin, WRITE, path_id};
 use gateway_core::replicas::Replicas;
@@ -33,7 +31,8 @@ pub(crate) fn routes() -> Routes<Chat> {
     routes.merge(scheduled::routes())
 }
 
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 struct ListParams {
     /// Whether to include the content of saved messages and of messages with reminders.

@@ -1,23 +1,20 @@
 //! Profile pictures and custom emoji. Their content is read like that of any file.
 
-use aide::transform::TransformOperation;
 use axum::Json;
 use axum::body::Body;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use content::emoji::is_standard_name;
 use proto::v1::{AddEmoji, DeleteEmoji, ListEmojiRequest, SetPicture, command};
-use schemars::JsonSchema;
 use serde::Deserialize;
 use uuid::Uuid;
 
 use crate::Chat;
-use frames::ErrorCode::{Forbidden, NameTaken, Overloaded, TooLarge};
+use frames::ErrorCode::{Forbidden, NameTaken};
 use frames::ids::{Cid, FileId, UserId};
 use frames::limits::{EMOJI_NAME_BYTES_MAX, is_emoji_name};
 use frames::{AccountRole, EmojiAnswer, EmojiEntry, Me, TokenScope};
 use gateway_core::auth::Auth;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, Freshness, Params, READ, TrustedOrigin, WRITE, path_id};
 use gateway_core::replicas::Replicas;
@@ -25,7 +22,15 @@ use gateway_core::routes::{Routes, api_routes};
 use gateway_images::conversion::Purpose;
 use gateway_shared::files::Files;
 
+#[cfg(feature = "openapi")]
+use {
+    aide::transform::TransformOperation,
+    frames::ErrorCode::{Overloaded, TooLarge},
+    gateway_core::describe::Describe as _,
+};
+
 /// For the description of the API, as [`is_emoji_name`] checks it.
+#[cfg(feature = "openapi")]
 const EMOJI_NAME: &str = "^[a-z0-9_+-]{1,48}$";
 const _: () = assert!(EMOJI_NAME_BYTES_MAX == 48, "as `EMOJI_NAME` has it");
 
@@ -51,12 +56,14 @@ pub(crate) fn upload_routes() -> Routes<Chat> {
     }
 }
 
+#[cfg(feature = "openapi")]
 fn describe_upload(op: TransformOperation<'_>) -> TransformOperation<'_> {
     op.takes("application/octet-stream")
         .fails(&[TooLarge, Overloaded])
 }
 
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default)]
 struct UploadQuery {
     /// The idempotency key. A retry with the same `cid` has no further effect.

@@ -9,7 +9,6 @@ use proto::v1::{self, DeleteReminder, ListRemindersRequest, command};
 
 use crate::Chat;
 use frames::{AddReminder, MoveReminder, RemindOfMessage, ReminderEntry, RemindersAnswer};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
 use gateway_core::replicas::Replicas;

@@ -9,14 +9,12 @@ use ops::clock::now_ms;
 use proto::limits::RETENTION_DAYS_MAX;
 use proto::v1::command::Body;
 use proto::v1::{self, GetRetentionRequest};
-use schemars::JsonSchema;
 use serde::Deserialize;
 
 use crate::Chat;
 use frames::ids::{Cid, RoomId, UserId};
 use frames::{EraseAccount, RetentionAnswer, RoomRetention, SetRetention, SetRoomRetention};
 use gateway_core::auth::{Auth, Identity};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, Caller, JsonBody, Params, TrustedOrigin, path_id};
 use gateway_core::replicas::Replicas;
@@ -38,12 +36,13 @@ pub fn routes() -> Routes<Chat> {
 }
 
 /// With `days` or `hold`, the answer is a preview of that change.
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 struct Preview {
     /// The room whose retention policy to preview. Omit it for the team's policy.
     room: u64,
-    #[schemars(range(max = RETENTION_DAYS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(range(max = RETENTION_DAYS_MAX)))]
     days: Option<u32>,
     hold: Option<bool>,
 }

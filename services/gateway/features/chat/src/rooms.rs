@@ -4,7 +4,6 @@ use axum::Json;
 use axum::extract::{Path, State};
 use proto::v1::list_messages_request::Which;
 use proto::v1::{ListMembersRequest, ListMessagesRequest, ListRoomsRequest, outcome};
-use schemars::JsonSchema;
 use serde::Deserialize;
 
 use crate::Chat;
@@ -15,7 +14,6 @@ use frames::{
 };
 use gateway_core::auth::{Auth, Identity};
 use gateway_core::convert;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id};
 use gateway_core::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
@@ -55,7 +53,8 @@ pub(crate) fn routes() -> Routes<Chat> {
 }
 
 /// The query parameters that select a page.
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 struct PageQuery {
     /// Returns the newest entries before this `seq`.

@@ -3,20 +3,21 @@
 use axum::Json;
 use axum::extract::State;
 use proto::v1::SearchRequest;
-use schemars::JsonSchema;
 use serde::Deserialize;
 
 use crate::Chat;
 use frames::SearchAnswer;
 use frames::ids::{Slot, number};
 use gateway_core::convert;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, Limit, Params, READ};
-use gateway_core::limits::{SEARCH_CHARS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
+use gateway_core::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use gateway_core::replicas::Replicas;
 use gateway_core::routes::{Routes, api_routes};
 use gateway_shared::search::request;
+
+#[cfg(feature = "openapi")]
+use gateway_core::limits::SEARCH_CHARS_MAX;
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
@@ -26,11 +27,12 @@ pub(crate) fn routes() -> Routes<Chat> {
 }
 
 /// The query parameters of a search.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 struct SearchParams {
     /// Words, "phrases" and filters such as `from:ann`.
-    #[schemars(length(min = 1, max = SEARCH_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = SEARCH_CHARS_MAX)))]
     q: String,
     /// The time zone for `before:`, `after:` and `on:`, such as `Europe/Berlin`. Defaults to UTC.
     #[serde(default)]

@@ -1,27 +1,30 @@
 //! The query parameters that search and page a list of people or rooms.
 
 use proto::v1::Selection;
-use schemars::JsonSchema;
 use serde::Deserialize;
 
 use frames::ids::Slot;
 use gateway_core::errors::Error;
 use gateway_core::limits::{LIST_IDS_MAX, LIST_PAGE_MAX, SEARCH_CHARS_MAX};
 
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default)]
 pub(crate) struct ListQuery {
     /// Searches for part of a name, ignoring case and accents. The best matches come first.
-    #[schemars(length(max = SEARCH_CHARS_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(length(max = SEARCH_CHARS_MAX)))]
     q: Option<String>,
     /// Up to 100 ids, separated by commas.
-    #[schemars(regex(pattern = "^[0-9]{1,15}(,[0-9]{1,15}){0,99}$"))]
+    #[cfg_attr(
+        feature = "openapi",
+        schemars(regex(pattern = "^[0-9]{1,15}(,[0-9]{1,15}){0,99}$"))
+    )]
     ids: Option<String>,
     /// The number of matches to skip.
     offset: Option<u32>,
     /// Defaults to 500 if `q`, `ids` or `offset` is set. Otherwise, the whole list is returned by
     /// default.
-    #[schemars(range(min = 1, max = LIST_PAGE_MAX))]
+    #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = LIST_PAGE_MAX)))]
     page_size: Option<u32>,
     /// The highest slot that the client has seen from any gateway. The response is at least this
     /// recent.

@@ -15,7 +15,6 @@ use frames::ids::{RoomId, UserId};
 use frames::{ChangeSettings, ChangeTeam, ResetPassword, SettingsAnswer, SignUpMode, TeamAnswer};
 use gateway_core::auth::{Auth, passwords};
 use gateway_core::convert;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, path_id,

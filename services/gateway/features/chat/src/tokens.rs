@@ -7,7 +7,6 @@ use crate::Chat;
 use frames::{CreateToken, TokenAnswer};
 use gateway_core::auth::tokens::{end_of_new_token, parent_hash};
 use gateway_core::auth::{Auth, Token};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, JsonBody, TrustedOrigin};
 use gateway_core::replicas::Replicas;

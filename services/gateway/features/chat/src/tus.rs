@@ -3,11 +3,6 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
-use aide::generate::GenContext;
-use aide::openapi::Operation;
-use aide::operation::ParamLocation;
-use aide::transform::TransformOperation;
-use aide::{OperationInput, OperationOutput};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{FromRequestParts, Path, State};
@@ -19,15 +14,12 @@ use axum::routing::post;
 use ops::clock::now_ms;
 use proto::limits::FILE_CHUNKS_MAX;
 use proto::v1::GetFileResponse;
-use serde_json::json;
 use tower_http::set_header::SetResponseHeaderLayer;
 
 use crate::Chat;
 use crate::files::file_id;
-use frames::ErrorCode::{BadRequest, TooLarge};
-use frames::ids::NUMBER_MAX;
+use frames::ErrorCode::TooLarge;
 use gateway_core::auth::Identity;
-use gateway_core::describe::{Describe as _, LONG_ID, add_required};
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, READ, TrustedOrigin, WRITE};
 use gateway_core::limits::UPLOAD_KEPT_FOR;
@@ -37,6 +29,19 @@ use gateway_shared::files::metadata::{format_metadata, parse_metadata};
 use gateway_shared::files::records::{create, delete, find, received};
 use gateway_shared::files::upload::{Position, receive};
 use gateway_shared::files::{Files, no_such_file};
+
+#[cfg(feature = "openapi")]
+use {
+    aide::generate::GenContext,
+    aide::openapi::Operation,
+    aide::operation::ParamLocation,
+    aide::transform::TransformOperation,
+    aide::{OperationInput, OperationOutput},
+    frames::ErrorCode::BadRequest,
+    frames::ids::NUMBER_MAX,
+    gateway_core::describe::{Describe as _, LONG_ID, add_required},
+    serde_json::json,
+};
 
 pub fn routes() -> Routes<Chat> {
     let routes = api_routes! {
@@ -111,6 +116,7 @@ fn invalid(status: StatusCode, message: &'static str) -> Invalid {
     Invalid(status, Error::bad_request(message))
 }
 
+#[cfg(feature = "openapi")]
 impl OperationOutput for Invalid {
     type Inner = Self;
 }
@@ -118,6 +124,7 @@ impl OperationOutput for Invalid {
 /// Proves that the client speaks this version.
 pub(crate) struct Resumable;
 
+#[cfg(feature = "openapi")]
 impl OperationInput for Resumable {
     fn operation_input(context: &mut GenContext, operation: &mut Operation) {
         let version = json!({ "type": "string", "enum": [VERSION] });
@@ -327,6 +334,7 @@ fn expiry(created_ms: u64) -> String {
     httpdate::fmt_http_date(UNIX_EPOCH + since_1970.min(HTTP_DATE_MAX))
 }
 
+#[cfg(feature = "openapi")]
 fn describe_resume(op: TransformOperation<'_>) -> TransformOperation<'_> {
     op.path_text("id", LONG_ID)
         .header(
@@ -341,10 +349,12 @@ fn describe_resume(op: TransformOperation<'_>) -> TransformOperation<'_> {
 }
 
 /// The schema of a header that counts bytes.
+#[cfg(feature = "openapi")]
 fn bytes(description: &str) -> serde_json::Value {
     json!({ "type": "integer", "minimum": 0, "maximum": NUMBER_MAX, "description": description })
 }
 
+#[cfg(feature = "openapi")]
 fn method_override() -> serde_json::Value {
     json!({
         "type": "string",

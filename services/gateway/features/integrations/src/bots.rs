@@ -16,7 +16,6 @@ use frames::{
 };
 use gateway_core::auth::tokens::parent_hash;
 use gateway_core::auth::{Auth, Token};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use gateway_core::limits::BOT_READS_MAX;

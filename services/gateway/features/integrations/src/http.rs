@@ -23,14 +23,12 @@ use crate::incoming::{Dialect, body, read};
 use frames::ids::{Cid, RoomId, UserId};
 use frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
 use gateway_core::auth::secret_hash;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use gateway_core::limits::{HOOK_PARSERS_MAX, HOOK_WAIT_MAX};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::router::accepted;
 use gateway_core::routes::{Created, Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_core::validate;
 
 pub fn routes() -> Routes<Integrations> {

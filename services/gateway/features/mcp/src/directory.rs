@@ -1,12 +1,10 @@
 //! The rooms that a user can see, under the names by which a model asks for them: `#general`, and `@Ann`
 //! for a direct room.
 
-use std::borrow::Cow;
 use std::collections::HashMap;
 
 use proto::names::Target;
 use proto::v1::{ListPeopleRequest, ListRoomsRequest};
-use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::Deserialize;
 
 use super::assistant::Assistant;
@@ -14,6 +12,12 @@ use frames::ids::{RoomId, UserId};
 use frames::{RoomKind, RoomSummary};
 use gateway_core::convert;
 use gateway_core::errors::Error;
+
+#[cfg(test)]
+use {
+    schemars::{JsonSchema, Schema, SchemaGenerator, json_schema},
+    std::borrow::Cow,
+};
 
 #[derive(Debug, Deserialize)]
 #[serde(untagged, expecting = "must be a room id or name")]
@@ -23,6 +27,7 @@ pub(super) enum RoomName {
 }
 
 /// One type, as for every argument.
+#[cfg(test)]
 impl JsonSchema for RoomName {
     fn schema_name() -> Cow<'static, str> {
         "RoomName".into()

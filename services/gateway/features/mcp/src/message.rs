@@ -2,7 +2,6 @@
 
 use jiff::Timestamp;
 use proto::v1::LinkedEvent;
-use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::limits::{BODY_CHARS_MAX, REACTORS_MAX};
@@ -12,7 +11,8 @@ use gateway_core::convert;
 use gateway_core::errors::Error;
 
 /// A message, or something that has happened to one.
-#[derive(Debug, Default, Serialize, JsonSchema)]
+#[derive(Debug, Default, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct Message {
     /// The number of the message in its room.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -50,7 +50,8 @@ pub(super) struct Message {
     emoji: String,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Reaction {
     emoji: String,
     count: usize,
@@ -58,7 +59,8 @@ struct Reaction {
     by: Vec<String>,
 }
 
-#[derive(Clone, Copy, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Kind {
     Message,

@@ -2,13 +2,16 @@
 
 use std::borrow::Cow;
 
-use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+#[cfg(test)]
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+
 // A text in JSON, because it can exceed what JavaScript represents as a number.
-#[derive(Clone, Copy, Debug, Default, JsonSchema)]
-pub(super) struct Position(#[schemars(with = "String")] pub(super) u64);
+#[derive(Clone, Copy, Debug, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct Position(#[cfg_attr(test, schemars(with = "String"))] pub(super) u64);
 
 impl Position {
     /// For the `next` of a replica, in which 0 stands for none.
@@ -37,6 +40,7 @@ pub(super) struct LogPosition {
     pub(super) position: u64,
 }
 
+#[cfg(test)]
 impl JsonSchema for LogPosition {
     fn schema_name() -> Cow<'static, str> {
         "LogPosition".into()

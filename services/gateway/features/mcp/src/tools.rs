@@ -1,9 +1,11 @@
 //! The list of tools, their descriptions, and the call of one.
 //!
 //! A tool is the type of its arguments. The comments of that type and of its fields are what the model
-//! reads about it.
+//! reads about it. After changing them, run `UPDATE=1 cargo test -p gateway-mcp descriptions`.
 
 mod arguments;
+#[cfg(test)]
+mod descriptions;
 mod history;
 mod news;
 mod rooms;
@@ -13,9 +15,6 @@ mod writing;
 use std::sync::LazyLock;
 
 use futures_util::future::BoxFuture;
-use schemars::generate::SchemaSettings;
-use schemars::transform::{RecursiveTransform, Transform as _};
-use schemars::{JsonSchema, Schema};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -27,13 +26,22 @@ use super::rpc::Fault;
 use frames::ErrorCode;
 use gateway_core::errors::Error;
 
-trait Tool: DeserializeOwned + JsonSchema + Send + 'static {
+/// Stands in for `JsonSchema`, which only tests derive.
+#[cfg(not(test))]
+trait Described {}
+#[cfg(not(test))]
+impl<T> Described for T {}
+#[cfg(test)]
+use schemars::JsonSchema as Described;
+
+trait Tool: DeserializeOwned + Described + Send + 'static {
     const NAME: &'static str;
     /// For people, as in the question whether to allow a call.
+    #[cfg_attr(not(test), expect(dead_code))]
     const TITLE: &'static str;
     const EFFECT: Effect = Effect::Reads;
 
-    type Answer: Serialize + JsonSchema;
+    type Answer: Serialize + Described;
 
     fn run(self, assistant: &Assistant)
     -> impl Future<Output = Result<Self::Answer, Error>> + Send;
@@ -52,51 +60,35 @@ struct Entry {
     name: &'static str,
     effect: Effect,
     description: Value,
+    #[cfg(test)]
+    describe: fn() -> Value,
     run: for<'a> fn(&'a Assistant, Value) -> BoxFuture<'a, Result<Value, Error>>,
 }
 
 static TOOLS: LazyLock<[Entry; 8]> = LazyLock::new(|| {
+    let descriptions: Vec<Value> =
+        serde_json::from_str(include_str!("tools/descriptions.json")).unwrap_or_default();
     [
-        Entry::of::<search::Search>(),
-        Entry::of::<rooms::Rooms>(),
-        Entry::of::<history::History>(),
-        Entry::of::<history::Thread>(),
-        Entry::of::<rooms::Unread>(),
-        Entry::of::<news::News>(),
-        Entry::of::<writing::SendMessage>(),
-        Entry::of::<writing::React>(),
+        Entry::of::<search::Search>(&descriptions),
+        Entry::of::<rooms::Rooms>(&descriptions),
+        Entry::of::<history::History>(&descriptions),
+        Entry::of::<history::Thread>(&descriptions),
+        Entry::of::<rooms::Unread>(&descriptions),
+        Entry::of::<news::News>(&descriptions),
+        Entry::of::<writing::SendMessage>(&descriptions),
+        Entry::of::<writing::React>(&descriptions),
     ]
 });
 
 impl Entry {
-    fn of<T: Tool>() -> Self {
-        let settings = SchemaSettings::draft2020_12();
-        let mut input = schema::<T>(settings.clone().for_deserialize());
-        let about = input.remove("description");
-        arguments::simplify(&mut input);
-        // Some models' interfaces refuse an object without this.
-        if input.get("properties").is_none() {
-            input.insert("properties".to_owned(), json!({}));
-        }
-        let description = json!({
-            "name": T::NAME,
-            "title": T::TITLE,
-            "description": about,
-            "inputSchema": input,
-            "outputSchema": schema::<T::Answer>(settings.for_serialize()),
-            "annotations": {
-                "title": T::TITLE,
-                "readOnlyHint": T::EFFECT == Effect::Reads,
-                "destructiveHint": false,
-                "idempotentHint": T::EFFECT != Effect::Adds,
-                // What a tool returns, other people have written, and what it sends, they read.
-                "openWorldHint": true,
-            },
-        });
+    fn of<T: Tool>(descriptions: &[Value]) -> Self {
+        let described = descriptions.iter().find(|one| one["name"] == T::NAME);
         Self {
             name: T::NAME,
             effect: T::EFFECT,
-            description,
+            description: described.cloned().unwrap_or_default(),
+            #[cfg(test)]
+            describe: descriptions::describe::<T>,
             run: run::<T>,
         }
     }
@@ -104,22 +96,6 @@ impl Entry {
     fn is_for(&self, assistant: &Assistant) -> bool {
         assistant.may_write || self.effect == Effect::Reads
     }
-}
-
-fn schema<T: JsonSchema>(mut settings: SchemaSettings) -> Schema {
-    settings.inline_subschemas = true;
-    settings.meta_schema = None;
-    let mut schema = settings.into_generator().into_root_schema_for::<T>();
-    let mut tidy = RecursiveTransform(|schema: &mut Schema| {
-        // Titles are names of our types, and validators warn of formats such as `uint64`.
-        schema.remove("title");
-        schema.remove("format");
-        if let Some(Value::String(text)) = schema.remove("description") {
-            schema.insert("description".to_owned(), text.replace('\n', " ").into());
-        }
-    });
-    tidy.transform(&mut schema);
-    schema
 }
 
 fn run<T: Tool>(assistant: &Assistant, arguments: Value) -> BoxFuture<'_, Result<Value, Error>> {

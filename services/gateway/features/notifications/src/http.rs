@@ -22,7 +22,6 @@ use gateway_core::extract::{Admin, Caller, JsonBody, TrustedOrigin};
 use gateway_core::limits::MAIL_QUESTION_PAUSE;
 use gateway_core::replicas::Replicas;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_core::validate;
 use gateway_shared::mailer::mail_address;
 use gateway_shared::outgoing::Senders;

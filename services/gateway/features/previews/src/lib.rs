@@ -13,7 +13,6 @@ use frames::{
     EnableLinkPreviews, LinkPreview, LinkPreviewSettingsAnswer, LinkPreviewsAnswer,
     RemoveLinkPreview,
 };
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, WRITE, path_id,

@@ -26,7 +26,6 @@ use gateway_core::auth::cookies::{WithCookies, with_cookies};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
 use gateway_core::auth::tokens::require_no_end;
 use gateway_core::auth::{Auth, Identity, Token, device_name, passwords, secret_hash};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{ALL, Caller, ENROLLING, JsonBody, READ, TrustedOrigin};
 use gateway_core::routes::{Created, Routes, api_routes};

@@ -15,12 +15,10 @@ use frames::{
     CLAIM_LINKS_MAX, ClaimLink, ClaimLinksAnswer, MakeClaimLinks, UnclaimedAnswer, UnclaimedPerson,
 };
 use gateway_core::auth::{Identity, Token, secret_hash};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, JsonBody, TrustedOrigin};
 use gateway_core::limits::CLAIM_LINKS_PARALLEL;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {

@@ -13,12 +13,10 @@ use super::sessions::FirstFactor;
 use frames::ids::UserId;
 use frames::{ConfirmSession, PasskeyPurpose, Password};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Device, JsonBody, TrustedOrigin};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_core::telemetry::metrics::METRICS;
 
 pub(crate) fn routes() -> Routes<SignIn> {

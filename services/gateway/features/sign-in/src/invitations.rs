@@ -14,11 +14,9 @@ use super::{SignIn, mails};
 use frames::ErrorCode::SignUpClosed;
 use frames::{MailInvitation, MailInvitationAnswer};
 use gateway_core::auth::{Credentials, secret_hash};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, JsonBody, TrustedOrigin};
 use gateway_core::routes::{Created, Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_shared::mailer::mail_address;
 
 pub(crate) fn routes() -> Routes<SignIn> {

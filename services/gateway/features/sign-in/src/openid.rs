@@ -25,7 +25,6 @@ use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
 use proto::v1::{ConfirmSession, Nonce, OpenIdProvider, Proof, Provider, SignInMethod};
 use reqwest::Url;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -37,14 +36,11 @@ use crate::limits::{CLOCK_LEEWAY, FLOWS_PER_BROWSER_MAX, REDIRECT_FOR};
 use exchange::{Secrets, Vouched};
 use frames::ids::{Cid, UserId};
 use frames::{ErrorCode, ProviderProblem, RedirectAnswer, RedirectPurpose, StartRedirect};
-use gateway_core::auth::cookies;
-use gateway_core::auth::cookies::{WithCookies, with_cookies};
-use gateway_core::describe::Describe as _;
+use gateway_core::auth::cookies::{self, WithCookies, with_cookies};
 use gateway_core::errors::Error;
 use gateway_core::extract::{JsonBody, Params, TrustedOrigin, path_id};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_shared::sealed::Content;
 
 /// Each flow has a cookie of its own, so that two tabs do not end each other's.
@@ -99,7 +95,8 @@ impl Content for Flow {
 }
 
 /// What the provider adds to the address.
-#[derive(Default, Deserialize, JsonSchema)]
+#[derive(Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default)]
 struct Answer {
     state: String,

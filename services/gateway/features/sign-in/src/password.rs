@@ -3,7 +3,6 @@
 //! Must hold: a wrong name and a wrong password get the same answer after the same work. A right
 //! password of the chat never waits for a directory.
 
-use aide::OperationOutput;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
@@ -23,13 +22,14 @@ use frames::ids::UserId;
 use gateway_core::auth::cookies::{WithCookies, with_cookies};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
 use gateway_core::auth::{Auth, device_name};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{JsonBody, TrustedOrigin};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_core::telemetry::metrics::METRICS;
+
+#[cfg(feature = "openapi")]
+use aide::OperationOutput;
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
@@ -55,6 +55,7 @@ impl IntoResponse for Refusal {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl OperationOutput for Refusal {
     type Inner = Error;
 }

@@ -23,13 +23,11 @@ use frames::ErrorCode::NotFound;
 use frames::ids::Cid;
 use frames::{CheckPasswordLink, ForgotPassword, Password, PasswordLinkAnswer, UsePasswordLink};
 use gateway_core::auth::{Token, passwords, secret_hash};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{JsonBody, TrustedOrigin};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::router::for_client;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 
 /// What the hash of a link's secret is for. `chatterbox user reset-password` computes the same.
 pub(super) const PURPOSE: &str = "password link";

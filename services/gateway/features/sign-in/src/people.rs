@@ -13,12 +13,10 @@ use crate::accounts::deactivate_self;
 use frames::ids::{Cid, UserId};
 use frames::{ChangePerson, Deactivate, PersonSignIn, WithSecret};
 use gateway_core::auth::{Auth, Identity, secret_hash};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, Caller, JsonBody, TrustedOrigin, path_id};
 use gateway_core::replicas::Replicas;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {

@@ -20,12 +20,10 @@ use frames::{
     CompleteSignIn, PasskeyAssertion, PasskeyChallenge, PasskeyPurpose, Password, PendingSignIn,
     RequestPasskeyChallenge, SignInWithPasskey,
 };
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{JsonBody, TrustedOrigin};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {

@@ -20,11 +20,9 @@ use frames::{
     SetSignInPolicy, SignInMethods, SignInPolicy, SignInSettings, SyncProvider, TestProvider,
 };
 use gateway_core::auth::Identity;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {

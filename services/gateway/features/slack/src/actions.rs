@@ -18,11 +18,9 @@ use frames::ErrorCode::NotFound;
 use frames::ids::{RoomId, Seq, UserId};
 use frames::{BlockAction, BlockActionAnswer, ProgramFailure};
 use gateway_core::blocks::{Control, Layout};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_shared::bots;
 use gateway_shared::rooms::{room_id, writable};
 

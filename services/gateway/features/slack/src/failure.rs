@@ -17,7 +17,7 @@ pub(super) const EXPIRED: &str = "expired_url";
 pub(super) const NO_CHANNEL: &str = "channel_not_found";
 
 #[derive(Clone, Debug)]
-pub struct Failure {
+pub(super) struct Failure {
     pub(super) word: &'static str,
     /// For the bot's developer. The SDKs write it to their log.
     remedy: Cow<'static, str>,

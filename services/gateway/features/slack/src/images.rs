@@ -20,7 +20,6 @@ use crate::limits::{
 use frames::ErrorCode::NotFound;
 use frames::ids::{Seq, UserId};
 use gateway_core::blocks::Layout;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, READ, path_id};
 use gateway_core::limits::LINK_TIMEOUT;

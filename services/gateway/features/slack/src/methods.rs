@@ -25,9 +25,9 @@ use gateway_core::auth::Identity;
 /// The only method that needs no token.
 pub(super) const TEST: &str = "api.test";
 
-pub type Answer = Result<Value, Failure>;
+pub(super) type Answer = Result<Value, Failure>;
 
-pub struct Call {
+pub(super) struct Call {
     pub(super) caller: Identity,
     pub(super) actor: Actor,
     pub(super) arguments: Arguments,

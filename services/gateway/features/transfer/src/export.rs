@@ -6,7 +6,6 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
-use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
 use transfer::export::{self, Own, Team};
@@ -16,7 +15,6 @@ use super::{Pieces, Transfers, api_error, streamed};
 use frames::ErrorCode::ForbiddenOrigin;
 use frames::ids::{RoomId, Seq, Slot};
 use gateway_core::auth::Identity;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, Caller, Params, READ, path_id};
 use gateway_core::limits::shares::Permit;
@@ -24,11 +22,11 @@ use gateway_core::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::reads::Page;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_shared::files::names::disposition;
 use gateway_shared::later;
 
 const ZIP: &str = "application/zip";
+#[cfg(feature = "openapi")]
 const PROBED: &str = "Response to `probe`: the download is allowed";
 
 pub fn routes() -> Routes<Transfers> {
@@ -44,7 +42,8 @@ pub fn routes() -> Routes<Transfers> {
     }
 }
 
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 struct ExportParams {
     /// Includes private rooms and direct messages. Only owners can use this option.
@@ -53,7 +52,8 @@ struct ExportParams {
     probe: bool,
 }
 
-#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 struct RoomParams {
     /// The language of the labels in the HTML export: `en` or `de`.

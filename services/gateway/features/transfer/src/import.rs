@@ -9,7 +9,6 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
 use futures_util::StreamExt as _;
-use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::io::AsyncWriteExt as _;
 use tokio::time::timeout;
@@ -21,13 +20,11 @@ use super::{Pieces, Transfers, api_error, streamed};
 use frames::ErrorCode::TooLarge;
 use frames::FindingReason::{DeletedHere, Event};
 use frames::{ImportFailure, ImportProgress, ImportReport, ImportUpdate};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, Params, TrustedOrigin};
 use gateway_core::limits::{IMPORT_FINDINGS_MAX, IMPORT_PROGRESS_PAUSE, UPLOAD_STALL_TIMEOUT};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::SharedState;
 use gateway_shared::outgoing;
 
 const MEDIA_TYPE: &str = "application/x-ndjson";
@@ -44,17 +41,19 @@ pub fn upload_routes() -> Routes<Transfers> {
     }
 }
 
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[schemars(inline)]
+#[cfg_attr(feature = "openapi", schemars(inline))]
 enum ImportFormat {
     Slack,
     Mattermost,
 }
 
-#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[schemars(inline)]
+#[cfg_attr(feature = "openapi", schemars(inline))]
 enum ImportMode {
     #[default]
     Import,
@@ -62,7 +61,8 @@ enum ImportMode {
     Check,
 }
 
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 struct ImportParams {
     format: ImportFormat,

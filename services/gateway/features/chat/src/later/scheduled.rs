@@ -6,10 +6,9 @@ use proto::v1::{self, command, outcome};
 
 use crate::Chat;
 use frames::ids::{Cid, MsgNo, Seq, Slot};
-use frames::{ChangeScheduled, ErrorCode, Posted, ScheduleMessage, SendScheduledNow};
+use frames::{ChangeScheduled, Posted, ScheduleMessage, SendScheduledNow};
 use gateway_core::auth::Auth;
 use gateway_core::auth::tokens::parent_hash;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
 use gateway_core::replicas::Replicas;
@@ -17,7 +16,11 @@ use gateway_core::replicas::router::accepted;
 use gateway_core::routes::{Created, Routes, api_routes};
 use gateway_core::validate;
 
+#[cfg(feature = "openapi")]
+use frames::ErrorCode;
+
 /// The errors of posting a message.
+#[cfg(feature = "openapi")]
 const REFUSALS: &[ErrorCode] = &[
     ErrorCode::NotFound,
     ErrorCode::NotMember,

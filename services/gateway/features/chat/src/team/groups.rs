@@ -8,7 +8,6 @@ use proto::v1::{self, DeleteGroup, ListGroupsRequest, command, outcome};
 use crate::Chat;
 use frames::ids::UserId;
 use frames::{ChangeGroup, CreateGroup, GroupAnswer, GroupEntry, GroupsAnswer};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, path_id,

@@ -18,7 +18,6 @@ use frames::{
 };
 use gateway_core::auth::{Auth, secret_hash};
 use gateway_core::convert;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use gateway_core::proxies::ClientAddress;

@@ -5,9 +5,6 @@
 
 use std::sync::Arc;
 
-use aide::OperationOutput;
-use aide::generate::GenContext;
-use aide::openapi::{self, Operation};
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
@@ -23,6 +20,13 @@ use gateway_core::extract::{Caller, Params, READ};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::reads::Reads;
 use gateway_shared::gzip::Gzipped;
+
+#[cfg(feature = "openapi")]
+use {
+    aide::OperationOutput,
+    aide::generate::GenContext,
+    aide::openapi::{self, Operation},
+};
 
 /// Clones share the copy. Its lock is held while it is refreshed, so waiting requests share that work.
 #[derive(Clone, Debug, Default)]
@@ -135,6 +139,7 @@ impl IntoResponse for People {
     }
 }
 
+#[cfg(feature = "openapi")]
 impl OperationOutput for People {
     type Inner = PeopleAnswer;
 

@@ -10,7 +10,6 @@ use crate::Integrations;
 use crate::programs::{hooks, slash_commands};
 use frames::ids::{RoomId, UserId};
 use frames::{CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer};
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::extract::{Admin, JsonBody, TrustedOrigin};
 use gateway_core::replicas::Replicas;

@@ -1,21 +1,6 @@
 //! Fits the arguments of tools to what models and their interfaces can do.
 
-use schemars::Schema;
 use serde_json::{Map, Value};
-
-/// Gives each argument one type. Gemini refuses every request while any tool has a list of them.
-pub(super) fn simplify(schema: &mut Schema) {
-    let arguments = schema.ensure_object().get_mut("properties");
-    let arguments = arguments.and_then(Value::as_object_mut);
-    for argument in arguments.into_iter().flat_map(Map::values_mut) {
-        let first = argument["type"]
-            .as_array()
-            .and_then(|types| types.iter().find(|one| *one != "null"));
-        if let Some(first) = first.cloned() {
-            argument["type"] = first;
-        }
-    }
-}
 
 /// Models write numbers as texts, and fill optional arguments with an empty text or `null`.
 pub(super) fn as_meant(given: &Map<String, Value>, schema: &Value) -> Value {

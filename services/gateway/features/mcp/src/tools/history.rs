@@ -3,7 +3,6 @@
 use jiff::Timestamp;
 use proto::v1::read_messages_request::Which;
 use proto::v1::{MessageBound, MessageKey, ReadMessagesRequest, RoomEvent};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Tool;
@@ -19,7 +18,8 @@ use gateway_core::extract::Limit;
 
 /// Reads a room's messages, newest first. Replies are not included. If a message has `replies`,
 /// call `thread` to read them.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct History {
     room: RoomName,
@@ -39,7 +39,8 @@ pub(super) struct History {
 
 /// Reads a message and its replies, oldest first. If the message is itself a reply, returns the
 /// thread that contains it.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Thread {
     room: RoomName,
@@ -55,7 +56,8 @@ pub(super) struct Thread {
     full_text: bool,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct Page {
     room: RoomId,
     messages: Vec<Message>,

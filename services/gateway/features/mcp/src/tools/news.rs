@@ -1,7 +1,6 @@
 //! The tool `news`.
 
 use proto::v1::ListNewsRequest;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Tool;
@@ -18,7 +17,8 @@ use gateway_core::extract::Limit;
 /// deletions, reactions, joins and leaves. Without `after`, returns only the current position as
 /// `next`. To get every event exactly once, pass each `next` as `after` in the following call.
 /// While `more` is true, call again immediately.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct News {
     /// The `next` value from an earlier call.
@@ -31,7 +31,8 @@ pub(super) struct News {
     full_text: bool,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct Events {
     events: Vec<Event>,
     /// Pass this value as `after` in the next call.
@@ -40,7 +41,8 @@ pub(super) struct Events {
     more: bool,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Event {
     kind: Kind,
     room: RoomId,

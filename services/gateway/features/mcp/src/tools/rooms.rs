@@ -1,7 +1,6 @@
 //! The tools `rooms` and `unread`.
 
 use proto::v1::GetUserStateRequest;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Tool;
@@ -17,7 +16,8 @@ use gateway_core::extract::Limit;
 
 /// Lists the user's rooms, followed by the public rooms that the user can join. The other tools
 /// work only in rooms with `joined: true`.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Rooms {
     /// Only rooms whose name contains this text.
@@ -29,7 +29,8 @@ pub(super) struct Rooms {
     limit: Limit<ROOMS_DEFAULT, ROOMS_MAX>,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct RoomList {
     rooms: Vec<Room>,
     /// Pass this value as `cursor` to get the next page. Omitted on the last page.
@@ -37,7 +38,8 @@ pub(super) struct RoomList {
     next: Option<Position>,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Room {
     id: RoomId,
     name: String,
@@ -84,16 +86,19 @@ impl Tool for Rooms {
 /// Lists rooms and followed threads that have unread messages, with mentions first. A message is
 /// unread if another user wrote it and its `seq` is greater than `read`. Fetch the messages with
 /// `history` and `thread`. Counts are capped at 100.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Unread {}
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct UnreadList {
     rooms: Vec<UnreadRoom>,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct UnreadRoom {
     room: RoomId,
     room_name: String,
@@ -107,7 +112,8 @@ struct UnreadRoom {
     more: bool,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct UnreadThread {
     /// The first message of the thread.
     seq: Seq,
@@ -115,7 +121,8 @@ struct UnreadThread {
     counts: Counts,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Counts {
     unread: u32,
     /// How many of the unread messages mention the user.

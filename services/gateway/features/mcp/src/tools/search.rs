@@ -1,7 +1,6 @@
 //! The tool `search`.
 
 use proto::v1::SearchRequest;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Tool;
@@ -13,18 +12,22 @@ use frames::ids::{RoomId, Seq};
 use gateway_core::convert;
 use gateway_core::errors::Error;
 use gateway_core::extract::Limit;
-use gateway_core::limits::{SEARCH_CHARS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
+use gateway_core::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use gateway_shared::search::request;
+
+#[cfg(test)]
+use gateway_core::limits::SEARCH_CHARS_MAX;
 
 /// Searches messages in the user's rooms, newest first. Each result has an excerpt. To read the
 /// whole message and its replies, call `thread` with the result's `room` and `seq`.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Search {
     /// The search query. All words must match. Supports "a phrase", -excluded, and the filters
     /// from:ann, from:me, in:general, has:file, before:2026-11-26, after:2026-11-26 and
     /// on:2026-11-26. Filters also work without words.
-    #[schemars(length(min = 1, max = SEARCH_CHARS_MAX))]
+    #[cfg_attr(test, schemars(length(min = 1, max = SEARCH_CHARS_MAX)))]
     q: String,
     /// The time zone for date filters, such as Europe/Berlin. Defaults to UTC.
     time_zone: Option<String>,
@@ -35,7 +38,8 @@ pub(super) struct Search {
     limit: Limit<SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX>,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct Hits {
     hits: Vec<Hit>,
     /// Pass this value as `cursor` to get the next page. Omitted on the last page.
@@ -46,7 +50,8 @@ pub(super) struct Hits {
     lags: bool,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Hit {
     room: RoomId,
     room_name: String,

@@ -2,7 +2,6 @@
 
 use content::emoji;
 use proto::v1::{AddReaction, RemoveReaction, command, outcome, room_event};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::history::one_message;
@@ -12,18 +11,20 @@ use crate::directory::RoomName;
 use crate::message::time;
 use frames::ids::{RoomId, Seq};
 use gateway_core::errors::Error;
+use gateway_core::validate::{self, post_command};
+
+#[cfg(test)]
 use gateway_core::limits::MESSAGE_BYTES_MAX;
-use gateway_core::validate;
-use gateway_core::validate::post_command;
 
 /// Posts a message as the user, in a room or as a reply in a thread. The room's members see it
 /// immediately, and no tool can undo it. Send only what the user has asked for.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct SendMessage {
     room: RoomName,
     /// The text, in Markdown. @Ann notifies Ann, and @room notifies everyone in the room.
-    #[schemars(length(min = 1, max = MESSAGE_BYTES_MAX))]
+    #[cfg_attr(test, schemars(length(min = 1, max = MESSAGE_BYTES_MAX)))]
     body: String,
     /// The `seq` of a message, to reply in its thread.
     reply_to: Option<Seq>,
@@ -32,7 +33,8 @@ pub(super) struct SendMessage {
     also_in_room: bool,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct Sent {
     room: RoomId,
     /// The number of the new message in its room.
@@ -84,7 +86,8 @@ async fn start_of_thread(assistant: &Assistant, room: RoomId, seq: Seq) -> Resul
 }
 
 /// Adds the user's reaction to a message, or removes it.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct React {
     room: RoomName,
@@ -97,7 +100,8 @@ pub(super) struct React {
     remove: bool,
 }
 
-#[derive(Debug, Serialize, JsonSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct Reacted {
     room: RoomId,
     /// The number of the message in its room.

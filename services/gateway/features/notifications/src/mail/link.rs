@@ -23,7 +23,6 @@ use frames::ErrorCode;
 use frames::ids::{Slot, UserId};
 use gateway_core::auth::{Auth, Identity};
 use gateway_core::cluster_key;
-use gateway_core::describe::Describe as _;
 use gateway_core::errors::Error;
 use gateway_core::limits::MAIL_LINK_VALIDITY;
 use gateway_core::replicas::Replicas;

@@ -47,7 +47,7 @@ enum Showing {
     Last(Vec<Value>),
 }
 
-pub async fn start(call: &Call) -> Answer {
+pub(super) async fn start(call: &Call) -> Answer {
     let actor = &call.actor;
     let text = piece(call)?;
     let draft = draft(actor, text.clone(), Vec::new()).await?;
