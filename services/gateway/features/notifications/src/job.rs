@@ -1,6 +1,6 @@
 //! The job that sends push notifications.
 //!
-//! The state machine says whom a message notifies (services/replica/machine/src/queries/notifications.rs).
+//! The state machine says whom a message notifies (services/replica/machine/src/features/notifications).
 //! Pauses, quiet hours and the presence of users are applied here.
 //! Must hold: a push service that is slow or refuses delays no other browser. So each browser is a
 //! key, with at most one request in flight.

@@ -218,7 +218,7 @@ impl Context<'_> {
         Ok(found)
     }
 
-    /// No event reports an erased name, so this row tells the replica to wipe its log (features/messages/deletions.rs).
+    /// No event reports an erased name, so this row tells the replica to wipe its log (deletions.rs).
     fn note_erased_names(&self, user: UserId) -> rusqlite::Result<()> {
         self.connection.run(
             "UPDATE erased_accounts SET changed_slot = ?2, changed_ms = ?3 WHERE user = ?1",

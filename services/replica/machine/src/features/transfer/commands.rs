@@ -1,4 +1,4 @@
-//! The steps of an import: people, rooms, pictures and files. [`entries`] has the history of a room.
+//! The steps of an import: people, rooms, pictures and files. entries.rs has the history of a room.
 //!
 //! Must hold: a key takes effect once. An account that existed keeps its name, role, address and
 //! password, and a new one has no way to sign in. Tests: tests/suite/features/transfer.rs.
