@@ -1,4 +1,4 @@
-# The targets of .ci/run for every change, and the heavier tiers every night.
+# The targets of .ci/run for every change, and the heavier tiers every night. See also deployment.yml.
 name: CI
 
 on:
@@ -43,8 +43,16 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
-      # For actionlint and geckodriver, which Debian lacks.
+          cache: npm
+          cache-dependency-path: "**/package-lock.json"
+      # Caches compiled dependencies. All test tiers use the same ones, and Clippy has its own.
+      - uses: Swatinem/rust-cache@v2
+        with:
+          shared-key: ${{ matrix.target == 'lint' && 'lint' || 'test' }}
+          save-if: ${{ github.event_name == 'push' }}
+      # The cache keeps the directories of the tools in target, but not their files.
+      - run: rm -rf target/tools target/*-venv
+      # For actionlint, geckodriver and nextest, which Debian lacks.
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.target == 'lint' || matrix.target == 'test-browser'
       - run: make setup FOR="${TARGET#test-}"
       - run: make "$TARGET"
