@@ -16,8 +16,6 @@ mod tests;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 
-use figment::Figment;
-use figment::providers::Serialized;
 use figment::value::{Dict, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -270,9 +268,7 @@ fn resolve<T: Settings>(defaults: &Dict, key: &str, text: RawValue) -> Result<Va
 }
 
 fn extract<T: Settings>(dict: &Dict) -> Result<T, Box<figment::Error>> {
-    Figment::from(Serialized::defaults(dict))
-        .extract::<T>()
-        .map_err(Box::new)
+    T::deserialize(&Value::from(dict.clone())).map_err(Box::new)
 }
 
 fn unknown_setting<T: Settings>(key: &str) -> String {
