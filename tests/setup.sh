@@ -56,6 +56,7 @@ sign_in_tools() {
     from_debian ldapmodify ldap-utils
     from_debian openssl openssl
     from_debian oathtool oathtool
+    from_conda cargo-nextest cargo-nextest
 }
 
 needs_lint() {

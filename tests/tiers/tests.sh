@@ -31,12 +31,21 @@ in_node() {
     in_directory tests npm run "$1"
 }
 
+rust_tests() {
+    if have cargo-nextest; then
+        cargo nextest run --locked --test-threads "$RUST_TEST_THREADS"
+        cargo test --locked --doc
+    else
+        cargo test --locked --no-fail-fast
+    fi
+}
+
 # `make test`: for every change.
 tier_quick() {
     has_chromium || print "Chromium is missing, so the walks in the browser will not run; 'make setup' installs it."
     build
     suite "page: unit tests" in_directory web npm test
-    suite "rust: services, protocol, storage and real clusters" cargo test --locked --no-fail-fast
+    suite "rust: services, protocol, storage and real clusters" rust_tests
     api_suites leaks gateway
     suite "browser: walks" in_chromium walks
 }
