@@ -8,7 +8,7 @@ PORT ?= 1050
 # compose: containers. local: processes on this machine. auto: containers if a Docker engine
 # answers. `make chaos` also has k8s, and its auto follows the cluster that is up.
 MODE ?= auto
-# The build that `make up` starts as processes: quick or release. Not from the environment, in which
+# The build that `make up` starts: quick or release. Not from the environment, in which
 # cross compilers use this name.
 BUILD := quick
 # The data directory of the local cluster.

@@ -30,7 +30,7 @@ RUN npm run build
 # --- The program ----------------------------------------------------------------------------
 FROM ${RUST_IMAGE} AS compiled
 WORKDIR /src
-# `release` builds sooner, without link-time optimisation.
+# `release` builds sooner, without link-time optimisation. `quick` is the trial build of `make up`.
 ARG CARGO_PROFILE=dist
 # With the profile `release`, 0 builds in a fifth of the time.
 ARG OPT_LEVEL=3
@@ -38,12 +38,14 @@ ARG OPT_LEVEL=3
 # tables would only cost build time.
 ENV CARGO_PROFILE_RELEASE_DEBUG=false \
     CARGO_PROFILE_RELEASE_STRIP=symbols \
+    CARGO_PROFILE_DEV_STRIP=symbols \
     CARGO_PROFILE_RELEASE_OPT_LEVEL=${OPT_LEVEL}
 # rust-toolchain.toml is not copied: the tag of the base image pins the version, and rustup would
 # download rustfmt and clippy needlessly. The test crates are copied only because Cargo reads the
 # manifest of every workspace member.
 COPY Cargo.toml Cargo.lock ./
 COPY .cargo .cargo
+COPY docker/compile.sh docker/
 COPY proto proto
 COPY tests tests
 COPY services services
@@ -53,7 +55,7 @@ COPY --from=page /src/web/dist web/dist
 RUN --mount=type=cache,id=chatterbox-registry,target=/usr/local/cargo/registry \
     --mount=type=cache,id=chatterbox-target,target=/src/target,sharing=locked \
     find proto services web -type f -exec touch {} + \
-    && cargo build --profile "$CARGO_PROFILE" --locked -p chatterbox \
+    && docker/compile.sh "$CARGO_PROFILE" \
     && cp "target/$CARGO_PROFILE/chatterbox" /
 
 # --- Links and directories, which the runtime image has no tools to make --------------------

@@ -108,7 +108,7 @@ compose_obstacle() {
     fi
 }
 
-# build_image PROFILE: the profile of Cargo, unless CARGO_PROFILE names another.
+# build_image PROFILE: an argument of compile.sh, which CARGO_PROFILE overrides.
 build_image() {
     revision=$(git rev-parse HEAD 2>/dev/null || echo unknown)
     # The time of the commit, so that the same sources give the same image and `make up` does not
@@ -169,16 +169,13 @@ up_compose() {
     replica=$(container_states | sed -n 's/^\([^ ]*replica[^ ]*\) .*/\1/p' | head -n 1)
     # Docker restarts a container after a crash, but not after `docker kill`.
     welcome "docker kill -s KILL $replica" " (make up restarts it)"
+    [ "${CARGO_PROFILE:-quick}" != quick ] || [ -n "${PROGRAM_IMAGE:-}" ] || recommend_release compose
 }
 
 # --- Local processes --------------------------------------------------------------------------
 
 # Fails before the build, which takes minutes, on what would otherwise be found after it.
 check_local() {
-    case $BUILD in
-        quick | release) ;;
-        *) fail "BUILD is '$BUILD'; it must be quick or release" ;;
-    esac
     need cargo node npm cc ||
         fail "build tools are missing. Install them, or install Docker so that 'make up' can build in a container"
     # With data, the port may belong to this very cluster.
@@ -203,7 +200,7 @@ build_local() {
     output=$(${MAKE:-make} --no-print-directory --silent page 2>&1) || fail "cannot build the web app:
 $output"
     print "[2/3] Compiling the server ($BUILD build; the first build takes a while) …"
-    cargo build --locked --profile "$BUILD" -p chatterbox
+    docker/compile.sh "$BUILD"
     PROGRAM=target/bin/chatterbox
     link_program target/bin
     # Scripts call target/release/chatterbox after `make up`. A release build there is left alone.
@@ -218,12 +215,7 @@ up_local() {
     print "[3/3] Starting the cluster …"
     # Prints its own next steps.
     "$PROGRAM" up --data "$DATA" --port "$PORT"
-    [ "$BUILD" = release ] || cat <<TEXT
-
-This is the quick build, which uses up to twice as much CPU time per message.
-For production or benchmarks, use the release build:
-  make down && make up MODE=local BUILD=release
-TEXT
+    recommend_release local
 }
 
 # --- Commands ---------------------------------------------------------------------------------
@@ -244,7 +236,21 @@ Try next:
 TEXT
 }
 
+# $1: the MODE that was started.
+recommend_release() {
+    [ "$BUILD" = release ] || cat <<TEXT
+
+This is the quick build, which uses up to three times as much CPU time per message.
+For production or benchmarks, use the release build:
+  make down && make up MODE=$1 BUILD=release
+TEXT
+}
+
 up() {
+    case $BUILD in
+        quick | release) ;;
+        *) fail "BUILD is '$BUILD'; it must be quick or release" ;;
+    esac
     case $MODE in
         local)
             build_local
@@ -253,14 +259,14 @@ up() {
         compose)
             obstacle=$(compose_obstacle)
             [ -z "$obstacle" ] || fail "$obstacle"
-            build_image release
+            build_image "$BUILD"
             up_compose
             ;;
         auto)
             obstacle=$(compose_obstacle)
             if [ -n "$obstacle" ]; then
                 print "Containers are not available: $obstacle. Starting local processes instead."
-            elif build_image release; then
+            elif build_image "$BUILD"; then
                 up_compose
                 return 0
             else

@@ -174,7 +174,7 @@ step "base images" base_images
 step "processes in containers" require_exec
 [ $# = 0 ] || step "image: the given program" use_program "$1"
 # With the profile of `make up`, which follows, the program is compiled once.
-step "image: build" env CARGO_PROFILE=release docker/cluster.sh images
+step "image: build" env CARGO_PROFILE=quick docker/cluster.sh images
 step "image: check" check_image
 step "cluster: make up" up "$PORT" "$PROJECT"
 step "cluster: restrictions" check_containers

@@ -26,7 +26,7 @@ export SPACE=chatterbox
 lab() { tests/k8s/lab/lab.sh "$@"; }
 
 build_programs() {
-    [ -n "${CHATTERBOX_PROGRAM:-}" ] || cargo build --locked --profile quick -p chatterbox
+    [ -n "${CHATTERBOX_PROGRAM:-}" ] || docker/compile.sh quick
     cargo build --locked -p chatterbox -p chaos -p interpose --bins --tests
     case " $STORIES " in *" upgrade "*) ;; *) return 0 ;; esac
     git cat-file -e "$RELEASE" || impossible "this clone lacks the commit $RELEASE"

@@ -10,7 +10,7 @@ use std::process::Command;
 fn main() {
     let web = Path::new("../../web");
     let dist = web.join("dist");
-    let is_embedded = std::env::var("PROFILE").is_ok_and(|profile| profile == "release");
+    let is_embedded = std::env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_none();
     let built = if is_embedded && !dist.join("index.html").exists() {
         npm(web, &["ci", "--no-audit", "--no-fund"]).and_then(|()| npm(web, &["run", "build"]))
     } else {

@@ -25,7 +25,7 @@ detect_leak() {
     npm_packages tests >&2
     ln -sfn "$PWD/tests/node_modules" "$COPY/tests/node_modules"
     cd "$COPY"
-    cargo build -p chatterbox -p interpose --quiet >"$COPY/../log" 2>&1 || { echo unbuilt; return; }
+    cargo build -p chatterbox -p interpose -p unify --quiet >"$COPY/../log" 2>&1 || { echo unbuilt; return; }
     ln -sfn "$CARGO_TARGET_DIR" target
     if node --test --test-concurrency=2 --test-timeout=600000 tests/api/leaks/*.test.mjs >"$COPY/../log" 2>&1; then return; fi
     if grep -q 'markers leaked' "$COPY/../log"; then echo leak; else echo failed; fi
@@ -59,8 +59,6 @@ is_expected() {
 }
 
 copy_tracked "$COPY" . ':!web' ':!docs'
-# Without the crate that gives every test the dependencies of all: these tests need few of them.
-git -C "$COPY" ls-files -z '*Cargo.toml' | (cd "$COPY" && xargs -0 sed -i '/^unify = { workspace/d')
 
 print "Without a bug, every test has to pass:"
 for patch in tests/bugs/*.patch; do

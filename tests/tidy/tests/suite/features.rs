@@ -36,6 +36,20 @@ fn unify_has_every_feature_of_the_quick_tier() -> Result<()> {
 }
 
 #[test]
+fn the_tests_reuse_the_dependencies_of_the_quick_build() -> Result<()> {
+    // Build dependencies have their own features, and would hide a difference.
+    let edges = "--edges=normal,no-proc-macro";
+    let quick = dependencies(&[edges, "-p", "chatterbox", "--features", "shared-build"])?;
+    let tests = dependencies(&[edges, "-p", "unify"])?;
+    let different: Vec<&String> = quick.difference(&tests).collect();
+    ensure!(
+        matches!(different[..], [only] if only.starts_with("fail ")),
+        "only `fail` must differ; update `shared-build` in services/chatterbox/Cargo.toml: {different:#?}"
+    );
+    Ok(())
+}
+
+#[test]
 fn every_crate_of_the_quick_tier_depends_on_unify() -> Result<()> {
     let metadata = metadata()?;
     let quick = metadata["workspace_default_members"].as_array();
