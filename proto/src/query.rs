@@ -1,11 +1,14 @@
 //! Ties each request of `Chat.Query` to its response, so that callers need not match on kinds.
 
+use bytes::{Buf, BufMut};
+use prost::{DecodeError, EncodeError, Message};
+
 use crate::v1::{self, query_request, query_response};
 
 /// The request of one kind of query.
-pub trait Query: prost::Message + Clone + Default + 'static {
+pub trait Query: Message + Clone + Default + 'static {
     /// What a replica responds.
-    type Response: prost::Message + Default + 'static;
+    type Response: Message + Default + 'static;
 
     /// The path of the gRPC method at which replicas of a release answer this request.
     const RELEASED_METHOD: Option<&'static str> = None;
@@ -64,7 +67,38 @@ macro_rules! queries {
                 }
             )?
         }
-    )*};
+    )*
+
+    /// The methods of [`Query`] without its type parameter, so that a caller is compiled only once.
+    impl query_request::Kind {
+        /// See [`Query::RELEASED_METHOD`].
+        pub fn released_method(&self) -> Option<&'static str> {
+            match self {
+                $(Self::$kind(_) => v1::$request::RELEASED_METHOD,)*
+            }
+        }
+
+        /// See [`Query::copy_conditions`].
+        pub fn copy_conditions(&mut self, from: &v1::QueryRequest) {
+            match self {
+                $(Self::$kind(request) => request.copy_conditions(from),)*
+            }
+        }
+
+        /// Encodes the request of the released method.
+        pub fn encode_request(&self, buffer: &mut impl BufMut) -> Result<(), EncodeError> {
+            match self {
+                $(Self::$kind(request) => request.encode(buffer),)*
+            }
+        }
+
+        /// Decodes the response of the released method.
+        pub fn decode_response(&self, buffer: impl Buf) -> Result<query_response::Kind, DecodeError> {
+            Ok(match self {
+                $(Self::$kind(_) => query_response::Kind::$kind(Message::decode(buffer)?),)*
+            })
+        }
+    }};
 }
 
 queries! {

@@ -5,35 +5,29 @@
 //! Must hold: every read asks for at least [`SeenSlot`], so that no client sees an older state than
 //! this gateway has already shown.
 
+mod call;
+
 use std::sync::Arc;
 
-use axum::http::uri::PathAndQuery;
 use proto::Query;
-use proto::v1::QueryRequest;
-use proto::v1::chat_client::ChatClient;
 use proto::v1::get_history_request::Range;
 use proto::v1::{
     GetHistoryRequest, GetSessionRequest, GetSessionResponse, GetTeamChangesRequest,
-    GetUserStateRequest, ListPeopleRequest, TeamChanges,
+    GetUserStateRequest, ListPeopleRequest, TeamChanges, query_request, query_response,
 };
 use tokio::time::{Instant, sleep, timeout};
-use tonic::Request;
-use tonic::client::Grpc;
-use tonic::transport::Channel;
 use tonic::{Code, Status};
-use tonic_prost::ProstCodec;
 
+use self::call::{call, wrong_response};
 use crate::convert;
 use crate::convert::UserState;
 use crate::errors::{Error, another_replica_may_answer};
 use crate::limits::{
     LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, READ_SLOW_AFTER,
-    REPLY_BYTES_MAX,
 };
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::{Cluster, View};
 use crate::replicas::seen::SeenSlot;
-use crate::telemetry::metrics::METRICS;
 use frames::ids::{NodeId, RoomId, Seq, Slot, UserId};
 use frames::{EventsAnswer, Me, PersonEntry, TokenScope};
 
@@ -91,6 +85,16 @@ impl Reads {
         min_slot: Slot,
         request: Q,
     ) -> Result<Q::Response, Status> {
+        let response = self.ask_any(min_slot, request.into_kind()).await?;
+        Q::response(response).ok_or_else(wrong_response)
+    }
+
+    /// Not generic, so that it is compiled once instead of for each kind of query.
+    async fn ask_any(
+        &self,
+        min_slot: Slot,
+        request: query_request::Kind,
+    ) -> Result<query_response::Kind, Status> {
         let min_slot = min_slot.max(self.seen.get());
         let view = self.cluster.view();
         let mut candidates = candidates(&view, min_slot).into_iter().peekable();
@@ -100,7 +104,7 @@ impl Reads {
                 continue;
             };
             let is_last = candidates.peek().is_none();
-            let asked = call(replica.unary, min_slot, false, request.clone());
+            let asked = call(replica.unary, min_slot, false, &request);
             let answer = tokio::select! {
                 biased;
                 answer = timeout(READ_LAST_TIMEOUT, asked) => answer,
@@ -152,13 +156,22 @@ impl Reads {
     /// Asks the leader, which first confirms that it still reaches a majority. Follows a change of
     /// leader, as commands do. `Ok(None)`: not found.
     pub async fn query_leader<Q: Query>(&self, request: Q) -> Result<Option<Q::Response>, Error> {
+        let response = self.ask_leader(request.into_kind()).await?;
+        let response = response.map(|kind| Q::response(kind).ok_or_else(wrong_response));
+        Ok(response.transpose()?)
+    }
+
+    async fn ask_leader(
+        &self,
+        request: query_request::Kind,
+    ) -> Result<Option<query_response::Kind>, Error> {
         let until = Instant::now() + READ_LEADER_TIMEOUT;
         while Instant::now() < until {
             let view = self.cluster.view();
             if let Some(leader) = view.quorum_leader()
                 && let Some(replica) = self.channels.get(&leader.address)
             {
-                let asked = call(replica.unary, self.seen.get(), true, request.clone());
+                let asked = call(replica.unary, self.seen.get(), true, &request);
                 let answer = tokio::select! {
                     answer = timeout(READ_LAST_TIMEOUT, asked) => answer,
                     () = self.wait_until_deposed(leader.id) => continue,
@@ -254,44 +267,6 @@ impl Reads {
             ..Default::default()
         };
         convert::events(self.query_at(min_slot, request).await?)
-    }
-}
-
-/// Asks one replica. During a rolling upgrade it may be one of a release, which has no `Query`.
-async fn call<Q: Query>(
-    channel: Channel,
-    min_slot: Slot,
-    linearizable: bool,
-    mut request: Q,
-) -> Result<Q::Response, Status> {
-    METRICS.reads.inc();
-    let conditions = QueryRequest {
-        min_slot: min_slot.0,
-        linearizable,
-        kind: None,
-    };
-    request.copy_conditions(&conditions);
-    let query = QueryRequest {
-        kind: Some(request.clone().into_kind()),
-        ..conditions
-    };
-    let mut chat = ChatClient::new(channel.clone()).max_decoding_message_size(REPLY_BYTES_MAX);
-    match (chat.query(query).await, Q::RELEASED_METHOD) {
-        (Ok(response), _) => {
-            let response = response.into_inner().kind.and_then(Q::response);
-            let other =
-                || Status::internal("a replica returned an unexpected result for the query");
-            response.ok_or_else(other)
-        }
-        (Err(status), Some(method)) if status.code() == Code::Unimplemented => {
-            let mut grpc = Grpc::new(channel).max_decoding_message_size(REPLY_BYTES_MAX);
-            let ready = grpc.ready().await;
-            ready.map_err(|error| Status::unavailable(error.to_string()))?;
-            let path = PathAndQuery::from_static(method);
-            let response = grpc.unary(Request::new(request), path, ProstCodec::default());
-            Ok(response.await?.into_inner())
-        }
-        (Err(status), _) => Err(status),
     }
 }
 
