@@ -215,6 +215,11 @@ impl Client {
         self.write_raw(Message::text(frame.to_string())).await;
     }
 
+    /// A long test must send these, because the gateway closes a silent socket after 35 s.
+    pub(crate) async fn heartbeat(&mut self) {
+        self.write_raw(Message::Pong(Default::default())).await;
+    }
+
     pub(crate) async fn write_raw(&mut self, message: Message) {
         self.try_write_raw(message).await.unwrap();
     }

@@ -163,6 +163,7 @@ async fn resumes_a_slow_client_after_lag() {
     for _ in 0..3000 {
         cluster.post(alice.user, GENERAL, &body);
         if cluster.head(GENERAL) % 100 == 0 {
+            alice.heartbeat().await;
             sleep(Duration::from_millis(5)).await;
         }
     }
@@ -192,6 +193,7 @@ async fn fetch(
     cluster: &crate::fake_cluster::FakeCluster,
 ) {
     while alice.last(GENERAL) < cluster.head(GENERAL) {
+        alice.heartbeat().await;
         let path = format!(
             "/api/v1/rooms/{GENERAL}/events?after={}&limit=200",
             alice.last(GENERAL)
