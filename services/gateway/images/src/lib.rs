@@ -1,7 +1,7 @@
 //! Decodes, resizes and encodes images in a separate process.
 //!
-//! The `image` library is generic, so its code is compiled where it is called. All calls are in this
-//! small crate, which `make up` optimises.
+//! Parts of the `image` library are generic, and are compiled where they are called. All calls are in
+//! this small crate, which `make up` optimises.
 
 pub mod conversion;
 pub mod limits;
