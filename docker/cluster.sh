@@ -114,7 +114,7 @@ build_image() {
     # The time of the commit, so that the same sources give the same image and `make up` does not
     # restart a running cluster.
     created=$(git log -1 --format=%cI 2>/dev/null || echo 1970-01-01T00:00:00Z)
-    print "Building $IMAGE (several minutes the first time) …"
+    print "Building $IMAGE (${CARGO_PROFILE:-$1} build; several minutes the first time) …"
     # Unquoted on purpose: `builder` prints several words.
     # shellcheck disable=SC2046
     $(builder) -f docker/Dockerfile -t "$IMAGE" \

@@ -1,4 +1,4 @@
-# The whole cluster on one machine: `make up MODE=compose`, or from the root of the repository
+# The whole cluster on one machine: `make up MODE=compose BUILD=release`, or from the root of the repository
 #
 #   docker compose -p chatterbox -f docker/compose.yaml up -d                     (v2)
 #   make images; docker-compose -p chatterbox -f docker/compose.yaml up -d       (v1.29)

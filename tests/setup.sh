@@ -38,6 +38,7 @@ from_conda() {
 python_with_venv() { python3 -c 'import ensurepip' 2>/dev/null || debian="$debian python3 python3-venv"; }
 
 needs_test() {
+    from_conda cargo-nextest cargo-nextest
     from_debian curl curl
     # The headless shell needs a third less CPU, but has no notifications.
     has_chromium || debian="$debian chromium chromium-headless-shell fonts-liberation"
@@ -56,7 +57,6 @@ sign_in_tools() {
     from_debian ldapmodify ldap-utils
     from_debian openssl openssl
     from_debian oathtool oathtool
-    from_conda cargo-nextest cargo-nextest
 }
 
 needs_lint() {

@@ -48,7 +48,8 @@ jobs:
       # Caches compiled dependencies. All test tiers use the same ones, and Clippy has its own.
       - uses: Swatinem/rust-cache@v2
         with:
-          shared-key: ${{ matrix.target == 'lint' && 'lint' || 'test' }}
+          # The action's own key ignores the root manifest, which has the profiles.
+          shared-key: ${{ matrix.target == 'lint' && 'lint' || 'test' }}-${{ hashFiles('Cargo.toml') }}
           save-if: ${{ github.event_name == 'push' }}
       # The cache keeps the directories of the tools in target, but not their files.
       - run: rm -rf target/tools target/*-venv

@@ -2,7 +2,7 @@
 //! committed. `make programs` builds the page first; a release build without it, such as that of
 //! `cargo install`, builds it here.
 //!
-//! Debug builds read the page at run time, so a new page does not compile the gateway again.
+//! Test builds read the page at run time, so a new page does not compile the gateway again.
 
 use std::path::Path;
 use std::process::Command;
