@@ -4,3 +4,5 @@
 //! crate, `cargo test -p gateway` would select fewer features of tokio than `cargo test`, and build
 //! tokio and all that uses it a second time. Every crate has this one as a dev-dependency, which
 //! leaves the program that people run as it is. `tests/tidy` reports what the manifest lacks.
+//!
+//! `cargo-hakari` could generate the manifest, but every contributor would have to install it.
