@@ -2,10 +2,11 @@
 // Unlike `Team`, it keeps the real password hashing and needs no npm package, because `make dist` uses it.
 // Node.js 20 needs --experimental-websocket for it.
 
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { promisify } from "node:util";
 
 import { newCid } from "./credentials.mjs";
 
@@ -24,7 +25,8 @@ export async function withCluster(program, work) {
     execFileSync(program, ["up", "--data", data, "--port", String(PORT)], options);
     return await work(data);
   } finally {
-    execFileSync(program, ["down", "--data", data], options);
+    // Not synchronous, so that `fetch` sees its connections close and does not use them for the next cluster.
+    await promisify(execFile)(program, ["down", "--data", data], options);
     rmSync(data, { recursive: true });
   }
 }
