@@ -38,7 +38,7 @@ pub(crate) fn is_url(text: &str) -> bool {
 }
 
 impl Smtp {
-    /// `None`: this chat sends no mails. The validation of the settings reports those that are wrong.
+    /// `None` if email is not set up. Settings validation reports invalid values.
     pub fn new(smtp_url: &str, mail_from: &str, public_url: &str) -> Option<Self> {
         let url = parse(smtp_url)?;
         let mut transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str()).ok()?;

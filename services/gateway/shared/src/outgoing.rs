@@ -26,7 +26,7 @@ pub fn for_link_previews(options: &Options) -> Result<Outgoing, reqwest::Error> 
 /// The clients for emails and for requests to other servers.
 #[derive(Clone, Debug)]
 pub struct Senders {
-    /// `None`: this chat sends no mails.
+    /// `None` if email is not set up.
     pub mailer: Option<Mailer>,
     /// Requests to addresses that users chose. `None`: this machine has no certificates for TLS.
     pub outgoing: Option<Outgoing>,

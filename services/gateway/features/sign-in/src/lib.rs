@@ -70,7 +70,7 @@ pub fn routes() -> Routes<SignIn> {
 pub struct SignIn {
     auth: Auth,
     config: Config,
-    /// `None`: this chat sends no mails.
+    /// `None` if email is not set up.
     mailer: Option<Mailer>,
     clients: Arc<Clients>,
     rechecks: sync::recheck::Locks,

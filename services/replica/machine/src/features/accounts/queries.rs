@@ -56,7 +56,7 @@ fn person_of(connection: &Connection, row: &Row<'_>) -> Result<PersonInfo, Stora
     })
 }
 
-/// Those among `users` that `caller` can see, by id.
+/// The `users` that `caller` can see, ordered by id.
 fn some_people(
     connection: &Connection,
     caller: Caller,

@@ -63,7 +63,7 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    /// Sets a forgotten password of another account, and ends its sessions and its mails.
+    /// Resets another account's password, revokes its sessions and stops its emails.
     pub(crate) fn reset_password(
         &mut self,
         author: UserId,

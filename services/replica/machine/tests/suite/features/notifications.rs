@@ -1,5 +1,5 @@
-//! Whom a message notifies: each row of the table in docs/operate and in features/notifications/queries.rs. And
-//! who sends the notifications.
+//! Tests who is notified of a message (each rule in features/notifications/queries.rs), and who sends
+//! the notifications.
 
 mod keywords;
 mod reach;
