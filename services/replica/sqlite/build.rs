@@ -27,6 +27,10 @@ const OPTIONS: [(&str, &str); 13] = [
 ];
 
 fn main() -> Result<(), Box<dyn Error>> {
+    // Clippy builds this script separately and links nothing, so it would compile SQLite again in vain.
+    if cfg!(clippy) {
+        return Ok(());
+    }
     let directory = env::var_os("DEP_SQLITE3_INCLUDE");
     let directory = directory.ok_or("libsqlite3-sys does not say where its source is")?;
     let source = PathBuf::from(directory).join("sqlite3.c");
