@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn gives_the_page_the_names_of_slack() -> std::io::Result<()> {
+    fn gives_the_page_the_names_of_slack() {
         const PAGE: &str = "../../web/src/features/emoji/slack-emoji.ts";
         const UPDATE: &str = "UPDATE=1 cargo test -p content emoji";
         let mut wanted = format!(
@@ -137,11 +137,7 @@ mod tests {
             }
         }
         wanted.push_str("];\n");
-        if std::env::var_os("UPDATE").is_some() {
-            std::fs::write(PAGE, &wanted)?;
-        }
-        assert_eq!(std::fs::read_to_string(PAGE)?, wanted, "run {UPDATE}");
-        Ok(())
+        testkit::assert_generated(PAGE, &wanted, UPDATE);
     }
 
     #[test]

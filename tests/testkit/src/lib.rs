@@ -2,6 +2,7 @@
 //! that fail on request, and the report of a test that cannot run on this machine.
 
 mod fuzz_seeds;
+mod generated;
 pub mod http;
 mod not_run;
 pub mod ports;
@@ -10,6 +11,7 @@ pub mod s3;
 mod small_disk;
 
 pub use fuzz_seeds::replay_fuzz_seeds;
+pub use generated::assert_generated;
 pub use not_run::not_run;
 pub use preload::preloadable;
 pub use small_disk::SmallDisk;

@@ -3,7 +3,6 @@
 //! `UPDATE=1 cargo test -p gateway openapi` writes it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
 use aide::axum::ApiRouter;
 use aide::openapi::OpenApi;
@@ -287,16 +286,9 @@ fn description() -> Value {
 
 #[test]
 fn description_is_up_to_date() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/openapi.json");
     let wanted = format!("{:#}\n", description());
-    if std::env::var_os("UPDATE").is_some() {
-        std::fs::write(&path, &wanted).unwrap();
-    }
-    let committed = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(
-        committed == wanted,
-        "openapi.json differs from the routes: UPDATE=1 cargo test -p gateway openapi writes it"
-    );
+    let update = "UPDATE=1 cargo test -p gateway --lib openapi";
+    testkit::assert_generated("src/openapi.json", &wanted, update);
 }
 
 #[test]

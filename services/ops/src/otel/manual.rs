@@ -199,11 +199,7 @@ mod tests {
         let (before, rest) = committed.split_once(START).expect("the start of the table");
         let (_, after) = rest.split_once(END).expect("the end of the table");
         let wanted = format!("{before}{START}\n\n{table}\n{END}{after}");
-        if std::env::var_os("UPDATE").is_some() {
-            std::fs::write(MANUAL, wanted).unwrap();
-        } else {
-            assert!(committed == wanted, "{MANUAL} is stale: {START}");
-        }
+        testkit::assert_generated(MANUAL, &wanted, "UPDATE=1 cargo test -p ops");
     }
 
     #[test]

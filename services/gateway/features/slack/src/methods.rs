@@ -170,7 +170,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_manual_lists_every_method() -> std::io::Result<()> {
+    fn the_manual_lists_every_method() {
         const UPDATE: &str = "UPDATE=1 cargo test -p gateway-slack";
         let mut wanted = format!(
             "<!-- Generated: {UPDATE} -->\n\n# Supported Slack API methods\n\n\
@@ -195,15 +195,7 @@ mod tests {
                 arguments.join(", ")
             );
         }
-        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-        let path = root.join("../../../../docs/integrate/slack-methods.md");
-        if std::env::var_os("UPDATE").is_some() {
-            std::fs::write(&path, &wanted)?;
-        }
-        assert!(
-            std::fs::read_to_string(path)? == wanted,
-            "outdated: run {UPDATE}"
-        );
-        Ok(())
+        let path = "../../../../docs/integrate/slack-methods.md";
+        testkit::assert_generated(path, &wanted, UPDATE);
     }
 }

@@ -1,7 +1,5 @@
 //! Generates `descriptions.json` from the tools' types, so that only tests compile `schemars`.
 
-use std::path::Path;
-
 use schemars::generate::SchemaSettings;
 use schemars::transform::{RecursiveTransform, Transform as _};
 use schemars::{JsonSchema, Schema};
@@ -69,12 +67,6 @@ fn simplify(schema: &mut Schema) {
 fn descriptions_are_up_to_date() {
     let wanted: Value = TOOLS.iter().map(|tool| (tool.describe)()).collect();
     let wanted = format!("{wanted:#}\n");
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tools/descriptions.json");
-    if std::env::var_os("UPDATE").is_some() {
-        std::fs::write(&path, &wanted).unwrap();
-    }
-    assert!(
-        std::fs::read_to_string(&path).unwrap() == wanted,
-        "descriptions.json is stale: run `UPDATE=1 cargo test -p gateway-mcp descriptions`"
-    );
+    let update = "UPDATE=1 cargo test -p gateway-mcp descriptions";
+    testkit::assert_generated("src/tools/descriptions.json", &wanted, update);
 }
