@@ -264,7 +264,7 @@ fn description() -> Value {
         "openapi": "3.1.0",
         "info": {
             "title": "Chatterbox Messenger",
-            "version": "1",
+            "version": env!("CARGO_PKG_VERSION"),
             "description": ABOUT,
             "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
         },
