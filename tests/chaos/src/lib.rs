@@ -26,5 +26,6 @@ pub mod report;
 pub mod run;
 pub mod schedule;
 pub mod signals;
+pub mod soak;
 pub mod table;
 pub mod watch;

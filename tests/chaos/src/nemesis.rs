@@ -26,6 +26,7 @@ use crate::limits::{POLL_INTERVAL, STEP_TIMEOUT};
 use crate::progress::RunLog;
 use crate::record::{Fault, Outcome, Violation};
 use crate::schedule::Step;
+use crate::soak::Soak;
 use crate::watch::{View, Watched};
 
 /// How a fault ends.
@@ -100,6 +101,7 @@ pub struct Nemesis<G> {
     target_voters: usize,
     steps: VecDeque<Step>,
     storm: storm::Storm,
+    soak: Soak,
     /// Since when the first step has been waiting.
     waiting: Option<Instant>,
     active: Vec<Active>,
@@ -138,6 +140,7 @@ impl<G: Environment> Nemesis<G> {
             settling: Vec::new(),
             exits: BTreeMap::new(),
             storm: storm::Storm::default(),
+            soak: Soak::default(),
             suspect_disks: BTreeSet::new(),
             refused: BTreeSet::new(),
             current,
@@ -146,10 +149,23 @@ impl<G: Environment> Nemesis<G> {
         }
     }
 
+    #[must_use]
+    pub fn with_soak(self, soak: Soak) -> Self {
+        Self { soak, ..self }
+    }
+
     /// Injects faults until `end_ms`. Fails if the environment cannot carry out a necessary
     /// operation.
     pub async fn run(&mut self, end_ms: u64) -> Result<()> {
+        let spare_until_ms = self.start.ms().saturating_add(self.soak.spare_ms);
         while self.start.ms() < end_ms {
+            if self.start.ms() >= spare_until_ms {
+                self.soak.spare.clear();
+            }
+            // Over hours, damage that is found late would put one replica after another in quarantine.
+            if self.soak.attached && self.under_fault().is_empty() {
+                self.replace_refused_disks().await?;
+            }
             self.finish_due().await?;
             self.restart_exited().await?;
             self.next_step().await?;

@@ -11,6 +11,7 @@ use crate::limits::{
     MINUTES_MAX, POD_REPLACE_AFTER_MS, PROCESSES_MAX, REPLACE_AFTER_MS, REPLACE_PAUSE_MS,
 };
 use crate::schedule::{self, Step};
+use crate::soak::Soak;
 
 /// Injects faults into a real cluster under load, then checks the histories of all clients and all
 /// logs. Exits with status 1 if a message was lost or another claim was violated.
@@ -69,6 +70,8 @@ pub struct Options {
     /// Print the planned faults and exit.
     #[arg(long)]
     pub plan: bool,
+    #[command(flatten)]
+    pub soak: Soak,
 }
 
 fn kinds() -> String {
@@ -93,7 +96,11 @@ impl Options {
     /// There the plan begins with the replacement of a voter, unless the kinds were chosen.
     #[must_use]
     pub fn steps(&self, kinds: &[Kind]) -> Vec<Step> {
-        let mut steps = schedule::draw(self.seed, self.length_ms(), kinds);
+        let slowdown = self.soak.slowdown;
+        let mut steps = schedule::draw(self.seed, self.length_ms() / slowdown, kinds);
+        for step in &mut steps {
+            step.at_ms *= slowdown;
+        }
         if self.mode == "k8s"
             && self.faults.is_empty()
             && let Some(first) = steps.first_mut()
@@ -124,7 +131,7 @@ impl Options {
         [
             (
                 "CHATTERBOX_MEMBERSHIP_REPLACE_AFTER_MS",
-                replace_after_ms.to_string(),
+                (replace_after_ms * self.soak.slowdown).to_string(),
             ),
             (
                 "CHATTERBOX_MEMBERSHIP_CHANGE_PAUSE_MS",

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use checker::Clock;
+use serde_json::json;
 use tokio::sync::watch as channel;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
@@ -69,8 +70,11 @@ pub async fn run<G: Environment>(
         steps,
         current,
         log.clone(),
-    );
+    )
+    .with_soak(options.soak.clone());
+    options.soak.reach(json!({"stage": "faults"})).await?;
     nemesis.run(end).await?;
+    options.soak.reach(json!({"stage": "healing"})).await?;
     load.check()?;
     let length_ms = start.ms();
     let is_healthy = nemesis.heal().await? && {
@@ -91,6 +95,12 @@ pub async fn run<G: Environment>(
     shown.abort();
     watcher.abort();
     let (mut environment, mut done) = nemesis.into_parts();
+    options.soak.reach(json!({"stage": "read"})).await?;
+    if options.soak.attached {
+        // Comparing large states takes longer than the gateways' jobs leave the log unchanged.
+        let gateways = environment.gateways();
+        environment.kill(&gateways).await?;
+    }
     let kept = evidence::keep(&environment, &done.outages, equal, folder).await;
     let files = read.as_ref().map_or(0, |summary| summary.files);
     log.line(&format!("files     {files} are as they were sent"));
@@ -126,8 +136,16 @@ pub(crate) async fn start_load<G: Environment>(
     watched.endpoints.send_replace(environment.replicas());
     let gateways = environment.gateway_urls();
     // It comes before the clients, because it needs the first account, which is the owner.
-    let product = Product::start(gateways.clone(), environment.reaches_loopback());
+    let pause = options.soak.feature_pause;
+    let product = Product::start(gateways.clone(), environment.reaches_loopback(), pause);
     let product = Box::pin(product).await?;
+    let stage = json!({
+        "stage": "started",
+        "gateways": gateways,
+        "membership": environment.membership_url(),
+        "owner": product.owner_token,
+    });
+    options.soak.reach(stage).await?;
     let mut workload = workload::Options {
         clients: options.clients,
         rooms: options.rooms,
@@ -140,6 +158,7 @@ pub(crate) async fn start_load<G: Environment>(
     if options.mode == "k8s" {
         workload.upload_every = POD_UPLOAD_INTERVAL;
     }
+    workload.upload_every = pause.unwrap_or(workload.upload_every);
     Ok((product, Workload::start(workload, clock).await?))
 }
 

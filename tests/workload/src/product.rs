@@ -19,6 +19,7 @@ mod tokens;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tokio::task::JoinSet;
@@ -63,6 +64,8 @@ pub struct Usage {
 /// The running features. [`Product::finish`] ends them.
 #[derive(Debug)]
 pub struct Product {
+    pub owner_token: String,
+    pause: Duration,
     is_ending: Arc<AtomicBool>,
     features: JoinSet<Usage>,
     not_run: Vec<&'static str>,
@@ -72,13 +75,20 @@ impl Product {
     /// Starts all features on a cluster without accounts: the first one becomes the owner.
     /// `reaches_loopback`: whether the gateways can and may send requests to 127.0.0.1 of this
     /// machine. Otherwise outgoing webhooks and notifications are [not run](Product::not_run).
+    /// `pause` replaces the default time between two rounds.
     ///
     /// # Errors
     ///
     /// If the cluster refuses a preparation, or does not answer it in time.
-    pub async fn start(gateways: Vec<String>, reaches_loopback: bool) -> Result<Self> {
+    pub async fn start(
+        gateways: Vec<String>,
+        reaches_loopback: bool,
+        pause: Option<Duration>,
+    ) -> Result<Self> {
         let api = Api::sign_up_owner(gateways).await?;
         let mut product = Self {
+            owner_token: api.owner.token.clone(),
+            pause: pause.unwrap_or(ROUND_INTERVAL),
             is_ending: Arc::default(),
             features: JoinSet::new(),
             not_run: Vec::new(),
@@ -102,7 +112,7 @@ impl Product {
         let feature = Box::pin(F::prepare(api.clone())).await;
         let feature = feature.with_context(|| format!("prepare {}", F::NAME))?;
         let is_ending = Arc::clone(&self.is_ending);
-        self.features.spawn(drive(feature, is_ending));
+        self.features.spawn(drive(feature, self.pause, is_ending));
         Ok(())
     }
 
@@ -128,14 +138,14 @@ impl Product {
     }
 }
 
-async fn drive<F: Feature>(mut feature: F, is_ending: Arc<AtomicBool>) -> Usage {
+async fn drive<F: Feature>(mut feature: F, pause: Duration, is_ending: Arc<AtomicBool>) -> Usage {
     let (mut rounds, mut violation) = (0, None);
     while violation.is_none() && !is_ending.load(Ordering::Relaxed) {
         match Box::pin(feature.round(rounds)).await {
             Ok(()) => rounds += 1,
             Err(error) => violation = Some(format!("in round {rounds}: {error:#}")),
         }
-        sleep(ROUND_INTERVAL).await;
+        sleep(pause).await;
     }
     if violation.is_none() && rounds > 0 {
         let judged = Box::pin(feature.judge()).await;

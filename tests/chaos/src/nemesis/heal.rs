@@ -18,7 +18,7 @@ impl<G: Environment> Nemesis<G> {
     /// Ends every fault and waits until the cluster is healthy: the full number of voters, all
     /// caught up, and a leader. Returns whether it is. A failure to heal is a violation.
     pub async fn heal(&mut self) -> Result<bool> {
-        let deadline = Instant::now() + HEAL_TIMEOUT;
+        let mut deadline = Instant::now() + HEAL_TIMEOUT;
         self.log.line("healing   ending all faults");
         for active in std::mem::take(&mut self.active) {
             if matches!(active.end, End::Replaced { .. } | End::Recovered) {
@@ -40,6 +40,7 @@ impl<G: Environment> Nemesis<G> {
             let missing = self.missing();
             if missing.is_empty() && self.active.is_empty() {
                 if self.replace_damaged_disks(&mut verified).await? {
+                    deadline = Instant::now() + HEAL_TIMEOUT;
                     continue;
                 }
                 self.report_bugs();
@@ -170,7 +171,7 @@ impl<G: Environment> Nemesis<G> {
 
     /// Replaces the disks of replicas in quarantine. Without damage or a power loss before, the
     /// quarantine is a violation.
-    async fn replace_refused_disks(&mut self) -> Result<()> {
+    pub(super) async fn replace_refused_disks(&mut self) -> Result<()> {
         let view = self.view();
         let refuses = |name: &Name| {
             let status = view.statuses.get(name);

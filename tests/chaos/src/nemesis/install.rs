@@ -144,7 +144,10 @@ impl<G: Environment> Nemesis<G> {
     /// Chooses the targets of a step, or returns why there are none at the moment.
     fn targets(&self, kind: Kind, view: &View, random: &mut Rng) -> Result<Vec<Name>, String> {
         let under_fault = self.under_fault();
-        let free = |name: &Name| !under_fault.contains(name);
+        let stops =
+            kills_targets(kind) || matches!(kind, Kind::Restart | Kind::Rolling | Kind::DiskFull);
+        let is_spared = |name: &Name| stops && self.soak.spare.contains(name);
+        let free = |name: &Name| !under_fault.contains(name) && !is_spared(name);
         let all: Vec<Name> = self
             .environment
             .replicas()
@@ -157,7 +160,7 @@ impl<G: Environment> Nemesis<G> {
         let some_leader = || {
             leader
                 .clone()
-                .ok_or_else(|| "there is no leader".to_owned())
+                .ok_or_else(|| "the leader is missing or spared".to_owned())
         };
         match kind {
             Kind::Delay | Kind::Loss | Kind::Scale | Kind::Storm => Ok(Vec::new()),
@@ -174,7 +177,7 @@ impl<G: Environment> Nemesis<G> {
             Kind::Membership => {
                 let membership = Some(self.environment.membership()).filter(free);
                 Ok(vec![
-                    membership.ok_or("membership is already under a fault")?,
+                    membership.ok_or("membership is spared or already under a fault")?,
                 ])
             }
             Kind::KillLeader | Kind::PauseLeader => Ok(vec![some_leader()?]),
@@ -187,7 +190,11 @@ impl<G: Environment> Nemesis<G> {
             Kind::Majority => {
                 fit.retain(|name| view.votes(name));
                 random.shuffle(&mut fit);
-                fit.truncate(view.voters.len() / 2 + 1);
+                let majority = view.voters.len() / 2 + 1;
+                if fit.len() < majority {
+                    return Err("too few voters may be killed".to_owned());
+                }
+                fit.truncate(majority);
                 Ok(fit)
             }
             Kind::Halves => {
@@ -408,6 +415,7 @@ impl<G: Environment> Nemesis<G> {
         }
         let mut others = self.environment.gateways();
         others.push(self.environment.membership());
+        others.retain(|name| !self.soak.spare.contains(name));
         for name in others {
             self.environment.stop(&name).await?;
             self.environment.start(&name).await?;

@@ -2,7 +2,8 @@
 //! which process holds the other end.
 
 use std::collections::BTreeMap;
-use std::fs;
+use std::fs::{self, File};
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 
 use crate::environment::Name;
@@ -10,8 +11,8 @@ use crate::environment::Name;
 /// The process that holds the connection from port `from` to port `to` on loopback. `None` if it is
 /// none of `processes` or the connection is closed.
 pub(super) fn owner(from: u16, to: u16, processes: &BTreeMap<Name, u32>) -> Option<Name> {
-    let table = fs::read_to_string("/proc/net/tcp").ok()?;
-    let socket = format!("socket:[{}]", inode(&table, from, to)?);
+    let table = BufReader::new(File::open("/proc/net/tcp").ok()?);
+    let socket = format!("socket:[{}]", inode(table, from, to)?);
     let holds = |pid: u32| {
         let descriptors = fs::read_dir(format!("/proc/{pid}/fd"));
         descriptors.is_ok_and(|mut all| {
@@ -21,26 +22,24 @@ pub(super) fn owner(from: u16, to: u16, processes: &BTreeMap<Name, u32>) -> Opti
             })
         })
     };
-    let mut names = processes.iter();
+    // Gateways come last, because they can have thousands of sockets.
+    let mut names = processes.iter().rev();
     names
         .find(|(_, pid)| holds(**pid))
         .map(|(name, _)| name.clone())
 }
 
-fn inode(table: &str, from: u16, to: u16) -> Option<u64> {
+fn inode(table: impl BufRead, from: u16, to: u16) -> Option<u64> {
     // 127.0.0.1, in the byte order of the machine.
     let loopback = u32::from_ne_bytes([127, 0, 0, 1]);
-    let (local, remote) = (
-        format!("{loopback:08X}:{from:04X}"),
-        format!("{loopback:08X}:{to:04X}"),
-    );
-    table.lines().find_map(|line| {
-        let mut fields = line.split_whitespace().skip(1);
-        let is_it = fields.next()? == local && fields.next()? == remote;
+    let addresses = format!(" {loopback:08X}:{from:04X} {loopback:08X}:{to:04X}");
+    table.lines().map_while(Result::ok).find_map(|line| {
+        let (_, socket) = line.split_once(':')?;
+        let mut fields = socket.strip_prefix(&addresses)?.split_whitespace();
         // The fields are st, queues, timer, retransmits, uid, timeout, inode.
         let inode = fields.nth(6)?.parse().ok()?;
         // A closed socket has inode 0.
-        (is_it && inode != 0).then_some(inode)
+        (inode != 0).then_some(inode)
     })
 }
 

@@ -102,14 +102,14 @@ impl Network {
         port: u16,
         behind: SocketAddr,
     ) {
+        let Ok(server) = TcpStream::connect(behind).await else {
+            return;
+        };
         let processes = self.lock().clone();
         let lookup =
             tokio::task::spawn_blocking(move || callers::owner(from.port(), port, &processes));
         // The links of other processes, such as `chatterctl`, are never cut.
         let caller = lookup.await.ok().flatten().unwrap_or_default();
-        let Ok(server) = TcpStream::connect(behind).await else {
-            return;
-        };
         // Small messages must not be delayed here.
         let _ = client.set_nodelay(true);
         let _ = server.set_nodelay(true);
