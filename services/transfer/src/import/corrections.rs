@@ -66,7 +66,7 @@ impl Run<'_> {
             true => has_links,
             false => self.has_newest_texts(room),
         };
-        if !is_candidate {
+        if !is_candidate || self.is_on_hold(room) {
             return Ok(());
         }
         self.contents.spool.defer(&Candidate {
@@ -79,6 +79,12 @@ impl Run<'_> {
             stored_sha256,
             is_new: !found.is_known,
         })
+    }
+
+    /// The cluster ignores corrections in a room on legal hold.
+    pub(super) fn is_on_hold(&self, room: RoomIndex) -> bool {
+        let here = self.plan.room(self.plan.rooms[room].id);
+        here.is_some_and(|here| here.hold)
     }
 
     /// Direct rooms have no stored export date, so a room's newest imported message counts too.

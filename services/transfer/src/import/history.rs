@@ -73,7 +73,7 @@ impl Run<'_> {
         let keys: Vec<Key> = items.iter().map(|item| item.key).collect();
         let found = cluster::find(self.cluster, room, &keys)?;
         self.keep_local_changes(pending.room, &mut items, &found)?;
-        parts::keep_changed(&mut items, &found);
+        parts::keep_changed(&mut items, &found, self.is_on_hold(pending.room));
         for (item, found) in items.into_iter().zip(found) {
             let messages = u64::from(
                 matches!(item.entry.kind, Some(Kind::Message(_))) && !item.is_continuation,

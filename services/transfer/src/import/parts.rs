@@ -33,8 +33,8 @@ impl Run<'_> {
 }
 
 /// Keeps all parts of a message as they are once one was edited or deleted here. Otherwise, the removed text could
-/// return in another part.
-pub(super) fn keep_changed(items: &mut [Item<'_>], found: &[FoundEntry]) {
+/// return in another part. The same applies under a legal hold, where new parts would not match the stored ones.
+pub(super) fn keep_changed(items: &mut [Item<'_>], found: &[FoundEntry], is_on_hold: bool) {
     let is_edit = |item: &Item<'_>| matches!(item.entry.kind, Some(Kind::Edit(_)));
     let mut all = Vec::from_iter(items.iter_mut().zip(found));
     for message in all.chunk_by_mut(|_, (next, _)| next.is_continuation || is_edit(next)) {
@@ -44,7 +44,7 @@ pub(super) fn keep_changed(items: &mut [Item<'_>], found: &[FoundEntry]) {
                 .filter(|(item, found)| found.is_known && !is_edit(item))
         };
         let is_kept = message.iter().any(|(item, _)| item.is_continuation)
-            && stored().any(|(_, found)| !found.has_text || found.local_text.is_some())
+            && (is_on_hold || stored().any(|(_, found)| !found.has_text || found.local_text.is_some()))
             // An interrupted import may still add the rest of an unchanged text.
             && stored().any(|(item, found)| {
                 matches!(&item.entry.kind, Some(Kind::Message(part))

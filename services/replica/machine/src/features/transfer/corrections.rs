@@ -8,6 +8,7 @@ use proto::v1::{ImportCorrection, ImportCorrections, RoomEvent};
 use rusqlite::{Connection, params};
 
 use crate::features::messages::commands::Target;
+use crate::features::retention::rows::RoomRule;
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
@@ -41,7 +42,8 @@ impl Context<'_> {
         kind.filter(|kind| *kind != room_kind::SYSTEM)
             .ok_or(CommandRefusal::NoSuchRoom)?;
         let state = self.cache.known_room(self.connection, room)?;
-        if room_kind::is_deleted(&state.key) {
+        // Unlike an edit, a correction destroys the previous text.
+        if room_kind::is_deleted(&state.key) || RoomRule::of(self.connection, room)?.hold {
             return Ok(Answer::room_changed(room));
         }
         let mut runs = Growing::at(self.connection, room, Seq(state.head))?;

@@ -9,10 +9,11 @@ use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::bots::imported::token_issuers;
 use crate::features::credentials::{addresses, identities};
+use crate::features::retention::rows::RoomRule;
 use crate::features::settings;
 use crate::features::transfer::local_changes;
 use crate::model::error::StorageError;
-use crate::model::ids::{UserId, from_sql, to_sql};
+use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::room_kind;
 use crate::storage::import_keys::Imported;
 use crate::storage::schema;
@@ -114,6 +115,7 @@ fn rooms(connection: &Connection) -> Result<Vec<OutlineRoom>, StorageError> {
             connection.rows(query, [to_sql(room.room)], |row| row.get(0).map(from_sql))?;
         let query = "SELECT ifnull(max(last_ms), 0) FROM imported_runs WHERE room = ?1";
         room.imported_until_ms = from_sql(connection.value(query, [to_sql(room.room)])?);
+        room.hold = RoomRule::of(connection, RoomId(room.room))?.hold;
     }
     Ok(rooms)
 }

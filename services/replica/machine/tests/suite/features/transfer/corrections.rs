@@ -5,8 +5,8 @@ use proto::v1::import::Step;
 use proto::v1::import_entry::Kind;
 use proto::v1::*;
 
-use crate::support::history::{GENERAL, entry, import, said};
-use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, Team};
+use crate::support::history::{GENERAL, entry, import, retention, said};
+use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, OWNER, Team};
 use crate::support::{cid, delete, edit};
 
 fn correct(keys: &[u64], text: &str) -> Body {
@@ -80,4 +80,15 @@ fn rejects_admins_and_oversized_steps() {
         assert_eq!(team.send(author, body), Err(code));
     }
     assert_eq!(team.texts(GENERAL), ["old"]);
+}
+
+#[test]
+fn replaces_no_text_until_a_legal_hold_is_lifted() {
+    let mut team = Team::new();
+    team.import(GENERAL, [said(1, ANN, "old")]);
+    for (hold, text) in [(true, "old"), (false, "new")] {
+        team.applied(OWNER, retention(GENERAL, 0, hold));
+        team.applied(NO_ONE, correct(&[1], "new"));
+        assert_eq!(team.texts(GENERAL), [text]);
+    }
 }
