@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Request, State};
-use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
+use axum::http::{
+    Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, Version, header,
+};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
@@ -157,9 +159,10 @@ fn page_and_health(app: &Arc<App>) -> Router {
 
 /// Answers other methods with an error of our protocol. axum adds the allowed methods.
 fn with_fallback(routes: Router) -> Router {
-    routes.method_not_allowed_fallback(async || {
+    routes.method_not_allowed_fallback(async |uri: Uri| {
+        let tus = tus::version_header(uri.path());
         let error = Error::bad_request("method not allowed here");
-        (StatusCode::METHOD_NOT_ALLOWED, error).into_response()
+        (StatusCode::METHOD_NOT_ALLOWED, tus, error).into_response()
     })
 }
 

@@ -231,6 +231,8 @@ async fn adds_the_headers_that_a_status_requires() {
     for (path, status, name, value) in [
         ("/api/v1/rooms", 401, "www-authenticate", "Bearer"),
         ("/api/v1/sign-up", 405, "allow", "POST"),
+        ("/api/v1/uploads", 405, "tus-resumable", "1.0.0"),
+        ("/api/v1/uploads/1", 405, "tus-resumable", "1.0.0"),
         // Another version's file: a gateway beside this one may have it.
         ("/assets/older.js", 404, "cache-control", "no-store"),
     ] {

@@ -85,6 +85,12 @@ pub fn alias_routes(state: &Chat) -> Router {
         .with_state(state.clone())
 }
 
+/// The header that tus requires on a response for this path, even if no handler accepts the method.
+pub fn version_header(path: &str) -> Option<[(HeaderName, &'static str); 1]> {
+    path.starts_with("/api/v1/uploads")
+        .then_some([(RESUMABLE, VERSION)])
+}
+
 const VERSION: &str = "1.0.0";
 const RESUMABLE: HeaderName = HeaderName::from_static("tus-resumable");
 const OFFSET: HeaderName = HeaderName::from_static("upload-offset");
