@@ -197,19 +197,16 @@ impl Options {
             "smtp_url",
             "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required",
         );
-        let (from, page) = (&self.mail_from, &self.public_url);
+        let from = &self.mail_from;
         errors.check(
             from.parse::<Mailbox>().is_ok(),
             "mail_from",
             format!("`{from}` must be a sender address, such as `Chat <chat@example.org>`"),
         );
         errors.check(
-            web_url(page).is_some(),
+            !self.public_url.is_empty(),
             "public_url",
-            format!(
-                "`{page}` must be the web app's URL for links in emails, such as \
-                 https://chat.example.org/"
-            ),
+            "must be the web app's URL for links in emails, such as https://chat.example.org/",
         );
     }
 }
@@ -301,10 +298,12 @@ impl Settings for Options {
         );
         let page = &self.public_url;
         errors.check(
-            !page.contains(|c: char| c.is_whitespace() || c == '#' || c == '?'),
+            (page.is_empty() || web_url(page).is_some())
+                && !page.contains(|c: char| c.is_whitespace() || c == '#' || c == '?'),
             "public_url",
             format!(
-                "`{page}` must be a URL without spaces, ? or #, such as https://chat.example.org/"
+                "`{page}` must be an http:// or https:// URL without spaces, ? or #, such as \
+                 https://chat.example.org/"
             ),
         );
         if !self.smtp_url.is_empty() {
@@ -372,11 +371,13 @@ mod tests {
             assert!(report.contains(&format!("- {key}: ")), "{key}: {report}");
         }
         assert!(!report.contains("hunter2"), "{report}");
-        let report = errors(&Options {
-            public_url: "https://chat.example.org/ ".to_owned(),
-            ..Options::default()
-        });
-        assert!(report.contains("- public_url: "), "{report}");
+        for url in ["https://chat.example.org/ ", "chat.example.org", "12"] {
+            let report = errors(&Options {
+                public_url: url.to_owned(),
+                ..Options::default()
+            });
+            assert!(report.contains("- public_url: "), "{url}: {report}");
+        }
     }
 
     #[test]
