@@ -38,6 +38,14 @@ pub(crate) fn use_configured_certificate() -> anyhow::Result<()> {
 /// has the certificate of its service. Later calls have no effect.
 pub(crate) fn use_certificate(directory: &Path) -> anyhow::Result<()> {
     if TLS.get().is_none() {
+        let operator = directory.join(Role::Operator.name());
+        let has_file = |directory: &Path| directory.join(tls::CERTIFICATE_FILE).exists();
+        ensure!(
+            has_file(directory) || !has_file(&operator),
+            "{} has one certificate directory for each role: use `--tls {}`",
+            directory.display(),
+            operator.display()
+        );
         let _ = TLS.set(Mutual::load(directory, &Role::ALL)?);
     }
     Ok(())
@@ -142,7 +150,18 @@ pub(crate) fn describe(status: tonic::Status) -> anyhow::Error {
 
 #[cfg(test)]
 mod tests {
-    use super::host_and_port;
+    use super::{host_and_port, use_certificate};
+
+    #[test]
+    fn suggests_the_operator_directory() {
+        let certs = tempfile::tempdir().expect("a directory");
+        let operator = certs.path().join("operator");
+        std::fs::create_dir(&operator).expect("create");
+        std::fs::write(operator.join("tls.crt"), "").expect("write");
+        let error = use_certificate(certs.path()).expect_err("no certificate");
+        let remedy = format!("`--tls {}`", operator.display());
+        assert!(error.to_string().ends_with(&remedy), "{error}");
+    }
 
     #[test]
     fn removes_the_scheme() {
