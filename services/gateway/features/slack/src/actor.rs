@@ -158,7 +158,7 @@ impl Actor {
     }
 
     /// Selects one room, because the whole list can include every public room of the team.
-    fn room_request(&self, room: u64) -> ListRoomsRequest {
+    pub(super) fn room_request(&self, room: u64) -> ListRoomsRequest {
         let selection = Selection {
             ids: vec![room],
             limit: 1,

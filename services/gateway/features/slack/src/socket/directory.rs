@@ -14,6 +14,7 @@ use crate::ids::{self, Ts};
 use crate::limits::READ_RETRY_PAUSE;
 use crate::objects;
 use frames::RoomKind;
+use gateway_core::convert;
 use gateway_core::errors::Error;
 
 impl Connection {
@@ -60,8 +61,10 @@ impl Connection {
             Kind::RoomArchived => "archive",
             Kind::RoomRestored => "unarchive",
         };
-        let rooms = self.bot.rooms().await?;
-        let Some(room) = rooms.iter().find(|room| room.id.0 == change.room) else {
+        let found = self.bot.query(self.bot.room_request(change.room)).await?;
+        // A replica of an earlier release ignores the selection.
+        let room = found.rooms.into_iter().find(|one| one.room == change.room);
+        let Some(room) = room.map(convert::summary) else {
             return Ok(None);
         };
         let name = match room.about.kind {
@@ -71,7 +74,7 @@ impl Connection {
             // `member_joined_channel` would fill the cache too, but other bots respond to it with a greeting.
             RoomKind::Direct => "group_unarchive".to_owned(),
         };
-        let channel = objects::channel(room, self.bot.id);
+        let channel = objects::channel(&room, self.bot.id);
         Ok(Some(if name.ends_with("archive") {
             let user = ids::user(change.user);
             json!({"type": name, "channel": channel["id"], "user": user, "actor_id": user, "is_moved": 0})
