@@ -80,6 +80,15 @@ for (const [mode, version, word] of [
   });
 }
 
+test("history and search omit the invisible marks of converted texts", async () => {
+  const room = await createRoom(bob, "converted", [ann]);
+  await post(bob, room, "dugong 2\u206a*3\u206b");
+  const { messages } = await assistant.call("history", { room });
+  assert.deepEqual(column(messages, "body"), ["dugong 2*3"]);
+  const { hits } = await assistant.call("search", { q: "dugong" });
+  assert.deepEqual(column(hits, "excerpt"), ["dugong 2*3"]);
+});
+
 test("rooms are listed and found by id or name, and a shared name is never guessed", async () => {
   const plans = await createRoom(bob, "Pläne", [ann]);
   const open = await createRoom(bob, "open-house");

@@ -165,7 +165,8 @@ mod tests {
     #[test]
     fn takes_messages_of_people() {
         let words = ["build".to_owned()];
-        let message = Message::new(posted("Build *größe*", "", false), &words).expect("a message");
+        let marked = posted("Build *größe\u{206a}*\u{206b}", "", false);
+        let message = Message::new(marked, &words).expect("a message");
         let fields = message.fields(&OutgoingHook {
             room: 2,
             ..OutgoingHook::default()
