@@ -23,9 +23,8 @@ ops::settings! {
         /// Number of replicas that a new cluster starts with, 1 to 7.
         #[range(1..=REPLICAS_MAX)]
         pub replicas: usize = 3,
-        /// Heartbeat interval, in milliseconds. A voter that can reach all other voters doubles
-        /// this interval, and each of its heartbeats counts as two. Gateways use ten times this
-        /// interval.
+        /// Heartbeat interval, in milliseconds. A voter that can reach all other voters skips
+        /// every second heartbeat. Gateways use ten times this interval.
         #[range(50..=10_000)]
         pub heartbeat_ms: u32 = 500,
         /// How long a replica can go without heartbeats before it is suspected to be down, in

@@ -135,7 +135,7 @@ test("files are reused only if they are intact and have the same recipients", as
     (await run("backup", "check", changed.directory).error()).includes(`${chunk} is missing or corrupt`),
   );
   const repaired = await backup(first);
-  assert.match(repaired.stdout, /1 files are corrupt/);
+  assert.match(repaired.stdout, /Corrupt files in .*: 1 /);
   assert.match(
     await run("backup", "check", repaired.directory, "--identity", first.identity).output(),
     /restored and started/,

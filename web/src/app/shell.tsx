@@ -93,7 +93,7 @@ export function Shell() {
   useEffect(() => {
     if (isLoaded) loadAll(HANDLERS);
   }, [isLoaded]);
-  // A dialog, such as that for signing out, must not greet the next user.
+  // The next user must not see a dialog that was left open, such as the sign-out confirmation.
   useLayoutEffect(() => closeAll, []);
   useKeyboard();
   useDefaultRoom();

@@ -77,21 +77,21 @@ pub(super) async fn fetch(
     }
     if let (Some(previous), Some(first)) = (&previous, damaged.first()) {
         output.line(&format!(
-            "{} files are corrupt in {} (first: files/{first}) and were downloaded again. \
+            "Corrupt files in {}: {} (first: files/{first}). They were downloaded again. \
              Earlier backups may share the corrupt files, so check this disk",
-            damaged.len(),
-            previous.display()
+            previous.display(),
+            damaged.len()
         ))?;
     }
     let deleted = partial.missing() - lost.len();
     if deleted > 0 {
         output.line(&format!(
-            "{deleted} files were skipped because they were deleted during the backup"
+            "Files skipped because they were deleted during the backup: {deleted}"
         ))?;
     }
     if let Some(first) = lost.first() {
         output.line(&format!(
-            "The backup is incomplete. {} files were skipped (first: files/{first}) because no \
+            "The backup is incomplete. Files skipped: {} (first: files/{first}). No \
              reachable replica has their content. Run `chatterbox verify --deep`",
             lost.len()
         ))?;

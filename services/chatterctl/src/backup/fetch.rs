@@ -37,7 +37,7 @@ pub(super) async fn run(url: &str, target: &Path, output: &mut Output) -> anyhow
     // The backup is kept, because it may be all that is left of the chat.
     if let Some(first) = lost.first() {
         bail!(
-            "the content of {} files is missing or corrupt in {url} (first: files/{first}): \
+            "missing or corrupt files in {url}: {} (first: files/{first}); \
              restore {target} without these files, or fetch another backup",
             lost.len()
         );

@@ -77,7 +77,7 @@ pub(crate) fn check(state: &Path, backup: &Path) -> Result<(), Error> {
     Err(Error::NotABackup {
         path: backup.to_path_buf(),
         found: format!(
-            "the content of {} files is missing or damaged, starting with files/{first}",
+            "missing or corrupt files: {} (first: files/{first})",
             damaged.len()
         ),
     })

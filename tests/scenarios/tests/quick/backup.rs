@@ -277,7 +277,7 @@ async fn refuses_a_backup_with_damaged_files() -> Result<()> {
 
     let new = data.to_str().context("a UTF-8 path")?;
     let (output, restored) = chatterctl(&["restore", backup, "--data", new]).await?;
-    let report = format!("2 files is missing or damaged, starting with files/{changed}");
+    let report = format!("missing or corrupt files: 2 (first: files/{changed})");
     ensure!(!restored && output.contains(&report), "{output}");
     ensure!(!data.exists(), "a part of the backup was restored");
     Ok(())

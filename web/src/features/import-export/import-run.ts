@@ -70,7 +70,7 @@ export function stopImport(): void {
   running?.abort();
 }
 
-// A report names private rooms, and must not greet the next user of this browser.
+// A report names private rooms, so the next user of this browser must not see it.
 effect(() => {
   void session.value;
   stopImport();

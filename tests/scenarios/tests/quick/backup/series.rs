@@ -230,7 +230,10 @@ async fn fetches_damaged_chunks_again_and_waits_for_silent_voters() -> Result<()
     ensure!(made, "{output}");
     std::fs::write(series.newest_chunk()?, "the plot")?;
     let (output, made) = series.back_up(&[], "").await?;
-    ensure!(made && output.contains("1 files are corrupt"), "{output}");
+    ensure!(
+        made && output.contains("Corrupt files in") && output.contains(": 1 (first"),
+        "{output}"
+    );
     ensure!(std::fs::read(series.newest_chunk()?)? == CONTENT);
 
     finishes_without_a_reader(&series).await?;
@@ -248,7 +251,7 @@ async fn fetches_damaged_chunks_again_and_waits_for_silent_voters() -> Result<()
     ensure!(!made && output.contains("may have it"), "{output}");
     ensure!(series.names()? == before, "{output}");
     let (output, made) = series.back_up(&["--allow-missing-files"], "").await?;
-    ensure!(made && output.contains("1 files were skipped"), "{output}");
+    ensure!(made && output.contains("Files skipped: 1 "), "{output}");
     ensure!(!output.contains("deleted"), "{output}");
     Ok(())
 }
