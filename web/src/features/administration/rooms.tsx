@@ -86,7 +86,7 @@ function RoomRow({ row, changed, open }: { row: RoomTableRow; changed(): void; o
           <MenuItem icon={NextIcon} testid="room-table-open" run={open}>
             {text.open}
           </MenuItem>
-          {room.joined && (
+          {room.id !== FIRST_ROOM && room.joined && (
             <MenuItem
               icon={ArchiveIcon}
               testid="room-table-archive"
