@@ -128,3 +128,19 @@ test("text that was removed here does not return in another part of its message"
   await importAndCheck(team, slack);
   assert.equal(await initialsIn("shifting"), "ax");
 });
+
+test("a legal hold postpones updates, including the new parts of a long message", async () => {
+  const slack = new SlackExport("held");
+  const author = slack.user("Holden");
+  const room = slack.channel("held-texts", [author]);
+  const [first, second] = ["a", "b"].map((letters) => slack.post(room, author, longText(letters)));
+  await runImport(team, slack);
+  const policy = `/rooms/${(await owner.room("held-texts")).id}/retention`;
+  await owner.ok("PUT", policy, { days: 0, hold: true });
+  [first.text, second.text] = ["x", "yz"].map(longText);
+  assert.equal((await importAndCheck(team, slack)).updated_texts, 0);
+  assert.equal(await initialsIn("held-texts"), "ab");
+  await owner.ok("PUT", policy, { days: 0, hold: false });
+  await importAndCheck(team, slack);
+  assert.equal(await initialsIn("held-texts"), "xyz");
+});
