@@ -1,7 +1,7 @@
 #!/bin/sh
 # The steps of workflows/release.yml that also run outside GitHub.
 #
-#   release.sh check TAG               fails unless the workspace and the chart have the tag's version
+#   release.sh check TAG               fails unless every file that names the version has that of the tag
 #   release.sh chart REPOSITORY OUT    packages the chart with REPOSITORY as its image; needs helm
 #   release.sh manifests TAG OUT       archives the committed k8s/, for use without a checkout
 #   release.sh checksums OUT           writes OUT/SHA256SUMS
@@ -14,19 +14,36 @@ CHART=${CHART:-$root/k8s/chart}
 
 fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
 
-# require_version PLACE FOUND WANTED
+# require_version FILE SED-SCRIPT: every line that the script selects has the version $wanted.
 require_version() {
-    [ "$2" = "$3" ] || fail "$1 is '$2', but the tag says $3: correct it, commit, and tag again"
+    found=$(sed -n "$2" "$1" | grep -Eo '[0-9]+\.[0-9]+\.[0-9]+[-+.0-9A-Za-z]*' | sort -u | xargs)
+    [ "$found" != "$wanted" ] || return 0
+    printf "%s has version '%s'\n" "${1#"$root"/}" "$found" >&2
+    differs=yes
 }
 
 check() {
     printf '%s\n' "$1" | grep -Eqx 'v[0-9]+\.[0-9]+\.[0-9]+' || fail "the tag '$1' is not vX.Y.Z"
-    found=$(sed -n '/^\[workspace.package\]/,/^version/s/^version = "\(.*\)"/\1/p' "$root/Cargo.toml")
-    require_version "version in Cargo.toml" "$found" "${1#v}"
-    for key in version appVersion; do
-        found=$(sed -n "s/^$key: *[\"']\{0,1\}\([^\"' ]*\).*/\1/p" "$CHART/Chart.yaml")
-        require_version "$key in Chart.yaml" "$found" "${1#v}"
+    wanted=${1#v}
+    differs=
+    require_version "$CHART/Chart.yaml" '/^version:/p'
+    require_version "$CHART/Chart.yaml" '/^appVersion:/p'
+    cd "$root"
+    for file in Cargo.toml tests/fuzz/Cargo.toml tests/load/Cargo.toml; do
+        require_version "$file" '/^version = /p'
     done
+    # Our own crates are those without a source.
+    for file in Cargo.lock tests/load/Cargo.lock; do
+        require_version "$file" '/^version = "/{N;/\nsource/!P;}'
+    done
+    require_version web/package.json '/^  "version":/p'
+    require_version web/package-lock.json '/"node_modules/q; /"version":/p'
+    require_version services/gateway/src/openapi.json '/^    "version":/p'
+    require_version docker/Dockerfile '/^ARG VERSION=/p'
+    for file in k8s/overlays/prod/kustomization.yaml k8s/overlays/prod/values.yaml docs/operate/kubernetes.md; do
+        require_version "$file" '/registry.example.org\/chatterbox/p'
+    done
+    [ -z "$differs" ] || fail "set the version to $wanted in the files above, and commit before you tag"
 }
 
 chart() {

@@ -1,7 +1,8 @@
 # The image has one program, `chatterbox`. The command of a container selects a service.
 #
 #   make images                                    (or, from the repository's root:)
-#   DOCKER_BUILDKIT=1 docker build -f docker/Dockerfile -t chatterbox:local .
+#   DOCKER_BUILDKIT=1 docker build -f docker/Dockerfile -t chatterbox:local \
+#       --build-arg REVISION="$(git rev-parse HEAD)" .
 #
 # Needs BuildKit for the cache mounts. The syntax is that of Docker 20.10, so no frontend image has
 # to be pulled. The base images are arguments, so that a site behind a mirror can use its own.
@@ -50,12 +51,17 @@ COPY proto proto
 COPY tests tests
 COPY services services
 COPY --from=page /src/web/dist web/dist
+# The commit for `--version`. The build context has no .git.
+ARG REVISION=unknown
 # Caches downloads and build output. Cargo compares modification times: without `touch`, a file of
-# another branch that is older than the cache would count as built.
+# another branch that is older than the cache would count as built. The sources get the time at which
+# their checksum last changed, so a new REVISION alone recompiles only the binary crate.
 RUN --mount=type=cache,id=chatterbox-registry,target=/usr/local/cargo/registry \
     --mount=type=cache,id=chatterbox-target,target=/src/target,sharing=locked \
-    find proto services web -type f -exec touch {} + \
-    && docker/compile.sh "$CARGO_PROFILE" \
+    sum=$(find proto services web -type f -exec sha256sum {} + | sort | sha256sum) \
+    && { grep -qsxF "$sum" target/sources || echo "$sum" >target/sources; } \
+    && find proto services web -exec touch -r target/sources {} + \
+    && CHATTERBOX_COMMIT="$REVISION" docker/compile.sh "$CARGO_PROFILE" \
     && cp "target/$CARGO_PROFILE/chatterbox" /
 
 # --- Links and directories, which the runtime image has no tools to make --------------------

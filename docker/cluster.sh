@@ -116,10 +116,11 @@ compose_obstacle() {
 
 # build_image PROFILE: an argument of compile.sh, which CARGO_PROFILE overrides.
 build_image() {
-    revision=$(git rev-parse HEAD 2>/dev/null || echo unknown)
+    # --git-dir ignores another project's repository around an unpacked source archive.
+    revision=$(git --git-dir=.git rev-parse --verify HEAD 2>/dev/null || echo unknown)
     # The time of the commit, so that the same sources give the same image and `make up` does not
     # restart a running cluster.
-    created=$(git log -1 --format=%cI 2>/dev/null || echo 1970-01-01T00:00:00Z)
+    created=$(git --git-dir=.git log -1 --format=%cI 2>/dev/null || echo 1970-01-01T00:00:00Z)
     print "Building $IMAGE (${CARGO_PROFILE:-$1} build; several minutes the first time) …"
     # Unquoted on purpose: `builder` prints several words.
     # shellcheck disable=SC2046

@@ -23,3 +23,5 @@ print "$commit" >"$root/commit"
 # Without optimisation, in a fifth of the time.
 CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_STRIP=symbols \
     cargo install --quiet --locked --git "file://$sources" chatterbox --root "$root" --target-dir "$root/build"
+version=$("$root/bin/chatterbox" --version)
+print "$version" | grep -qF "$(printf '(commit %.12s)' "$commit")" || fail "'$version' does not name commit $commit"

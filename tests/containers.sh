@@ -99,6 +99,13 @@ check_image() {
         docker run --rm --user 54321:54321 --read-only --network none --cap-drop ALL \
             --security-opt no-new-privileges "$IMAGE" "/usr/local/bin/$program" --version
     done
+    # A prebuilt binary keeps its own commit.
+    if [ -z "${PROGRAM_IMAGE:-}" ]; then
+        revision=$(docker image inspect --format '{{index .Config.Labels "org.opencontainers.image.revision"}}' "$IMAGE")
+        [ "$revision" = unknown ] ||
+            docker run --rm "$IMAGE" /usr/local/bin/chatterbox --version | grep -F "$(printf %.12s "$revision")" ||
+            fail "the binary does not name commit $revision"
+    fi
     for shell in /bin/sh /bin/bash /busybox/sh; do
         ! docker run --rm --entrypoint "$shell" "$IMAGE" -c true 2>/dev/null ||
             fail "the image contains a shell: $shell"

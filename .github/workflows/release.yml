@@ -97,7 +97,7 @@ jobs:
             --build-arg VERSION="$version" --build-arg REVISION="$(git rev-parse HEAD)" \
             --build-arg CREATED="$(git log -1 --format=%cI)" \
             --label org.opencontainers.image.source="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
-          docker run --rm "$image" /usr/local/bin/chatterbox --version
+          docker run --rm "$image" /usr/local/bin/chatterbox --version | grep -F "$(git rev-parse HEAD | cut -c1-12)"
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           docker push "$image"
 

@@ -105,6 +105,7 @@ tier_install() {
     suite "proxies: the manual's configurations" cargo test --locked -p scenarios --test cluster public_port::proxies
     suite "alerts" tests/observe.sh
     suite "kubernetes: chart and manifests" tests/k8s.sh
+    suite "the commit in the binary" tests/commit.sh
     suite "packages: cargo install, archive and .deb" tests/package.sh
     suite "containers: image and cluster" env OPT_LEVEL=0 tests/containers.sh target/installed/bin/chatterbox
 }

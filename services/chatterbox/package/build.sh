@@ -19,7 +19,7 @@ fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
 [ -x "$program" ] || fail "$program is missing: run make programs"
 if [ -z "${VERSION:-}" ]; then
     VERSION=$(sed -n '/^\[workspace.package\]/,/^version/s/^version = "\(.*\)"/\1/p' Cargo.toml)
-    commit=$(git log -1 --format=%cd.%h --date=format-local:%Y%m%d%H%M 2>/dev/null || true)
+    commit=$(git --git-dir=.git log -1 --format=%cd.%h --date=format-local:%Y%m%d%H%M 2>/dev/null || true)
     [ -z "$commit" ] || VERSION="$VERSION+$commit"
 fi
 case $(uname -m) in

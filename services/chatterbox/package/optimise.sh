@@ -23,7 +23,8 @@ build() {
         cargo build --profile dist --locked -p chatterbox --target "$host" --target-dir "$work/$1"
 }
 
-build counting "-Cprofile-generate=$work/counts"
+# With a fixed commit, unchanged code gives the same binary and keeps its profile.
+(export CHATTERBOX_COMMIT=0000000 && build counting "-Cprofile-generate=$work/counts")
 counting=$work/counting/$host/dist/chatterbox
 # Cargo knows a profile only by its name, and builds every library again for a new one.
 profile=$work/$(cat "$counting" services/chatterbox/package/train.mjs | cksum | cut -d ' ' -f 1).profdata

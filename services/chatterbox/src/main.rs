@@ -11,6 +11,7 @@ use std::process::ExitCode;
 use chatterctl::Services;
 
 fn main() -> ExitCode {
+    ops::version::set_commit(commit::hash!());
     let args: Vec<OsString> = std::env::args_os().collect();
     let called_as = args.first().and_then(|path| Path::new(path).file_name());
     if let Some(service) = called_as.and_then(service) {

@@ -13,6 +13,7 @@ use crate::moving::args::{ExportArgs, ImportCommand};
 /// Run and manage a Chatterbox cluster.
 #[derive(Debug, Parser)]
 #[command(name = "chatterctl", version, arg_required_else_help = true)]
+#[command(long_version = ops::version::with_commit())]
 pub(crate) struct Cli {
     /// Directory with the ca.crt, tls.crt and tls.key used to connect to the services [default: the
     /// local cluster's operator certificate, if any].

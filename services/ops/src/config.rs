@@ -38,8 +38,6 @@ pub trait Settings: Declared + Default + Serialize + DeserializeOwned {
     const PREFIX: &'static str;
     /// One sentence for `--help`.
     const ABOUT: &'static str;
-    /// The version for `--version`.
-    const VERSION: &'static str = env!("CARGO_PKG_VERSION");
     /// The setting that limits the connections from outside, if there is one. Each needs an open
     /// file.
     const CONNECTIONS: &'static str = "connections";
@@ -154,7 +152,8 @@ impl<T: Settings> Loaded<T> {
     pub fn log(&self) {
         tracing::info!(
             program = T::PROGRAM,
-            version = T::VERSION,
+            version = crate::version::VERSION,
+            commit = crate::version::commit(),
             "configuration: {}",
             render::line::<T>(&values(&self.settings), &self.sources)
         );

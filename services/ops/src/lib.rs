@@ -43,3 +43,4 @@ pub mod retry_after;
 pub mod shutdown;
 pub mod telemetry;
 pub mod traces;
+pub mod version;

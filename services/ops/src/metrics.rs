@@ -22,6 +22,7 @@ pub use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 pub use prometheus_client::registry::{Registry, Unit};
 
 use crate::shutdown::Token;
+use crate::version;
 
 /// Defined by OpenMetrics 1.0.
 const CONTENT_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
@@ -103,7 +104,7 @@ pub async fn serve(
 pub async fn serve_async<F: Future<Output = ()> + Send + 'static>(
     listen: &str,
     setting: &'static str,
-    registry: Registry,
+    mut registry: Registry,
     refresh: impl Fn() -> F + Send + Sync + 'static,
     stop: Token,
 ) -> Result<(), crate::net::Error> {
@@ -112,6 +113,7 @@ pub async fn serve_async<F: Future<Output = ()> + Send + 'static>(
     }
     let listener = crate::net::bind(listen, setting).await?;
     tracing::info!(address = listen, "serving metrics");
+    register_build_info(&mut registry);
     let shared = Arc::new((registry, refresh));
     let handler = move || {
         let shared = Arc::clone(&shared);
@@ -130,6 +132,13 @@ pub async fn serve_async<F: Future<Output = ()> + Send + 'static>(
         }
     });
     Ok(())
+}
+
+fn register_build_info(registry: &mut Registry) {
+    let labels = [("version", version::VERSION), ("commit", version::commit())];
+    let info = Family::<[(&str, &str); 2], Gauge>::default();
+    info.get_or_create(&labels).set(1);
+    registry.register("build_info", "Version and commit; always 1", info);
 }
 
 fn text(registry: &Registry) -> Response {

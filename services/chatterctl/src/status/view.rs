@@ -470,7 +470,7 @@ pub(super) mod tests {
             admitted: true,
             uptime_ms: 61_000,
             log_bytes: 1536,
-            version: "0.1.0".to_owned(),
+            version: "1.0.0".to_owned(),
             ..Default::default()
         }
     }

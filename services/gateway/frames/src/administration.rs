@@ -259,6 +259,10 @@ pub struct OverviewAnswer {
     /// Omitted while continuous archiving is off.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub archive: Option<ArchiveStatus>,
+    /// The Chatterbox version of the responding gateway.
+    pub version: String,
+    /// The abbreviated Git commit that the gateway was built from, or `unknown`.
+    pub commit: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -72,7 +72,8 @@ pub(super) fn arguments<T: Settings>(
 fn command<T: Settings>(defaults: &Dict) -> Command {
     let mut command = Command::new(T::PROGRAM)
         .about(T::ABOUT)
-        .version(T::VERSION)
+        .version(crate::version::VERSION)
+        .long_version(crate::version::with_commit())
         .after_help(format!(
             "Precedence: defaults, then the file, then the environment, then the command line.\n\
              RUST_LOG filters the log, CHATTERBOX_LOG_FORMAT is `text` or `json`, and\n\

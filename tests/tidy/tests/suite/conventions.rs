@@ -149,7 +149,14 @@ fn dependencies_point_one_way() -> Result<()> {
         ),
         (
             "chatterbox",
-            &["chatterctl", "gateway", "membership", "replica"],
+            &[
+                "chatterctl",
+                "commit",
+                "gateway",
+                "membership",
+                "ops",
+                "replica",
+            ],
         ),
     ]);
     let metadata = metadata()?;

@@ -6,3 +6,4 @@ mod gateway_layers;
 mod links;
 mod machine_layers;
 mod tiers;
+mod version;

@@ -108,6 +108,8 @@ async fn overview(
     let found = replicas.reads.query_as_admin(request).await?;
     let backups = found.backups.unwrap_or_default();
     Ok(Json(OverviewAnswer {
+        version: ops::version::VERSION.to_owned(),
+        commit: ops::version::commit().to_owned(),
         people: found.people,
         guests: found.guests,
         deactivated: found.deactivated,
