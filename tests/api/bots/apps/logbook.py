@@ -16,4 +16,5 @@ def note(body, message):
     print(json.dumps({"id": body["event_id"], "text": message["text"]}))
 
 
-SocketModeHandler(app, os.environ["SLACK_APP_TOKEN"]).start()
+# The handler has threads too, and the server sends the next event if an acknowledgement is late.
+SocketModeHandler(app, os.environ["SLACK_APP_TOKEN"], concurrency=1).start()
