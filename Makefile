@@ -139,7 +139,7 @@ test-containers: ## Test the image and a cluster of containers; needs Docker
 	@tests/containers.sh
 
 .PHONY: test-versions
-test-versions: ## Test a rolling upgrade from another revision: FROM=HEAD~1
+test-versions: ## Test a rolling upgrade from each release, or from one revision: FROM=HEAD~1
 	@FROM='$(FROM)' tests/versions.sh
 
 .PHONY: sim

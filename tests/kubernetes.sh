@@ -5,11 +5,12 @@
 #   ONLY=trial,upgrade,chart,chaos,archive,disasters
 #                                              the stories to run; tests/k8s/stories has a file for each
 #   KEEP=1                                     uses a lab that runs, and leaves it as it is at the end
-#   CHATTERBOX_PROGRAM, CHATTERBOX_OLD_PROGRAM built programs of the work tree and of the release
+#   CHATTERBOX_PROGRAM=FILE                    uses this binary instead of building the work tree
 set -eu
 
 cd "$(dirname "$0")/.."
 . tests/tools.sh
+. tests/old-builds.sh
 . tests/k8s/stories/observe.sh
 . tests/k8s/stories/trial.sh
 . tests/k8s/stories/upgrade.sh
@@ -18,7 +19,9 @@ cd "$(dirname "$0")/.."
 . tests/k8s/stories/disasters.sh
 . tests/k8s/stories/archive.sh
 
-RELEASE=2925fb2b
+# The releases that the stories `upgrade` and `chart` upgrade from.
+KUSTOMIZE_RELEASE=2925fb2b
+CHART_RELEASE=07c3d153
 IMAGE=registry.example.org/chatterbox
 STORIES=$(print "${ONLY:-trial,upgrade,chart,chaos,archive,disasters}" | tr , ' ')
 # The default of ten minutes for a pod would only hide a failure.
@@ -31,18 +34,14 @@ build_programs() {
     [ -n "${CHATTERBOX_PROGRAM:-}" ] || docker/compile.sh quick
     # The other stories need the load generator.
     [ "$STORIES" = archive ] || cargo build --locked -p chatterbox -p chaos -p interpose --bins --tests
-    case " $STORIES " in *" upgrade "*) ;; *) return 0 ;; esac
-    git cat-file -e "$RELEASE" || impossible "this clone lacks the commit $RELEASE"
-    mkdir "$work/released"
-    git archive "$RELEASE" | tar -x -C "$work/released"
-    [ -n "${CHATTERBOX_OLD_PROGRAM:-}" ] || [ -x "$old_program" ] || in_directory "$work/released" \
-        cargo build --locked --target-dir "$PWD/target/versions/$RELEASE" -p chatterbox
+    case " $STORIES " in *" upgrade "*) build_old "$KUSTOMIZE_RELEASE" ;; esac
+    case " $STORIES " in *" chart "*) build_old "$CHART_RELEASE" ;; esac
 }
 
 start_lab() {
     lab up
     eval "$(lab env)"
-    lab image "$program" chatterbox:local "$IMAGE:0.1.1" "$IMAGE:0.1.2"
+    lab image "$program" chatterbox:local "$IMAGE:current" "$IMAGE:next"
 }
 
 cleanup() {
@@ -61,7 +60,6 @@ need helm kubelet curl
 need_repository
 [ -n "${KEEP:-}" ] || ! lab env >/dev/null 2>&1 || fail "a lab runs already: KEEP=1 uses it, tests/k8s/lab/lab.sh down removes it"
 program=${CHATTERBOX_PROGRAM:-$PWD/target/quick/chatterbox}
-old_program=${CHATTERBOX_OLD_PROGRAM:-$PWD/target/versions/$RELEASE/debug/chatterbox}
 work=$(mktemp -d)
 load='' bucket=''
 trap cleanup EXIT

@@ -1,39 +1,28 @@
 #!/bin/sh
-# `make test-versions`: runs programs of another version and of this one in one cluster, and
-# upgrades them one by one under load (tests/scenarios/tests/cluster/versions.rs). It builds the
-# programs of revision FROM below target/, which takes as long as a first build; the tiers leave
-# it out for that reason.
+# `make test-versions`: upgrades a cluster of each release to the work tree, one process at a time and
+# under load. No tier includes it, because its first run builds every release.
+#
+#   FROM=REVISION   upgrades only from this commit or tag
 set -eu
 
 cd "$(dirname "$0")/.."
 . tests/tools.sh
+. tests/old-builds.sh
 
-FROM=${FROM:-HEAD~1}
-revision=$(git rev-parse --verify --quiet "$FROM^{commit}") ||
+# The oldest release that the archiver supports, according to docs/operate/upgrade.md.
+ARCHIVABLE=07c3d153
+
+need_repository
+[ -z "${FROM:-}" ] || git rev-parse --verify --quiet "$FROM^{commit}" >/dev/null ||
     fail "FROM=$FROM is not a revision of this repository; give a commit or a tag"
-OLD=$PWD/target/versions
-rm -rf "$OLD/source"
-mkdir -p "$OLD/source"
-git archive "$revision" | tar -x -C "$OLD/source"
 
-# The first release has a program for each service; later ones have one for all.
-build_old() {
-    export CARGO_TARGET_DIR="$OLD/target"
-    rm -f "$OLD/target/debug/replica" "$OLD/target/debug/gateway" "$OLD/target/debug/membership"
-    if [ -d services/chatterbox ]; then
-        cargo build --locked -p chatterbox
-        for part in replica gateway membership; do ln -s chatterbox "$OLD/target/debug/$part"; done
-    else
-        cargo build --locked -p replica -p gateway -p membership
-    fi
-}
-
-step "programs of $FROM" in_directory "$OLD/source" build_old
-step "program of the work tree" build_tests -p chatterbox
-step "both in one cluster" env CHATTERBOX_OLD_PROGRAMS="$OLD/target/debug" \
-    cargo test --locked -p scenarios --test cluster -- --ignored --exact versions::two_versions_are_one_cluster
-if [ -d "$OLD/source/services/chatterbox" ]; then
+step "work tree: build" build_tests -p chatterbox
+for revision in ${FROM:-$(ls tests/scenarios/fixtures/released)}; do
+    step "$revision: build" build_old "$revision"
+    step "$revision: rolling upgrade" env CHATTERBOX_OLD_PROGRAMS="$(old_build "$revision")" \
+        cargo test --locked -p scenarios --test cluster -- --ignored --exact versions::two_versions_are_one_cluster
+    git merge-base --is-ancestor "$ARCHIVABLE" "$revision" || continue
     npm_packages tests
-    step "archiving during the upgrade" node tests/versions-archive.mjs "$OLD/target/debug/chatterbox"
-fi
+    step "$revision: archiving during the upgrade" node tests/versions-archive.mjs "$(old_build "$revision")/chatterbox"
+done
 report_steps

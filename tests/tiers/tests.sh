@@ -125,5 +125,5 @@ tier_all() {
     tier_install
     tier_kubernetes
     tier_verify
-    printf '\nThese have commands of their own: make zoo, make test-versions FROM=TAG, make bench.\n'
+    printf '\nThese have commands of their own: make zoo, make test-versions, make bench.\n'
 }

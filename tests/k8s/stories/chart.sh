@@ -1,10 +1,12 @@
-# The chart: an installation in one command, an upgrade, a drain of each node, and a replaced disk.
+# The chart: an upgrade from a release's own chart, a drain of each node, and a replaced disk.
 # shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
 
-# install_chart OPTION…
+# install_chart CHART TAG OPTION…
 install_chart() {
-    helm install chat k8s/chart --namespace "$SPACE" --create-namespace --wait --timeout "${READY_SECONDS}s" \
-        --set "image.repository=$IMAGE,image.tag=0.1.1" "$@"
+    chart=$1 tag=$2
+    shift 2
+    helm install chat "$chart" --namespace "$SPACE" --create-namespace --wait --timeout "${READY_SECONDS}s" \
+        --set "image.repository=$IMAGE,image.tag=$tag" "$@"
 }
 
 # page SCHEME: the status of the page behind the Ingress.
@@ -14,11 +16,35 @@ page() {
 }
 has_page() { [ "$(page https)" = 200 ]; }
 
-install_with_tls() {
-    install_chart --set ingress.enabled=true,ingress.host=chat.example.org,ingress.className=traefik
+install_the_released_chart() {
+    extract_revision "$CHART_RELEASE" "$work/released" k8s/chart
+    lab image "$(old_build "$CHART_RELEASE")/chatterbox" "$IMAGE:released"
+    install_chart "$work/released/k8s/chart" released \
+        --set ingress.enabled=true,ingress.host=chat.example.org,ingress.className=traefik
     # The pods comply with the strictest profile, as the upgrade will show.
     kubectl label namespace "$SPACE" pod-security.kubernetes.io/enforce=restricted
-    holds "$(chat Fay 'from the chart')" 'Fay: from the chart'
+    holds "$(chat Fay 'before the upgrade')" 'Fay: before the upgrade'
+}
+
+# The steps of docs/operate/kubernetes.md#upgrade.
+upgrade_chart() {
+    certificate=$(value secret/replica-tls '{.data}')
+    cluster status
+    cluster backup
+    helm upgrade chat k8s/chart --namespace "$SPACE" --reset-then-reuse-values --wait --timeout "${READY_SECONDS}s" \
+        --set image.tag=current,gateway.settings.sends_burst=40,membership.settings.replace_after_ms=20000
+    rolled_out
+    runs_only "$IMAGE:current"
+    [ "$(value secret/replica-tls '{.data}')" = "$certificate" ] || fail "the upgrade has replaced a certificate"
+}
+
+has_recorded_a_backup() { chat_status --json | grep '"last_backup_ms":[1-9]'; }
+
+check_the_upgraded_chart() {
+    holds "$(chat Finn 'after the upgrade')" 'Fay: before the upgrade' 'Finn: after the upgrade'
+    # The release cannot record a backup, so this shows that the cluster accepts new commands.
+    cluster backup
+    within 10 has_recorded_a_backup
     for pod in replica-0 membership-0 deployment/gateway; do
         holds "$(kube logs "$pod")" 'mutual TLS between the services'
     done
@@ -37,15 +63,6 @@ admit_strangers_only_to_the_page() {
     refuses 'timed out' from_a_stranger replica-0 1061
     refuses 'timed out' from_a_stranger membership 1051
     kubectl delete pod stranger --now
-}
-
-upgrade_chart() {
-    certificate=$(value secret/replica-tls '{.data}')
-    helm upgrade chat k8s/chart --namespace "$SPACE" --reuse-values --wait --timeout "${READY_SECONDS}s" \
-        --set image.tag=0.1.2,gateway.settings.sends_burst=40,membership.settings.replace_after_ms=20000
-    rolled_out
-    runs_only "$IMAGE:0.1.2"
-    [ "$(value secret/replica-tls '{.data}')" = "$certificate" ] || fail "the upgrade has replaced a certificate"
 }
 
 drain_each_node() {
@@ -83,9 +100,10 @@ replace_a_disk() {
 
 story_chart() {
     SPACE=chat
-    step "chart: helm install" install_with_tls
+    step "chart: helm install of $CHART_RELEASE" install_the_released_chart
+    measured "chart: helm upgrade from $CHART_RELEASE" upgrade_chart
+    step "chart: data, backups, TLS and Ingress" check_the_upgraded_chart
     step "chart: network policies" admit_strangers_only_to_the_page
-    measured "chart: helm upgrade" upgrade_chart
     measured "chart: a drain of each node" drain_each_node
     measured "chart: two voters at once" delete_two_voters
     measured "chart: a new disk" replace_a_disk

@@ -17,7 +17,8 @@ start_bucket() {
 install_with_bucket() {
     kubectl create namespace "$SPACE"
     kube create secret generic backup-s3 --from-literal=AWS_ACCESS_KEY_ID=test --from-literal=AWS_SECRET_ACCESS_KEY=test
-    install_chart --set "backups.s3.url=$FOLDER,backups.s3.endpoint=$(bucket_url),backups.s3.existingSecret=backup-s3" \
+    install_chart k8s/chart current \
+        --set "backups.s3.url=$FOLDER,backups.s3.endpoint=$(bucket_url),backups.s3.existingSecret=backup-s3" \
         --set backups.s3.region=us-east-1,membership.settings.change_pause_ms=3000 "$@"
 }
 
@@ -91,7 +92,7 @@ interrupt_a_restore() {
     within 120 has_stopped
     kill -TERM "$restoring"
     if wait "$restoring"; then fail "the restore has ended before the signal"; fi
-    holds "$(cat "$work/interrupted")" 'undo-restore'
+    holds "$(cat "$work/interrupted")" 'cluster.sh undo-restore'
     refuses 'undo-restore' cluster status
     answering undo-restore BACKUP= undo-restore
     holds "$(chat Kim 'after the interruption')" 'Jon: after the way back' 'Kim: after the interruption'

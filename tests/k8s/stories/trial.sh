@@ -30,7 +30,7 @@ lists_only_three_replicas() {
 }
 
 go_to_production() {
-    use_tag 0.1.1
+    use_tag current
     AUTHORITY=$work/authority CHATTERCTL=$program "$work/k8s/cluster.sh" certificates
     refuses 'make k8s-down' production up
     cluster down

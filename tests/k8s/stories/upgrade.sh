@@ -2,6 +2,9 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
 
 install_the_release() {
+    old_program=$(old_build "$KUSTOMIZE_RELEASE")/chatterbox
+    extract_revision "$KUSTOMIZE_RELEASE" "$work/released" k8s
+    # The release's overlay names this tag.
     lab image "$old_program" "$IMAGE:0.1.0"
     AUTHORITY=$work/authority CHATTERCTL=$old_program "$work/released/k8s/cluster.sh" certificates
     OVERLAY=prod "$work/released/k8s/cluster.sh" up
@@ -34,10 +37,10 @@ upgrade_to() {
 survive_a_missing_image() {
     use_tag missing
     refuses 'roll back that change' env READY_SECONDS=60 OVERLAY=prod "$work/k8s/cluster.sh" up
-    use_tag 0.1.2
+    use_tag next
     production up
     rolled_out
-    runs_only "$IMAGE:0.1.2"
+    runs_only "$IMAGE:next"
 }
 
 # Kubernetes alone would stop replica-2 here, and with it the chat.
@@ -48,9 +51,9 @@ refuse_an_update_while_a_voter_is_down() {
     kube wait --for=jsonpath='{.status.readyReplicas}'=2 statefulset/replica --timeout=60s
     refuses 'a replica is not ready' kube rollout restart statefulset/replica
     # An apply that changes nothing passes.
-    apply_tag 0.1.2
+    apply_tag next
     kube annotate statefulset replica chatterbox/update-anyway=yes
-    kube set image statefulset/replica "replica=$IMAGE:0.1.1" --dry-run=server
+    kube set image statefulset/replica "replica=$IMAGE:current" --dry-run=server
     kube annotate statefulset replica chatterbox/update-anyway-
     kubectl uncordon "$machine"
     rolled_out
@@ -68,12 +71,12 @@ restore_a_backup_of_the_release() {
 
 story_upgrade() {
     SPACE=chatterbox
-    step "upgrade: install $RELEASE" install_the_release
-    measured "upgrade: from $RELEASE" upgrade_to 0.1.1
-    measured "upgrade: kubectl apply of a new tag" upgrade_to 0.1.2
+    step "upgrade: install $KUSTOMIZE_RELEASE" install_the_release
+    measured "upgrade: from $KUSTOMIZE_RELEASE" upgrade_to current
+    measured "upgrade: kubectl apply of a new tag" upgrade_to next
     measured "upgrade: an image that does not start" survive_a_missing_image
     measured "upgrade: while a voter is down" refuse_an_update_while_a_voter_is_down
     measured "upgrade: make k8s-roll" cluster roll
-    step "upgrade: a backup of $RELEASE" restore_a_backup_of_the_release
+    step "upgrade: a backup of $KUSTOMIZE_RELEASE" restore_a_backup_of_the_release
     remove_installation
 }

@@ -2,20 +2,22 @@
 //! workspace, one process at a time and under load, as docs/operate/upgrade.md describes an upgrade.
 //! `make test-versions` builds the older programs.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use checker::Clock;
 use scenarios::Cluster;
 use scenarios::process::Process;
-use workload::Workload;
+use tokio::process::Command;
+use tokio::time::{Instant, sleep};
+use workload::{Options, Workload};
 
 use crate::replication::under_load::{sixteen_clients, stop_and_check};
 
 const TIMEOUT: Duration = Duration::from_secs(30);
-/// How long clients send messages between two steps.
-const STEP: Duration = Duration::from_secs(2);
+/// How many messages must be acknowledged between two steps.
+const STEP_MESSAGES: u64 = 150;
 /// Environment variable with the directory of the older programs.
 const OLD: &str = "CHATTERBOX_OLD_PROGRAMS";
 
@@ -30,24 +32,70 @@ async fn two_versions_are_one_cluster() -> Result<()> {
     let mut cluster = Cluster::spawn_of(&old, 3, 2).await?;
     cluster.ready(TIMEOUT).await?;
     let run = tempfile::tempdir()?;
-    let options = sixteen_clients(run.path(), &cluster);
+    // The first release has neither files nor the `chatterbox` binary.
+    let uploaders = usize::from(old.join("chatterbox").exists());
+    let options = Options {
+        uploaders,
+        ..sixteen_clients(run.path(), &cluster)
+    };
     let mut load = Workload::start(options, Clock::start()).await?;
-    tokio::time::sleep(STEP).await;
+    keep_chatting(&cluster, &mut load).await?;
+
+    let backup = cluster.directory().join("backup").display().to_string();
+    old_ctl(&old, &cluster, &["backup", &format!("{backup}-old")]).await?;
+    let help = old_ctl(&old, &cluster, &["verify", "--help"]).await?;
+    let mut verify = vec!["verify"];
+    verify.extend(help.contains("--deep").then_some("--deep"));
+    old_ctl(&old, &cluster, &verify).await?;
 
     upgrade_replicas(&mut cluster, &mut load).await?;
-    for gateway in &mut cluster.gateways {
-        upgrade(gateway)?;
-        tokio::time::sleep(STEP).await;
+    for index in 0..cluster.gateways.len() {
+        upgrade(&mut cluster.gateways[index])?;
+        keep_chatting(&cluster, &mut load).await?;
     }
     upgrade(&mut cluster.membership)?;
-    tokio::time::sleep(STEP).await;
-    load.check()?;
-    cluster.ready(TIMEOUT).await?;
+    keep_chatting(&cluster, &mut load).await?;
 
-    let (_, report) = stop_and_check(load, &cluster, run.path()).await?;
+    let (ended, report) = stop_and_check(load, &cluster, run.path()).await?;
     let figures = &report.figures;
     ensure!(figures.acknowledged >= 500, "{figures:?}");
     ensure!(figures.states == 3, "{figures:?}");
+    ensure!(ended.files >= uploaders, "{ended:?}");
+    // A backup prints a warning while the cluster still rejects new commands.
+    let (output, ok) = cluster.ctl(&["backup", &backup]).await?;
+    ensure!(ok && !output.contains("warning"), "{output}");
+    cluster.end_with_deep_check().map(drop)
+}
+
+/// Runs a command of the older version, which must succeed, and returns its output.
+async fn old_ctl(old: &Path, cluster: &Cluster, args: &[&str]) -> Result<String> {
+    let output = Command::new(old.join("chatterctl"))
+        .args(args)
+        .args(["--membership", &cluster.membership_url])
+        .output()
+        .await?;
+    ensure!(output.status.success(), "{args:?}: {output:?}");
+    Ok(String::from_utf8(output.stdout)?)
+}
+
+/// Waits until the current mix of versions has acknowledged [`STEP_MESSAGES`] more messages.
+async fn keep_chatting(cluster: &Cluster, load: &mut Workload) -> Result<()> {
+    cluster
+        .ready(TIMEOUT)
+        .await
+        .with_context(|| cluster.tails())?;
+    let wanted = load.live().acked + STEP_MESSAGES;
+    let deadline = Instant::now() + TIMEOUT;
+    while load.live().acked < wanted {
+        load.check()?;
+        ensure!(
+            Instant::now() < deadline,
+            "sending has stalled: {:?}\n{}",
+            load.live(),
+            cluster.tails()
+        );
+        sleep(Duration::from_millis(50)).await;
+    }
     Ok(())
 }
 
@@ -57,19 +105,20 @@ async fn two_versions_are_one_cluster() -> Result<()> {
 async fn upgrade_replicas(cluster: &mut Cluster, load: &mut Workload) -> Result<()> {
     let first = cluster.leader(TIMEOUT).await?;
     let followers = cluster.others(first);
-    upgrade_replica(cluster, followers[0]).await?;
+    upgrade_replica(cluster, load, followers[0]).await?;
     cluster.replicas[first].process.kill();
-    tokio::time::sleep(STEP).await;
+    keep_chatting(cluster, load).await?;
     cluster.replicas[first].process.restart()?;
-    wait_until_admitted(cluster, first).await?;
-    load.check()?;
+    wait_until_caught_up(cluster, first).await?;
 
-    upgrade_replica(cluster, followers[1]).await?;
+    upgrade_replica(cluster, load, followers[1]).await?;
     for target in [followers[0], first, followers[1]] {
-        make_leader(cluster, target).await?;
-        load.check()?;
+        if cluster.leader(TIMEOUT).await? != target {
+            cluster.transfer_leadership(target, TIMEOUT).await?;
+        }
+        keep_chatting(cluster, load).await?;
     }
-    upgrade_replica(cluster, first).await
+    upgrade_replica(cluster, load, first).await
 }
 
 /// Stops a process and starts the program of the workspace in its place.
@@ -80,31 +129,17 @@ fn upgrade(process: &mut Process) -> Result<()> {
     process.restart()
 }
 
-async fn upgrade_replica(cluster: &mut Cluster, index: usize) -> Result<()> {
+async fn upgrade_replica(cluster: &mut Cluster, load: &mut Workload, index: usize) -> Result<()> {
     upgrade(&mut cluster.replicas[index].process)?;
-    wait_until_admitted(cluster, index).await?;
-    tokio::time::sleep(STEP).await;
-    Ok(())
+    wait_until_caught_up(cluster, index).await?;
+    keep_chatting(cluster, load).await
 }
 
-async fn wait_until_admitted(cluster: &Cluster, index: usize) -> Result<()> {
-    let admitted = cluster.until(index, TIMEOUT, |status| {
-        status.admitted && status.leader != 0
+async fn wait_until_caught_up(cluster: &Cluster, index: usize) -> Result<()> {
+    let leader = cluster.leader(TIMEOUT).await?;
+    let decided = cluster.until(leader, TIMEOUT, |_| true).await?.decided;
+    let caught_up = cluster.until(index, TIMEOUT, |status| {
+        status.admitted && status.leader != 0 && status.applied >= decided
     });
-    admitted.await.map(drop)
-}
-
-/// Transfers leadership to a replica unless it leads already, and lets it lead for a while.
-async fn make_leader(cluster: &Cluster, target: usize) -> Result<()> {
-    if cluster.leader(TIMEOUT).await? != target {
-        let name = format!("r{}", cluster.status(target).await?.node);
-        let (output, ok) = cluster.ctl(&["node", "transfer-leader", &name]).await?;
-        ensure!(ok, "{output}");
-        ensure!(
-            cluster.leader(TIMEOUT).await? == target,
-            "{name} does not lead"
-        );
-    }
-    tokio::time::sleep(STEP).await;
-    Ok(())
+    caught_up.await.map(drop)
 }
