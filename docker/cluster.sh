@@ -117,7 +117,7 @@ compose_obstacle() {
 # build_image PROFILE: an argument of compile.sh, which CARGO_PROFILE overrides.
 build_image() {
     # --git-dir ignores another project's repository around an unpacked source archive.
-    revision=$(git --git-dir=.git rev-parse --verify HEAD 2>/dev/null || echo unknown)
+    revision=${CHATTERBOX_COMMIT:-$(git --git-dir=.git rev-parse --verify HEAD 2>/dev/null || echo unknown)}
     # The time of the commit, so that the same sources give the same image and `make up` does not
     # restart a running cluster.
     created=$(git --git-dir=.git log -1 --format=%cI 2>/dev/null || echo 1970-01-01T00:00:00Z)

@@ -29,6 +29,11 @@ test("counts people and shows the last backup, to admins only", async () => {
   await assert.rejects(api(olga, "GET", "/admin/people?page_size=0"), /must be 1 to 500/);
 });
 
+test("shows the version and commit", async () => {
+  const { version, commit } = await api(olga, "GET", "/admin/overview");
+  await expect(olga.id("overview-version")).toHaveText(`Chatterbox version ${version} (commit ${commit})`);
+});
+
 test("warns about a delayed archive and an old test restore", async () => {
   await expect(olga.id("overview-archive")).toContainText("Off");
   await expect(olga.id("overview-restoreTest")).toContainText("None recorded");

@@ -71,6 +71,9 @@ export function Overview({ show }: { show(section: "people" | "storage"): void }
       <Backup backup={team.last_backup} />
       <Archive archive={team.archive} />
       <RestoreTest testedMs={team.restore_tested_ms} />
+      <p class="overview-version" data-testid="overview-version">
+        {text.version({ version: team.version, commit: team.commit })}
+      </p>
     </div>
   );
 }
