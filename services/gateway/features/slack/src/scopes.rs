@@ -1,13 +1,10 @@
 //! Presents a bot's permissions as Slack's scopes. The state machine enforces them; the checks here only
 //! choose the error.
 
-use proto::limits::PEOPLE_REQUESTED_MAX;
-use proto::v1::{GetEmailAddressesRequest, ListNewsRequest, ListNewsResponse};
-use serde_json::Value;
+use proto::v1::{ListNewsRequest, ListNewsResponse};
 
 use crate::actor::Actor;
 use crate::failure::Failure;
-use crate::ids;
 use frames::BotPermission;
 use gateway_core::errors::Error;
 
@@ -83,33 +80,4 @@ impl Actor {
             .with_field("needed", scopes.first().copied().into())
             .with_field("provided", provided.into()))
     }
-
-    /// Sets `profile.email` in Slack user objects, where the bot may read the address.
-    pub(super) async fn add_emails(&self, users: &mut [Value]) -> Result<(), Error> {
-        if !self
-            .permissions()
-            .await?
-            .contains(&BotPermission::EmailAddresses)
-        {
-            return Ok(());
-        }
-        for users in users.chunks_mut(PEOPLE_REQUESTED_MAX) {
-            let request = GetEmailAddressesRequest {
-                user: self.id.0,
-                people: users.iter().map(account_of).collect(),
-            };
-            let addresses = self.query(request).await?.addresses;
-            for (user, address) in users.iter_mut().zip(addresses) {
-                if !address.is_empty() {
-                    user["profile"]["email"] = address.into();
-                }
-            }
-        }
-        Ok(())
-    }
-}
-
-fn account_of(user: &Value) -> u64 {
-    let id = user["id"].as_str().unwrap_or_default();
-    ids::number(id, "U").unwrap_or_default()
 }

@@ -1,15 +1,18 @@
 //! Who the caller is, its team, and the people that it can see.
 
-use proto::v1::{FindPersonRequest, GetSettingsRequest};
+use proto::limits::PEOPLE_REQUESTED_MAX;
+use proto::v1::{FindPersonRequest, GetEmailAddressesRequest, GetSettingsRequest};
 use serde_json::{Value, json};
 
 use super::{Answer, Call};
+use crate::actor::Actor;
 use crate::failure::Failure;
 use crate::ids;
 use crate::ids::TEAM;
 use crate::objects;
 use crate::scopes::MISSING_SCOPE;
-use frames::{AccountRole, PersonEntry};
+use frames::{AccountRole, BotPermission, PersonEntry};
+use gateway_core::errors::Error;
 use gateway_shared::team::domain;
 
 async fn team_name(call: &Call) -> Result<String, Failure> {
@@ -85,6 +88,37 @@ impl Call {
         self.actor.add_emails(&mut users).await?;
         Ok(users[0].take())
     }
+}
+
+impl Actor {
+    /// Sets `profile.email` in Slack user objects, where the bot may read the address.
+    pub(crate) async fn add_emails(&self, users: &mut [Value]) -> Result<(), Error> {
+        if !self
+            .permissions()
+            .await?
+            .contains(&BotPermission::EmailAddresses)
+        {
+            return Ok(());
+        }
+        for users in users.chunks_mut(PEOPLE_REQUESTED_MAX) {
+            let request = GetEmailAddressesRequest {
+                user: self.id.0,
+                people: users.iter().map(account_of).collect(),
+            };
+            let addresses = self.query(request).await?.addresses;
+            for (user, address) in users.iter_mut().zip(addresses) {
+                if !address.is_empty() {
+                    user["profile"]["email"] = address.into();
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn account_of(user: &Value) -> u64 {
+    let id = user["id"].as_str().unwrap_or_default();
+    ids::number(id, "U").unwrap_or_default()
 }
 
 pub(super) async fn info(call: &Call) -> Answer {
