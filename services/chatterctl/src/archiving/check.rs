@@ -42,6 +42,7 @@ pub(super) async fn run(
     services: Services,
     output: &mut Output,
 ) -> anyhow::Result<()> {
+    ops::process::unmap_large_blocks();
     let work = WorkDirectory::create(args.work.as_deref())?.outside(&args.archive)?;
     let verified = interruptible(Box::pin(verify(args, work.path(), output))).await?;
     let Some(Recovered { backup, point, .. }) = verified else {

@@ -41,6 +41,7 @@ pub(super) async fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<
     if !args.audit {
         return Ok(());
     }
+    ops::process::unmap_large_blocks();
     let work = WorkDirectory::create(args.work.as_deref())?.outside(&args.archive)?;
     let recovery = Recovery {
         history: catalog.choose(Target::Latest)?,

@@ -19,6 +19,7 @@ const PREFETCH_BYTES: usize = 8 * 1024 * 1024;
 /// The result of [`Timeline::fetch`].
 type Fetched = anyhow::Result<Bytes>;
 
+/// Segments fragment the heap unless the command has called [`ops::process::unmap_large_blocks`].
 pub(super) struct Prefetcher {
     timeline: Timeline,
     names: Segments,
@@ -27,9 +28,8 @@ pub(super) struct Prefetcher {
 }
 
 impl Prefetcher {
-    /// See [`Timeline::segments_after`]. Also tunes the process's allocator for streaming.
+    /// See [`Timeline::segments_after`].
     pub(super) async fn after(timeline: &Timeline, slot: u64) -> anyhow::Result<Self> {
-        ops::process::unmap_large_blocks();
         Ok(Self {
             timeline: timeline.clone(),
             names: timeline.segments_after(slot).await?,

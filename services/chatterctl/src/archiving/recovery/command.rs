@@ -43,6 +43,7 @@ pub(crate) async fn is_archive(location: &Path) -> bool {
 }
 
 pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Result<()> {
+    ops::process::unmap_large_blocks();
     interruptible(Box::pin(restore_archive(args, output))).await
 }
 
