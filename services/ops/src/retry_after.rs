@@ -35,7 +35,6 @@ mod tests {
     use std::time::UNIX_EPOCH;
 
     use proptest::prelude::*;
-    use proptest::test_runner::RngSeed;
 
     use super::*;
 
@@ -72,11 +71,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig {
-            rng_seed: RngSeed::Fixed(1),
-            failure_persistence: None,
-            ..ProptestConfig::default()
-        })]
+        #![proptest_config(testkit::seeded!(256))]
 
         #[test]
         fn reads_numbers_of_any_length_up_to_the_limit(digits in "[0-9]{1,6}|[0-9]{7,30}") {

@@ -8,6 +8,7 @@ mod not_run;
 pub mod ports;
 mod preload;
 pub mod s3;
+mod seeded;
 mod small_disk;
 
 pub use fuzz_seeds::replay_fuzz_seeds;

@@ -10,9 +10,10 @@ pub fn search_query(input: &[u8]) {
 
 /// The size of a file, a line break, and the value of the header `Range`.
 pub fn file_range(input: &[u8]) {
-    let (size, header) = first_line(input);
+    let input = String::from_utf8_lossy(input);
+    let (size, header) = input.split_once('\n').unwrap_or((&input, ""));
     let size = size.parse().unwrap_or(u64::MAX);
-    files::properties::check_range(&String::from_utf8_lossy(header), size);
+    files::properties::check_range(header, size);
 }
 
 /// The value of the header `Upload-Metadata`.
@@ -25,24 +26,6 @@ pub fn file_name(input: &[u8]) {
     let name = String::from_utf8_lossy(input);
     files::properties::check_stored_name(&name);
     files::properties::check_disposition(&name);
-}
-
-fn first_line(input: &[u8]) -> (String, &[u8]) {
-    let mut parts = input.splitn(2, |byte| *byte == b'\n');
-    let line = String::from_utf8_lossy(parts.next().unwrap_or_default());
-    (line.into_owned(), parts.next().unwrap_or_default())
-}
-
-/// The same cases in every run. `PROPTEST_RNG_SEED` and `PROPTEST_CASES` choose others.
-#[cfg(test)]
-pub(crate) fn seeded(cases: u32) -> proptest::test_runner::Config {
-    use proptest::test_runner::{Config, RngSeed};
-    Config {
-        cases,
-        rng_seed: RngSeed::Fixed(1),
-        failure_persistence: None,
-        ..Config::default()
-    }
 }
 
 #[cfg(test)]

@@ -35,18 +35,6 @@ fn first_line(input: &[u8]) -> (String, &[u8]) {
     (line.into_owned(), parts.next().unwrap_or_default())
 }
 
-/// The same cases in every run. `PROPTEST_RNG_SEED` and `PROPTEST_CASES` choose others.
-#[cfg(test)]
-pub(crate) fn seeded(cases: u32) -> proptest::test_runner::Config {
-    use proptest::test_runner::{Config, RngSeed};
-    Config {
-        cases,
-        rng_seed: RngSeed::Fixed(1),
-        failure_persistence: None,
-        ..Config::default()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use testkit::replay_fuzz_seeds;

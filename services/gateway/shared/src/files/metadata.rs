@@ -58,7 +58,6 @@ mod tests {
 
     use super::*;
     use crate::files::properties::check_metadata;
-    use crate::fuzzing::seeded;
 
     #[test]
     fn reads_metadata_and_tolerates_nonsense() {
@@ -75,7 +74,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded(1000))]
+        #![proptest_config(testkit::seeded!(1000))]
 
         #[test]
         fn returns_what_was_encoded_in_any_order(

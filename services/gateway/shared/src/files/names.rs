@@ -36,7 +36,6 @@ mod tests {
 
     use super::*;
     use crate::files::properties::{check_disposition, check_stored_name};
-    use crate::fuzzing::seeded;
 
     #[test]
     fn writes_names_in_every_script_into_the_header() {
@@ -58,7 +57,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded(1000))]
+        #![proptest_config(testkit::seeded!(1000))]
 
         #[test]
         fn makes_any_name_safe_in_one_pass(sent in name()) {

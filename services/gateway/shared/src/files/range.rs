@@ -42,7 +42,6 @@ mod tests {
 
     use super::*;
     use crate::files::properties::check_range;
-    use crate::fuzzing::seeded;
 
     #[test]
     fn returns_one_range_and_ignores_nonsense() {
@@ -81,7 +80,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded(1000))]
+        #![proptest_config(testkit::seeded!(1000))]
 
         #[test]
         fn stays_within_the_file_for_any_header(

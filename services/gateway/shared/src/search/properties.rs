@@ -36,7 +36,6 @@ mod tests {
 
     use super::super::{MINUS, QUOTES, SearchQuery};
     use super::*;
-    use crate::fuzzing::seeded;
 
     const PHRASE: &str = "[a-zäß日]{1,6}( [a-z0-9:+-]{1,6})?";
     const PIECES: &str = "from: In: has: has:file before: after： on: - – \" „ 」 @ # : a ä 日 İ \u{3000} \t \
@@ -55,7 +54,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded(256))]
+        #![proptest_config(testkit::seeded!(256))]
 
         #[test]
         fn reads_a_query_back_however_it_is_typed(

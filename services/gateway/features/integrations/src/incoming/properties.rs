@@ -83,7 +83,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::fuzzing::seeded;
 
     const SIGNS: &str = "* ** _ ~ ` `` ``` < > | [ ] ]( ( ) : &lt; &gt; &amp; >>> <!here> <!date^1^ <@ <# \
                          :fire: :x https:// https://a.example/ https:b.example/ mailto: www. \
@@ -198,7 +197,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded(256))]
+        #![proptest_config(testkit::seeded!(256))]
 
         #[test]
         fn reads_the_same_payload_from_every_packing(text in "([\"\\\\&=+% \\n\\t{}a-c]|\\PC){0,24}") {
@@ -286,7 +285,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded(48))]
+        #![proptest_config(testkit::seeded!(48))]
 
         #[test]
         fn splits_long_texts_into_valid_messages_without_loss(

@@ -30,7 +30,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::fuzzing::seeded;
 
     const CONTENT_TYPES: [&str; 4] = ["application/json", "text/plain", "text/html", ""];
     const WORDS: &str = "[a-zäß日]{1,8}( [a-zäß日]{1,8}){0,4}";
@@ -46,7 +45,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded(256))]
+        #![proptest_config(testkit::seeded!(256))]
 
         #[test]
         fn follows_the_response_type_of_json_whatever_its_content_type(
