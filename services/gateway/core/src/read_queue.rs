@@ -7,12 +7,15 @@ use tokio::time::sleep;
 
 use super::task_group::TaskGroup;
 use crate::limits::overload::{
-    PACED_STARTS_MAX, READS_WAITING_MAX, START_PAUSE_MAX, START_PAUSE_PER_WAITING_READ,
+    PACED_STARTS_MAX, READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX, START_PAUSE_MAX,
+    START_PAUSE_PER_WAITING_READ,
 };
+use crate::limits::shares::Shares;
+use crate::port::connection_limiter::Client;
 
 #[derive(Debug)]
 pub struct ReadQueue {
-    places: Semaphore,
+    places: Shares<Option<Client>>,
     http: TaskGroup,
     /// Makes the pauses of new web apps add up.
     start: Mutex<()>,
@@ -22,16 +25,20 @@ pub struct ReadQueue {
 impl ReadQueue {
     pub fn new(http: TaskGroup) -> Arc<Self> {
         Arc::new(Self {
-            places: Semaphore::new(READS_WAITING_MAX),
+            places: Shares::new(READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX),
             http,
             start: Mutex::default(),
             paced_starts: Semaphore::new(PACED_STARTS_MAX),
         })
     }
 
-    /// Waits for `permit`, and then for CPU time. `None`: the queue is full.
-    pub async fn wait_for<P>(&self, permit: impl Future<Output = P>) -> Option<P> {
-        let _place = self.places.try_acquire().ok()?;
+    /// Waits for `permit`, and then for CPU time. `None`: the queue or the client's share of it is full.
+    pub async fn wait_for<P>(
+        &self,
+        client: Option<Client>,
+        permit: impl Future<Output = P>,
+    ) -> Option<P> {
+        let _place = self.places.try_acquire(client)?;
         let permit = permit.await;
         self.http.pace().await;
         Some(permit)
@@ -45,7 +52,7 @@ impl ReadQueue {
         let permit = self.paced_starts.acquire().await.ok();
         let _turn = self.start.lock().await;
         // Requests that are not parsed yet wait in the task group.
-        let waiting = READS_WAITING_MAX - self.places.available_permits() + self.http.waiting();
+        let waiting = READS_WAITING_MAX - self.places.available() + self.http.waiting();
         if waiting > 0 {
             sleep(
                 START_PAUSE_PER_WAITING_READ
@@ -62,6 +69,7 @@ impl ReadQueue {
 mod tests {
     use std::future::{pending, ready};
 
+    use frames::ids::UserId;
     use futures_util::FutureExt as _;
 
     use super::*;
@@ -70,13 +78,14 @@ mod tests {
     async fn rejects_reads_and_delays_starts_only_while_others_wait() {
         let queue = ReadQueue::new(TaskGroup::new(1));
         let mut waiting: Vec<_> = (0..READS_WAITING_MAX)
-            .map(|_| Box::pin(queue.wait_for(pending::<()>())))
+            .map(|user| Some(Client::Account(UserId(user as u64))))
+            .map(|client| Box::pin(queue.wait_for(client, pending::<()>())))
             .collect();
         assert!(waiting.iter_mut().all(|read| read.now_or_never().is_none()));
-        assert_eq!(queue.wait_for(ready(1)).await, None);
+        assert_eq!(queue.wait_for(None, ready(1)).await, None);
         assert!(queue.pace_start().now_or_never().is_none());
         drop(waiting);
-        assert_eq!(queue.wait_for(ready(1)).await, Some(1));
+        assert_eq!(queue.wait_for(None, ready(1)).await, Some(1));
         let start = || tokio::task::unconstrained(queue.pace_start()).now_or_never();
         let passed: Vec<_> = std::iter::from_fn(start)
             .take(2 * PACED_STARTS_MAX)

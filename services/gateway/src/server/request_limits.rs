@@ -20,8 +20,7 @@ use tokio::time::{Instant, timeout};
 use frames::ErrorCode;
 use gateway_core::errors::Error;
 use gateway_core::limits::overload::{
-    READS_PER_ACCOUNT_MAX, READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX, REQUEST_WAIT,
-    RETRY_DELAY_MAX, RETRY_SPACING,
+    READS_PER_ACCOUNT_MAX, REQUEST_WAIT, RETRY_DELAY_MAX, RETRY_SPACING,
 };
 use gateway_core::limits::shares::{Permit, Shares};
 use gateway_core::limits::{
@@ -77,8 +76,6 @@ pub(super) struct RequestLimits {
     messages: Shares<Option<Client>>,
     /// The API reads of known accounts. Each has a small share, because replicas answer reads in order.
     reads: Shares<Option<Client>>,
-    /// Keeps one client from filling `read_queue`.
-    waiting_reads: Shares<Option<Client>>,
     queue_timeout: Duration,
     /// When the request that was rejected last will return.
     last_retry: Mutex<Instant>,
@@ -137,7 +134,6 @@ impl RequestLimits {
             ),
             messages: Shares::new(in_progress_max, in_progress_max / 2),
             reads: Shares::new(in_progress_max / 2, READS_PER_ACCOUNT_MAX),
-            waiting_reads: Shares::new(READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX),
             queue_timeout: REQUEST_WAIT,
             last_retry: Mutex::new(Instant::now()),
             read_queue,
@@ -197,8 +193,9 @@ impl RequestLimits {
             if !is_read {
                 return Some(queue.acquire(client).await);
             }
-            let _waiting = self.waiting_reads.try_acquire(client)?;
-            self.read_queue.wait_for(queue.acquire(client)).await
+            self.read_queue
+                .wait_for(client, queue.acquire(client))
+                .await
         };
         timeout(self.queue_timeout, turn)
             .await
@@ -285,6 +282,7 @@ mod tests {
     use futures_util::{FutureExt as _, stream};
 
     use super::*;
+    use gateway_core::limits::overload::READS_WAITING_PER_CLIENT_MAX;
     use gateway_core::task_group::TaskGroup;
 
     const GROUPS: [Group; 6] = [
