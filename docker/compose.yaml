@@ -30,6 +30,8 @@
 #   CHATTERBOX_GATEWAY_PUBLIC_URL, CHATTERBOX_GATEWAY_OUTGOING_NETWORKS,
 #   CHATTERBOX_GATEWAY_SMTP_URL, CHATTERBOX_GATEWAY_MAIL_FROM
 #                               for email, passkeys and single sign-on (docs/operate/sign-in.md)
+#   CHATTERBOX_GATEWAY_TRUSTED_PROXIES
+#                               the reverse proxy's IP address as the container sees it
 #   RUST_LOG, CHATTERBOX_LOG_FORMAT, OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_TRACES_SAMPLER,
 #   OTEL_TRACES_SAMPLER_ARG     passed to every service. With the profile observe, the endpoint
 #                               for traces is http://traces:4317
@@ -122,6 +124,7 @@ x-gateway-environment: &gateway-environment
   CHATTERBOX_GATEWAY_OUTGOING_NETWORKS:
   CHATTERBOX_GATEWAY_SMTP_URL:
   CHATTERBOX_GATEWAY_MAIL_FROM:
+  CHATTERBOX_GATEWAY_TRUSTED_PROXIES:
 
 # Services need only the certificates to start. They wait for each other automatically, as they must
 # whenever one of them restarts.

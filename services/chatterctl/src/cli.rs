@@ -292,7 +292,8 @@ pub(crate) struct VerifyArgs {
     /// corruption or cannot run the check.
     #[arg(long)]
     pub(crate) deep: bool,
-    /// Check the data directory of a stopped replica instead of a running cluster. May be repeated.
+    /// Check the data directory of a stopped replica instead of a running cluster. Needs --deep.
+    /// May be repeated.
     #[arg(long, value_name = "DIR", requires = "deep", conflicts_with_all = ["membership", "replica"])]
     pub(crate) stopped: Vec<PathBuf>,
     #[command(flatten)]
@@ -374,7 +375,8 @@ pub(crate) struct BackupArgs {
     /// encrypted [default: TMPDIR, or /var/tmp].
     #[arg(long, value_name = "DIR")]
     pub(crate) work: Option<PathBuf>,
-    /// If a file may exist only on an unreachable voter, skip the file instead of failing.
+    /// If a file may exist only on an unreachable voter, skip the file instead of failing. Cannot
+    /// be combined with --keep.
     #[arg(long, conflicts_with = "keep")]
     pub(crate) allow_missing_files: bool,
     /// The replica to copy, such as r2 [default: a replica other than the leader].

@@ -30,7 +30,7 @@ pub(crate) struct CheckArgs {
     timeline: TimelineArgs,
     #[command(flatten)]
     identity: IdentityArgs,
-    /// Directory for temporary data, including the test restore [default: $TMPDIR, or /var/tmp].
+    /// Directory for temporary data, including the test restore [default: TMPDIR, or /var/tmp].
     #[arg(long, value_name = "DIR")]
     work: Option<PathBuf>,
     #[command(flatten)]

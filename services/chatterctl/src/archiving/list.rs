@@ -28,7 +28,7 @@ pub(crate) struct ListArgs {
     limit: u32,
     #[command(flatten)]
     identity: IdentityArgs,
-    /// Directory for temporary decrypted data [default: $TMPDIR, or /var/tmp].
+    /// Directory for temporary decrypted data [default: TMPDIR, or /var/tmp].
     #[arg(long, value_name = "DIR")]
     work: Option<PathBuf>,
 }

@@ -22,7 +22,7 @@ ops::settings! {
         /// Directory containing ca.crt, tls.crt and tls.key for mutual TLS with the other services.
         /// If empty, this traffic is not encrypted.
         pub tls: PathBuf = PathBuf::new(),
-        /// Name of this gateway in the cluster panel.
+        /// Name of this gateway in the web app's server status.
         pub name: String = "gateway".to_owned(),
         /// Origins at which users reach this gateway through a proxy, such as
         /// `https://chat.example.org` or `https://*.example.org`. Needed only if the proxy forwards

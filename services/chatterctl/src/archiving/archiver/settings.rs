@@ -30,7 +30,7 @@ pub(crate) struct RunArgs {
     #[arg(long, env = "CHATTERBOX_ARCHIVE_BASE_EVERY", value_name = "DURATION")]
     base_every: Option<String>,
     /// Directory in which a base backup is verified and encrypted. It needs space for twice the
-    /// database [default: $TMPDIR or /var/tmp].
+    /// database [default: TMPDIR, or /var/tmp].
     #[arg(long, value_name = "DIR")]
     work: Option<PathBuf>,
     #[command(flatten)]
