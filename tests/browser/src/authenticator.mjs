@@ -35,16 +35,6 @@ export class Authenticator {
     return (await this.#send("getCredentials")).credentials;
   }
 
-  /** Whether the person's PIN or finger is accepted. @param {boolean} isUserVerified */
-  async setVerified(isUserVerified) {
-    await this.#send("setUserVerified", { isUserVerified });
-  }
-
-  /** `false`: requests wait, as if no one touched the authenticator. @param {boolean} enabled */
-  async setPresent(enabled) {
-    await this.#send("setAutomaticPresenceSimulation", { enabled });
-  }
-
   /** Forgets all passkeys. */
   async clear() {
     await this.#send("clearCredentials");

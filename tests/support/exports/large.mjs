@@ -1,12 +1,11 @@
-// Exports of any size, which are made while they are written. Of ten messages two are replies and one has
+// Slack exports of any size, which are made while they are written. Of ten messages two are replies and one has
 // two reactions; one in fifty is edited.
 
 import { noise } from "./contents.mjs";
-import { MattermostExport, START_MS } from "./mattermost.mjs";
 import { dayFile, SlackExport, START, ts } from "./slack.mjs";
 
 /**
- * `fileEvery`: one of so many messages has a file. `name`: the workspace or team, which also begins the
+ * `fileEvery`: one of so many messages has a file. `name`: the workspace, which also begins the
  * names of its people and rooms.
  * @typedef {{messages: number, rooms?: number, people?: number, fileEvery?: number, name?: string}} Size
  * @typedef {{entries: import("./archive.mjs").Entries, counts: Record<string, number>}} Large
@@ -28,7 +27,7 @@ const withDefaults = (size) => ({ rooms: 10, people: 50, fileEvery: Infinity, na
 const lengthOf = ({ messages, rooms }, room) =>
   Math.floor(messages / rooms) + (room < messages % rooms ? 1 : 0);
 
-/** The message with this index in a room, in terms of neither format. */
+/** The message with this index in a room. */
 function describe(size, room, index) {
   let random = (room + 1) * 1_000_003 + index;
   const next = () => {
@@ -100,37 +99,4 @@ export function largeSlack(options) {
       yield [`__uploads/${slack.id("F", file)}/${file}`, () => [noise(file, FILE_BYTES)]];
   }
   return { entries: { [Symbol.iterator]: entries }, counts };
-}
-
-/** Give `entries` to `writeZip` or `writeFolder`. @type {(size: Size) => Large} */
-export function largeMattermost(options) {
-  const size = withDefaults(options);
-  const { counts, files } = survey(size);
-  const source = new MattermostExport(size.name);
-  const users = Array.from({ length: size.people }, (_, index) => source.user(`${size.name}${index}`));
-  const rooms = Array.from({ length: size.rooms }, (_, index) =>
-    source.channel(`${size.name}-${index}`, users),
-  );
-  const toJson = ({ author, text, seconds, reactors, edited, file }) => {
-    const post = { user: users[author].username, message: text, create_at: START_MS + 1_000 * seconds };
-    if (reactors.length > 0) source.react(post, "+1", ...reactors.map((index) => users[index]));
-    if (edited) post.edit_at = post.create_at + 30_000;
-    if (file) post.attachments = [{ path: `files/${file}` }];
-    return post;
-  };
-  function* lines() {
-    yield source.jsonl();
-    for (const [room, { team, name }] of rooms.entries()) {
-      for (let from = 0; from < lengthOf(size, room); from += PER_DAY) {
-        const posts = [];
-        for (const message of describeRange(size, room, from, from + PER_DAY)) {
-          if (message.behind > 0) posts.at(-1).replies.push(toJson(message));
-          else posts.push({ team, channel: name, ...toJson(message), replies: [] });
-        }
-        yield posts.map((post) => `${JSON.stringify({ type: "post", post })}\n`).join("");
-      }
-    }
-  }
-  const attachments = files.map((file) => [`data/files/${file}`, () => [noise(file, FILE_BYTES)]]);
-  return { entries: [["import.jsonl", lines], ...attachments], counts };
 }
