@@ -22,12 +22,10 @@ is_selected() {
 
 # Like `detect`, for the leak test. It prints `leak` only if a marker has leaked.
 detect_leak() {
-    npm_packages tests >&2
-    ln -sfn "$PWD/tests/node_modules" "$COPY/tests/node_modules"
     cd "$COPY"
     cargo build -p chatterbox -p interpose -p unify --quiet >"$COPY/../log" 2>&1 || { echo unbuilt; return; }
     ln -sfn "$CARGO_TARGET_DIR" target
-    if node --test --test-concurrency=2 --test-timeout=600000 tests/api/leaks/*.test.mjs >"$COPY/../log" 2>&1; then return; fi
+    if tests/api/run.sh leaks >"$COPY/../log" 2>&1; then return; fi
     if grep -q 'markers leaked' "$COPY/../log"; then echo leak; else echo failed; fi
 }
 
