@@ -160,6 +160,7 @@ needs_verify() {
     from_debian valgrind valgrind
     from_debian promtool prometheus
     from_conda cargo-deny cargo-deny
+    from_conda cargo-machete cargo-machete
     kubernetes_clients
 }
 

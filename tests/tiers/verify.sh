@@ -45,7 +45,7 @@ secrets() {
 }
 
 unused_dependencies() {
-    have cargo-machete || impossible "cargo-machete is missing (cargo install --locked cargo-machete)"
+    need cargo-machete
     # tests/unify uses none of its dependencies, on purpose.
     git ls-files '*/Cargo.toml' | sed '/^tests.unify/d; s/.Cargo.toml$//' | xargs cargo machete
 }
