@@ -110,7 +110,7 @@ pub const PEER_STREAMS_MAX: usize =
     paxos::limits::VOTERS_MAX + paxos::limits::LEARNERS_MAX + paxos::limits::CONTACTS_MAX;
 /// A stream to a non-voter is closed when nothing was sent for this time.
 pub const PEER_STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(30);
-/// The directory accepts nodes that only the membership service knows up to this size.
+/// The directory accepts this many nodes that only the membership service knows.
 pub const HINTS_MAX: usize = 64;
 
 // Requests of operators and readers.

@@ -142,7 +142,7 @@ impl Directory {
             if node == NodeId(0) || node == self.own_node || !is_address(&server.address) {
                 continue;
             }
-            let has_space = nodes.len() < HINTS_MAX;
+            let has_space = nodes.values().filter(|known| !known.from_log).count() < HINTS_MAX;
             match nodes.get_mut(&node) {
                 // A node id belongs to one disk. The address of another disk is not the node's.
                 Some(known) if known.disk_id != disk_id && known.from_log => {}
@@ -221,7 +221,7 @@ const _: () = assert!(
 
 #[cfg(test)]
 mod tests {
-    use super::{Directory, NodeId, Uuid, pb};
+    use super::{Directory, HINTS_MAX, NodeId, Uuid, pb};
     use crate::genesis::{Cluster, tests::genesis};
 
     fn server(node: u64, disk: Uuid, address: &str) -> pb::Server {
@@ -278,6 +278,20 @@ mod tests {
         assert!(directory.all_understand(&[one, two].into(), 3));
         directory.note_program(two, 0);
         assert!(!directory.all_understand(&[one, two].into(), 3));
+    }
+
+    #[test]
+    fn replaced_nodes_do_not_count_against_the_limit_of_hints() {
+        let disk = Uuid::from_u128(1);
+        let cluster = Cluster::of(genesis(&[disk]), disk).expect("valid");
+        let directory = Directory::new(&cluster, &[], &wal::Peers::new());
+        for node in (2000..).take(HINTS_MAX) {
+            directory.note_registered(NodeId(node), disk, "old:1");
+        }
+        for node in (3000..).take(HINTS_MAX + 1) {
+            directory.note_hints(&[server(node, disk, "new:1")]);
+        }
+        assert_eq!(directory.all().len(), 1 + 2 * HINTS_MAX);
     }
 
     #[test]
