@@ -152,6 +152,15 @@ mod tests {
     }
 
     #[test]
+    fn removes_the_invisible_marks_of_converted_messages() {
+        let mut converted = notification("en", false);
+        converted.text = "\u{206a}# un\u{206b}*\u{206b}done".to_owned();
+        let json = Payload::new(&converted, 1).json(None, None);
+        assert_eq!(json["body"], "# un*done");
+        assert_eq!(json["notification"]["body"], "# un*done");
+    }
+
+    #[test]
     fn the_longest_message_fits_the_limit_of_push_services() {
         let longest = Notification {
             room: 1 << 53,

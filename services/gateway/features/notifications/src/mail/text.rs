@@ -39,3 +39,23 @@ pub(super) fn list(language: &Language, unread: &[UnreadRoom], page: &str) -> St
     }
     text
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn removes_the_invisible_marks_of_converted_messages() {
+        let room = UnreadRoom {
+            room: Some("general".to_owned()),
+            count: 1,
+            messages: vec![UnreadMessage {
+                author: "Ann".to_owned(),
+                body: "\u{206a}# un\u{206b}*\u{206b}done".to_owned(),
+                address: None,
+            }],
+        };
+        let text = list(Language::of("en"), &[room], "");
+        assert_eq!(text, "#general (1)\n  Ann: # un*done\n\n");
+    }
+}
