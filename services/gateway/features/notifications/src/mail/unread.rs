@@ -32,6 +32,8 @@ pub(super) async fn read(
     now_ms: u64,
 ) -> Result<Unread, Error> {
     let state = reads.user_state(user, Slot(0)).await?;
+    // A lagging replica could omit one room's message, and another room's would move the progress past it.
+    reads.require(state.applied);
     let mut unread = Unread {
         rooms: Vec::new(),
         oldest_ms: u64::MAX,
