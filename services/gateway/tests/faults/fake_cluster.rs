@@ -61,7 +61,7 @@ pub(crate) struct Faults {
     /// Keeps its connections, but reports no status, like a paused process.
     pub(crate) status_stalls: bool,
     /// The state of the cluster, or an older copy ([`FakeCluster::freeze`]).
-    state: Arc<Mutex<State>>,
+    pub(crate) state: Arc<Mutex<State>>,
     /// The next stream of its log begins this many slots too early.
     pub(crate) tail_repeats: u64,
     /// Its log streams stay open, but send nothing.
@@ -92,6 +92,8 @@ pub(crate) struct Traffic {
     /// … and statuses that were sent without one.
     pub(crate) status_changes: u64,
     pub(crate) commands_at_followers: u64,
+    /// Queries whether one user's notification is still due.
+    pub(crate) notification_checks: u64,
 }
 
 /// Three replicas and a membership service.

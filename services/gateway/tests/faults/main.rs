@@ -24,6 +24,7 @@ mod markers;
 mod overload;
 mod presence;
 mod proxies;
+mod push;
 mod quiet;
 mod resume;
 mod send;

@@ -20,6 +20,9 @@ impl FakeReplica {
         if request.linearizable || matches!(kind, Kind::GetCredentials(_)) {
             self.confirm_lead()?;
         }
+        if matches!(&kind, Kind::ListNotifications(list) if list.user != 0) {
+            self.cluster.count(|all| all.notification_checks += 1);
+        }
         let held = match &kind {
             Kind::GetSession(_) => Some((Held::Sessions, 0)),
             Kind::GetCredentials(_) => Some((Held::Credentials, 0)),
