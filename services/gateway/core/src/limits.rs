@@ -428,8 +428,10 @@ pub const PUSH_FRESH_FOR: Duration = Duration::from_secs(1);
 /// Notifications of older messages are sent, but not again. It is a quarter of `PUSH_TTL`: a service
 /// that is down for longer has lost the user's attention, and every retry keeps the lease.
 pub const PUSH_RETRIED_FOR: Duration = Duration::from_secs(6 * 60 * 60);
-/// After this time of failures, a browser's notifications count as sent although attempts go on.
+/// After this time of failures, a browser's notifications are recorded as delayed.
 pub const PUSH_HOLDS_PROGRESS_FOR: Duration = Duration::from_secs(60);
+/// Delayed notifications in a progress report, of about 20 bytes each. Further ones hold the progress back.
+pub const PUSH_DELAYED_MAX: usize = 250;
 /// How often to check whether a user who was at the page has left it without reading a message, …
 pub const PUSH_DEFERRED_PAUSE: Duration = Duration::from_secs(10);
 /// … and for how long.

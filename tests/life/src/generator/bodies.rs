@@ -688,6 +688,10 @@ impl Draw<'_> {
 
     fn job_progress(&mut self) -> v1::JobProgress {
         let kind = match self.random.index(3) {
+            0 if self.slot.is_multiple_of(2) => job_progress::Kind::DelayedPush(v1::DelayedPush {
+                event: self.near(self.slot << 16),
+                ..Default::default()
+            }),
             0 => job_progress::Kind::PushedThrough(self.near(self.slot << 16)),
             1 => {
                 let (hook, seq) = (self.account(is_webhook), self.message().seq);

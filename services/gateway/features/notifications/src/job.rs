@@ -5,11 +5,12 @@
 //! Must hold: a push service that is slow or refuses delays no other browser. So each browser is a
 //! key, with at most one request in flight.
 
+use std::collections::HashSet;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use ops::clock::now_ms;
-use proto::v1::{JobKind, SubscribePush, TailResponse, command};
+use proto::v1::{DelayedPush, JobKind, Notification, SubscribePush, TailResponse, command};
 use uuid::Uuid;
 
 use frames::ids::{Cid, UserId};
@@ -27,7 +28,7 @@ use gateway_core::telemetry::metrics::METRICS;
 use gateway_shared::outgoing::Outgoing;
 
 use super::due;
-use super::outbox::{BrowserId, Item, Outbox};
+use super::outbox::{BrowserId, Item, Outbox, short_id};
 use super::push::{self, Answer, Push};
 
 pub struct PushJob {
@@ -72,6 +73,19 @@ impl PushJob {
         }
         let unread = due::read(&self.replicas.reads, item.user, item.newest_event()).await?;
         Ok(unread.is_some())
+    }
+
+    /// The notifications that the previous lease holder has left and that are still due, oldest first.
+    async fn resume(&self, mut delayed: Vec<DelayedPush>) -> Result<Vec<Notification>, Error> {
+        delayed.sort_unstable_by_key(|push| push.event);
+        let (reads, mut notifications) = (&self.replicas.reads, Vec::new());
+        for push in delayed {
+            if let Some(mut due) = due::read(reads, UserId(push.user), push.event).await? {
+                due.subscriptions.retain(|to| short_id(to) == push.browser);
+                notifications.push(due);
+            }
+        }
+        Ok(notifications)
     }
 
     async fn send(&self, browser: &BrowserId, item: &Item, badge: Option<u64>) -> Attempt {
@@ -156,8 +170,13 @@ impl Kind for PushJob {
                 self.contact.clone(),
             )
         });
+        let mut notifications = match cursor {
+            0 => self.resume(page.delayed.clone()).await?,
+            _ => Vec::new(),
+        };
+        notifications.extend(page.notifications.into_iter().filter_map(due::at_present));
         let mut outbox = self.outbox();
-        for notification in page.notifications.into_iter().filter_map(due::at_present) {
+        for notification in notifications {
             let is_at_page = self.presence.is_active(UserId(notification.user));
             for to in &notification.subscriptions {
                 if outbox.add(Item::new(&notification, to, is_at_page)) {
@@ -171,9 +190,14 @@ impl Kind for PushJob {
         if page.through <= cursor {
             self.examined.confirm(reading);
         }
-        let done = outbox.done();
-        if done > page.done {
+        let (done, delayed) = outbox.progress();
+        let unsent: HashSet<&DelayedPush> = delayed.iter().collect();
+        let is_finished = |push: &DelayedPush| push.event <= done && !unsent.contains(push);
+        if done > page.done || page.delayed.iter().any(is_finished) {
             found.passed.push(Progress::PushedThrough(done));
+            found
+                .passed
+                .extend(delayed.into_iter().map(Progress::DelayedPush));
         }
         let pause = match (page.through > cursor, done < page.through) {
             (true, _) => Some(Duration::ZERO),

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use ops::clock::now_ms;
 use proto::v1::notification::Reason;
-use proto::v1::{Notification, PushSubscription};
+use proto::v1::{DelayedPush, Notification, PushSubscription};
 use tokio::time::Instant;
 
 use super::payload::{self, Payload};
@@ -18,12 +18,19 @@ use super::{app_url, due};
 use frames::ids::UserId;
 use gateway_core::errors::Error;
 use gateway_core::limits::{
-    PUSH_EVENTS_MAX, PUSH_FRESH_FOR, PUSH_HOLDS_PROGRESS_FOR, PUSH_ROOMS_MAX, PUSH_WAITING_MAX,
+    PUSH_DELAYED_MAX, PUSH_EVENTS_MAX, PUSH_FRESH_FOR, PUSH_HOLDS_PROGRESS_FOR, PUSH_ROOMS_MAX,
+    PUSH_WAITING_MAX,
 };
 use gateway_core::replicas::reads::Reads;
 
 /// The hash of the token of the browser's session.
 pub(super) type BrowserId = Vec<u8>;
+
+/// Tells one user's browsers apart, as `DelayedPush.browser`.
+pub(super) fn short_id(to: &PushSubscription) -> u32 {
+    let prefix = to.token_hash.first_chunk().copied();
+    prefix.map_or(0, u32::from_be_bytes)
+}
 
 /// A notification for one browser, about one room.
 #[derive(Clone, Debug)]
@@ -122,10 +129,10 @@ struct Queue {
     current: Option<Item>,
     /// One for each room.
     waiting: VecDeque<Item>,
-    /// From then on the progress passes this browser, so that a crash would lose its notifications.
-    /// Otherwise one user at the page, or one dead service, would make the next lease holder repeat
+    /// From this time on, the progress passes these notifications and lists them as delayed.
+    /// Otherwise one active user, or one dead service, would make the next lease holder repeat
     /// the notifications of all others.
-    passed_from: Option<Instant>,
+    delayed_from_ms: Option<u64>,
 }
 
 impl Queue {
@@ -152,7 +159,7 @@ impl Outbox {
         let queue = self.browsers.entry(browser.clone()).or_default();
         if queue.current.is_none() && item.fresh_until.is_some() {
             // The user has left the page, so nothing is deferred any more.
-            queue.passed_from = None;
+            queue.delayed_from_ms = None;
         }
         if let Some(same) = queue.position(&item) {
             queue.waiting[same].merge(item);
@@ -183,15 +190,15 @@ impl Outbox {
     /// The current notification is sent, given up or not due any more.
     pub(super) fn finish(&mut self, browser: &BrowserId) {
         if let Some(queue) = self.browsers.get_mut(browser) {
-            (queue.current, queue.passed_from) = (None, None);
+            (queue.current, queue.delayed_from_ms) = (None, None);
         }
     }
 
     /// The current notification has failed, and will be sent again.
     pub(super) fn retry(&mut self, browser: &BrowserId) {
         if let Some(queue) = self.browsers.get_mut(browser) {
-            let from = Instant::now() + PUSH_HOLDS_PROGRESS_FOR;
-            queue.passed_from.get_or_insert(from);
+            let from = now_ms() + PUSH_HOLDS_PROGRESS_FOR.as_millis() as u64;
+            queue.delayed_from_ms.get_or_insert(from);
         }
     }
 
@@ -208,18 +215,34 @@ impl Outbox {
             }
             // At the back, so that the next check finds out whether another room was read.
             queue.waiting.push_back(item);
-            queue.passed_from = Some(Instant::now());
+            queue.delayed_from_ms = Some(0);
         }
     }
 
-    /// The event up to which another gateway need not send any notification.
-    pub(super) fn done(&self) -> u64 {
-        let now = Instant::now();
-        let queues = self.browsers.values();
-        let holding = queues.filter(|queue| queue.passed_from.is_none_or(|from| now < from));
-        let items = holding.flat_map(|queue| queue.current.iter().chain(&queue.waiting));
-        let before = items.map(|item| item.first_event.saturating_sub(1));
-        before.min().unwrap_or(self.cursor)
+    /// The event up to which another gateway need not send any notification, and the exceptions.
+    pub(super) fn progress(&self) -> (u64, Vec<DelayedPush>) {
+        let (now, mut done, mut delayed) = (now_ms(), self.cursor, Vec::new());
+        for queue in self.browsers.values() {
+            for item in queue.current.iter().chain(&queue.waiting) {
+                if queue.delayed_from_ms.is_some_and(|from| from <= now) {
+                    let (user, browser) = (item.user.0, short_id(&item.to));
+                    delayed.extend(item.events.iter().map(|&event| DelayedPush {
+                        event,
+                        user,
+                        browser,
+                    }));
+                } else {
+                    done = done.min(item.first_event.saturating_sub(1));
+                }
+            }
+        }
+        if delayed.len() > PUSH_DELAYED_MAX {
+            let (_, surplus, _) =
+                delayed.select_nth_unstable_by_key(PUSH_DELAYED_MAX, |push| push.event);
+            done = done.min(surplus.event.saturating_sub(1));
+        }
+        delayed.retain(|push| push.event <= done);
+        (done, delayed)
     }
 }
 
@@ -240,19 +263,39 @@ mod tests {
         Item::new(&notification, &to, false)
     }
 
+    fn progress(outbox: &Outbox) -> (u64, usize) {
+        let (done, delayed) = outbox.progress();
+        (done, delayed.len())
+    }
+
+    #[test]
+    fn stops_the_progress_before_a_delayed_notification_that_the_report_cannot_list() {
+        let mut outbox = Outbox::default();
+        for browser in 1..=u8::MAX {
+            assert!(outbox.add(item(browser, 1, browser.into())));
+            assert!(outbox.begin(&vec![browser]).is_some());
+            outbox.defer(&vec![browser]);
+        }
+        outbox.cursor = 1000;
+        assert_eq!(
+            progress(&outbox),
+            (PUSH_DELAYED_MAX as u64, PUSH_DELAYED_MAX)
+        );
+    }
+
     #[test]
     fn holds_the_progress_back_for_a_retry_but_not_for_a_user_at_the_page() {
         let mut outbox = Outbox::default();
         assert!(outbox.add(item(1, 1, 10)) && outbox.add(item(2, 1, 20)));
         outbox.cursor = 30;
-        assert_eq!(outbox.done(), 9);
+        assert_eq!(progress(&outbox), (9, 0));
         let (at_page, failing) = (vec![1], vec![2]);
         assert!(outbox.begin(&at_page).is_some() && outbox.begin(&failing).is_some());
         outbox.defer(&at_page);
         outbox.retry(&failing);
-        assert_eq!(outbox.done(), 19);
+        assert_eq!(progress(&outbox), (19, 1));
         outbox.finish(&failing);
-        assert_eq!(outbox.done(), 30);
+        assert_eq!(progress(&outbox), (30, 1));
         assert!(outbox.begin(&at_page).is_some() && outbox.begin(&failing).is_none());
     }
 

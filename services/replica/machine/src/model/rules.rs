@@ -103,6 +103,8 @@ impl Rule {
     pub(crate) const NOTES_TO_SELF: Self = Self(13);
     /// `@here` also selects the online members when more than 1,000 users are online, or 500 in the room.
     pub(crate) const HERE_IN_LARGE_TEAMS: Self = Self(13);
+    /// Delayed push notifications are stored for the next lease holder.
+    pub(crate) const DELAYED_PUSHES: Self = Self(13);
 }
 
 /// All rules up to a batch version.

@@ -12,6 +12,7 @@ use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::shared::job_lease;
@@ -33,7 +34,17 @@ impl Context<'_> {
         // Replicas of a release skip a kind that they do not know, so a new kind needs a rule.
         for progress in command.progress.into_iter().filter_map(|one| one.kind) {
             match progress {
-                Kind::PushedThrough(event) => self.advance_push(event)?,
+                Kind::PushedThrough(event) => {
+                    self.advance_push(event)?;
+                    // A new holder may not have read the later ones yet.
+                    jobs.delayed_pushes.retain(|push| push.event > event);
+                }
+                Kind::DelayedPush(push) => {
+                    let has_room = jobs.delayed_pushes.len() < limits::JOB_PROGRESS_MAX;
+                    if has_room && self.rules.has(Rule::DELAYED_PUSHES) {
+                        jobs.delayed_pushes.push(push);
+                    }
+                }
                 Kind::Webhook(progress) => self.advance_webhook(progress)?,
                 Kind::Mail(progress) => self.advance_mail(progress)?,
             }

@@ -39,6 +39,7 @@ use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating
 use crate::model::room_kind;
 use crate::permissions::programs::is_program;
 use crate::search::keywords::Terms;
+use crate::shared::job_lease;
 use crate::shared::reader::{Reader, View, latest_time};
 use crate::storage::event_kind::user_event_kind;
 use crate::storage::sql::Sql as _;
@@ -64,6 +65,7 @@ impl Reader {
                 return Ok(None);
             };
             page.through = if after == 0 { page.done } else { after };
+            page.delayed = job_lease::read(connection)?.delayed_pushes;
             let limit = limits::NOTIFICATION_EVENTS_MAX as i64;
             let messages = messages_after(connection, page.through, limit)?;
             for message in messages {
@@ -147,8 +149,7 @@ fn sender(connection: &Connection) -> rusqlite::Result<Option<ListNotificationsR
                 done: from_sql(row.get(2)?),
                 claimed: from_sql(row.get(3)?),
                 claimed_ms: from_sql(row.get(4)?),
-                through: 0,
-                notifications: Vec::new(),
+                ..Default::default()
             })
         },
     )

@@ -223,6 +223,24 @@ fn refuses_the_claims_of_a_release_while_a_lease_runs() {
 }
 
 #[test]
+fn keeps_a_delayed_push_until_a_report_covers_its_event() {
+    let mut f = team();
+    start_push(&mut f);
+    let push = |event| DelayedPush {
+        event,
+        user: BEN,
+        browser: 7,
+    };
+    let delayed = |f: &Fixture| reader(f).notifications(0).unwrap().value.unwrap().delayed;
+    report(&mut f, Kind::DelayedPush(push(10)));
+    report(&mut f, Kind::DelayedPush(push(20)));
+    report(&mut f, Kind::PushedThrough(19));
+    assert_eq!(delayed(&f), [push(20)]);
+    report(&mut f, Kind::PushedThrough(20));
+    assert_eq!(delayed(&f), []);
+}
+
+#[test]
 fn moves_progress_neither_back_nor_beyond_what_exists() {
     let mut f = team();
     start_push(&mut f);
