@@ -172,6 +172,11 @@ disaster: ## Destroy a test cluster under load and faults, and check its restore
 	@ROUNDS='$(ROUNDS)' SEED='$(SEED)' MINUTES='$(MINUTES)' FAULTS='$(FAULTS)' CLIENTS='$(CLIENTS)' OUT='$(OUT)' \
 		tests/disaster.sh
 
+.PHONY: soak
+soak: ## Run a large team and its features under faults, and look for leaks: MINUTES=120 PEOPLE=10000 SEED=7 PROGRAM=FILE
+	@MINUTES='$(MINUTES)' PEOPLE='$(PEOPLE)' SEED='$(SEED)' PROGRAM='$(PROGRAM)' FAULTS='$(FAULTS)' OUT='$(OUT)' \
+		tests/soak.sh
+
 .PHONY: bench
 bench: ## Benchmark against ejabberd, etcd and others: SERIES=goals|team, QUICK=1, PROGRAM=FILE, PUBLISH=1
 	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' MESSAGES='$(MESSAGES)' \

@@ -95,6 +95,7 @@ tier_cluster() {
         FAULTS=kill-leader,pause,partition-one,partition-halves,loss,restart,replace,power-one,power-all,gateway \
         tests/chaos.sh
     suite "chaos: restore after losing every server" env ROUNDS=2 CLIENTS=20 tests/disaster.sh
+    suite "soak: the level-off rule" node --test tests/soak/levels.test.mjs
     suite "HTTP API: answers as described" tests/api.sh
     api_suites bots archive
 }
