@@ -178,10 +178,10 @@ soak: ## Run a large team and its features under faults, and look for leaks: MIN
 		tests/soak.sh
 
 .PHONY: bench
-bench: ## Benchmark against ejabberd, etcd and others: SERIES=goals|team, QUICK=1, PROGRAM=FILE, PUBLISH=1
+bench: ## Benchmark against ejabberd, etcd and NATS: SERIES=goals|team, QUICK=1, PROGRAM=FILE, PUBLISH=1
 	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' MESSAGES='$(MESSAGES)' \
 		BASELINE='$(BASELINE)' PEOPLE='$(PEOPLE)' CONNECTED='$(CONNECTED)' STEPS='$(STEPS)' PATIENCE='$(PATIENCE)' CACHE='$(CACHE)' \
-		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' KEEP='$(KEEP)' PUBLISH='$(PUBLISH)' tests/bench.sh
+		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' PUBLISH='$(PUBLISH)' tests/bench.sh
 
 .PHONY: verify
 verify: ## Run all static checks: formatting, lints, docs, dependencies, types

@@ -5,7 +5,7 @@
 #   setup.sh [TIER…]     test, lint, api, browser, sso, cluster, install, kubernetes, verify, dist, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
-# conda-forge into target/tools, if micromamba is installed. Synapse comes from PyPI into target/synapse-venv.
+# conda-forge into target/tools, if micromamba is installed.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -14,12 +14,10 @@ cd "$(dirname "$0")/.."
 # Debian asks this program whether a package may start its server.
 POLICY=/usr/sbin/policy-rc.d
 # Packages that enable a server on a port of the machine.
-SERVERS="nginx haproxy caddy apache2 prometheus prometheus-alertmanager nats-server mosquitto rabbitmq-server etcd-server"
-SERVERS="$SERVERS erlang-base ejabberd postgresql prosody slapd samba winbind lemonldap-ng-fastcgi-server"
-# The versions that the benchmark's settings are known to fit.
-SYNAPSE="matrix-synapse==1.163.2 psycopg2-binary==2.9.13"
+SERVERS="nginx haproxy caddy apache2 prometheus prometheus-alertmanager nats-server etcd-server"
+SERVERS="$SERVERS erlang-base ejabberd postgresql slapd samba winbind lemonldap-ng-fastcgi-server"
 
-debian='' conda='' wants_synapse=''
+debian='' conda=''
 
 # from_debian PROGRAM PACKAGE…: notes the packages if the program is missing.
 from_debian() {
@@ -37,11 +35,15 @@ from_conda() {
 
 python_with_venv() { python3 -c 'import ensurepip' 2>/dev/null || debian="$debian python3 python3-venv"; }
 
+chromium_with_fonts() {
+    # The headless shell needs a third less CPU, but has no notifications.
+    has_chromium || debian="$debian chromium chromium-headless-shell fonts-liberation"
+}
+
 needs_test() {
     from_conda cargo-nextest cargo-nextest
     from_debian curl curl
-    # The headless shell needs a third less CPU, but has no notifications.
-    has_chromium || debian="$debian chromium chromium-headless-shell fonts-liberation"
+    chromium_with_fonts
     sign_in_tools
 }
 
@@ -136,22 +138,18 @@ is_installed() { dpkg-query --show --showformat '${Status}' "$1" 2>/dev/null | g
 needs_dist() { llvm_profdata >/dev/null || conda="$conda llvm-tools=$(llvm_version)"; }
 
 needs_bench() {
-    needs_dist
+    [ -n "${PROGRAM:-}" ] || needs_dist
+    chromium_with_fonts
     archive_tools
     protoc_with_imports
     from_debian etcd etcd-server
     from_debian nats-server nats-server
-    from_debian mosquitto mosquitto
-    # RabbitMQ and ejabberd would bring it along, with its port mapper enabled.
+    # ejabberd would bring it along, with its port mapper enabled.
     from_debian epmd erlang-base
-    from_debian rabbitmqctl rabbitmq-server
     from_debian ejabberdctl ejabberd
     is_installed erlang-p1-pgsql || debian="$debian erlang-p1-pgsql"
     from_debian pg_ctlcluster postgresql
-    from_debian prosody prosody
     from_debian perf linux-perf
-    /usr/bin/python3 -c 'import ensurepip' 2>/dev/null || debian="$debian python3 python3-venv"
-    wants_synapse=yes
 }
 
 needs_verify() {
@@ -201,14 +199,6 @@ install_from_conda() {
     micromamba "$action" --quiet --yes --prefix "$PWD/target/tools" --channel conda-forge "$@"
 }
 
-# Debian's Python is built with profile-guided optimisation; another one could make Synapse look slower.
-# A failure ends only this subshell, because the benchmark can leave Synapse out.
-install_synapse() (
-    PATH=/usr/bin:$PATH
-    # shellcheck disable=SC2086
-    WHERE_POSSIBLE=1 python_venv target/synapse-venv $SYNAPSE
-)
-
 [ $# -gt 0 ] || set -- all
 for tier in "$@"; do
     have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, api, browser, sso, cluster, install, kubernetes, verify, dist, bench or all"
@@ -220,7 +210,6 @@ done
     [ -z "$debian" ] || install_from_debian $debian
     [ -z "$conda" ] || ! have micromamba || install_from_conda $conda
 }
-[ -z "$wants_synapse" ] || install_synapse
 if [ -n "$conda" ] && ! have micromamba; then
     print "Not installed, because micromamba is missing (https://mamba.readthedocs.io):$conda"
 fi

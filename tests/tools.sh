@@ -9,7 +9,7 @@ PATH=$PATH:$PWD/target/tools/bin:/usr/sbin
 build_tests() { cargo test --locked --no-run "$@"; }
 
 # The load generator is a workspace of its own (tests/load/Cargo.toml). It shares the target
-# directory, because it starts the programs that it measures from there.
+# directory, to reuse compiled dependencies.
 # shellcheck disable=SC2034
 LOAD="--manifest-path tests/load/Cargo.toml --target-dir target --locked"
 

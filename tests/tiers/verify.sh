@@ -61,6 +61,7 @@ tier_verify() {
     has_failed || export KEEP_GOING=1
     tier_lint
     suite "benchmark: lints" benchmark_lints
+    suite "benchmark: tables and publishing" node --test tests/bench/report.test.mjs
     suite "rust: documentation" documentation
     suite "rust: licences and sources" dependencies
     suite "rust: advisories" advisories

@@ -1,7 +1,6 @@
 #!/bin/sh
 # `make dist`: builds target/dist/chatterbox with profile-guided optimisation. A first build counts how
 # often each branch is taken under the load of train.mjs, and the second one is arranged by these counts.
-# docs/benchmarks.md says what that gains.
 #
 #   PORT=1450     the first of the ports that the cluster under load takes
 set -eu

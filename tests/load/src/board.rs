@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
-use anyhow::{Result, ensure};
-use tokio::sync::{Notify, Semaphore};
+use anyhow::Result;
+use tokio::sync::Notify;
 
 use crate::record::{Latencies, latencies};
 
@@ -28,36 +28,17 @@ pub struct Board {
     began: Instant,
     slots: Vec<Slot>,
     next: AtomicU64,
-    deliveries: AtomicU64,
-    complete: AtomicU64,
-    /// Gets a permit back for each message that all receivers have.
-    window: Semaphore,
     last: Mutex<Latencies>,
 }
 
 impl Board {
-    /// Allows `window` messages in flight.
-    pub fn new(window: usize) -> Result<Self> {
-        ensure!(
-            window <= SLOTS / 2,
-            "window is {window}, at most {}",
-            SLOTS / 2
-        );
+    pub fn new() -> Result<Self> {
         Ok(Self {
             began: Instant::now(),
             slots: (0..SLOTS).map(|_| Slot::default()).collect(),
             next: AtomicU64::new(0),
-            deliveries: AtomicU64::new(0),
-            complete: AtomicU64::new(0),
-            window: Semaphore::new(window),
             last: Mutex::new(latencies()?),
         })
-    }
-
-    /// Like [`Board::send`], but waits until the window has space.
-    pub async fn send_windowed(&self, receivers: u32) -> Result<u64> {
-        self.window.acquire().await?.forget();
-        Ok(self.send(receivers))
     }
 
     /// Registers a message for this number of receivers and returns its number.
@@ -77,7 +58,6 @@ impl Board {
     }
 
     fn deliver(&self, number: u64) {
-        self.deliveries.fetch_add(1, Ordering::Relaxed);
         let slot = self.slot(number);
         // A server may replay a complete message to a client that connects later.
         let one_less = |left: u32| left.checked_sub(1);
@@ -90,8 +70,6 @@ impl Board {
             let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
             last.saturating_record(took.max(1));
             drop(last);
-            self.complete.fetch_add(1, Ordering::Relaxed);
-            self.window.add_permits(1);
             slot.arrived.notify_one();
         }
     }
@@ -105,18 +83,8 @@ impl Board {
         }
     }
 
-    /// Messages that at least one receiver is missing.
-    pub fn under_way(&self) -> u64 {
-        let complete = self.complete.load(Ordering::Relaxed);
-        self.next.load(Ordering::Relaxed).saturating_sub(complete)
-    }
-
     pub fn sent(&self) -> u64 {
         self.next.load(Ordering::Relaxed)
-    }
-
-    pub fn deliveries(&self) -> u64 {
-        self.deliveries.load(Ordering::Relaxed)
     }
 
     /// Takes the latencies until the last receiver, and resets them.
@@ -178,32 +146,12 @@ mod tests {
     #[test]
     fn a_message_arrives_with_its_last_receiver_and_stays_so() {
         use futures_util::FutureExt as _;
-        let board = Board::new(0).unwrap();
+        let board = Board::new().unwrap();
         let n = board.send(2);
         for has_arrived in [false, true, true] {
             board.receive(body(n, 32).as_bytes());
             assert_eq!(board.arrival(n).now_or_never().is_some(), has_arrived);
         }
         assert_eq!(board.take_last().len(), 1);
-    }
-
-    /// The last receiver counts, not the first, and only then the window has space again.
-    #[tokio::test]
-    async fn completes_a_message_with_its_last_receiver() {
-        let board = Board::new(1).unwrap();
-        let n = board.send_windowed(2).await.unwrap();
-        board.receive(body(n, 32).as_bytes());
-        assert_eq!(board.take_last().len(), 0);
-        assert_eq!(
-            (board.window.available_permits(), board.under_way()),
-            (0, 1)
-        );
-        board.receive(body(n, 32).as_bytes());
-        assert_eq!(board.take_last().len(), 1);
-        assert_eq!(
-            (board.window.available_permits(), board.under_way()),
-            (1, 0)
-        );
-        assert_eq!((board.deliveries(), board.take_last().len()), (2, 0));
     }
 }

@@ -1,31 +1,23 @@
-//! Compares Chatterbox with other chat servers (ejabberd, Prosody, Synapse), and with etcd, RabbitMQ,
-//! NATS and mosquitto: in one run, with one generator, and with all data on one disk.
+//! Compares Chatterbox with ejabberd, etcd and NATS: in one run, with one generator, and with all data
+//! on one disk.
 //!
-//! In: the series to run, and their size. Out: all measurements as JSON, and tables with ratios.
-//! docs/benchmarks.md contains the last published run, and docs/benchmark-method.md the method.
+//! It writes the measurements of one series as JSON, and tests/bench turns them into tables.
+//! docs/benchmark-method.md describes the method.
 //!
-//! Must hold: a message counts when the system has acknowledged it at its safest documented
-//! setting; latencies of the open loop begin when a message was due; the CPU time of the generator
-//! never counts for a server; missing or failing systems are reported.
+//! A message counts when the system has acknowledged it at its safest documented setting. The CPU time
+//! of the generator never counts for a server. Missing or failing systems are reported.
 
 // The compared systems and their clients.
-pub mod bare;
 pub mod client;
-pub mod subscriber;
 pub mod system;
 
 // The measurements.
 pub mod board;
-pub mod parts;
 pub mod proc;
 pub mod series;
 pub mod syncs;
 
-// The run and its report.
+// The run and its results.
 pub mod limits;
-pub mod machine;
-pub mod plan;
-pub mod publish;
 pub mod record;
-pub mod report;
 pub mod run;

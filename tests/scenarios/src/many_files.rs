@@ -77,27 +77,25 @@ async fn upload(request: reqwest::RequestBuilder) -> Result<String> {
 }
 
 /// Freezes r1, as if its machine had died, and lets membership replace it by a new replica. Fails unless
-/// that has all `count` files when it votes. Returns the time from its start to its vote.
+/// that has all `count` files when it votes.
 pub async fn replace_frozen_voter(
     cluster: &mut Cluster,
     count: usize,
     within: Duration,
-) -> Result<Duration> {
+) -> Result<()> {
     cluster.set_membership(&QUICK_REPLACEMENT)?;
     cluster.replicas[0].process.pause()?;
     cluster
         .until_planned(TIMEOUT, "there is no standby")
         .await?;
-    let started = Instant::now();
     let standby = cluster.add_standby()?;
     cluster
         .until(standby, within, |status| status.voter)
         .await?;
-    let took = started.elapsed();
     let mut chunks = 0;
     for file in std::fs::read_dir(cluster.replicas[standby].data.join("files"))? {
         chunks += std::fs::read_dir(file?.path())?.count();
     }
     ensure!(chunks == count, "it votes with {chunks} of {count} files");
-    Ok(took)
+    Ok(())
 }

@@ -164,8 +164,7 @@ fn secret() -> String {
 
 /// The read buffer is cleared before each read. At its default of 128 KiB, that is a third of the load
 /// generator's work.
-#[must_use]
-pub fn socket_config() -> WebSocketConfig {
+fn socket_config() -> WebSocketConfig {
     WebSocketConfig::default().read_buffer_size(16 * 1024)
 }
 

@@ -4,62 +4,43 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use scenarios::client::GENERAL;
-use tokio::sync::watch;
-use tokio::time::{Instant, sleep_until};
+use serde_json::Value;
+use tokio::time::{Instant, sleep, sleep_until};
 use wire::Account;
 
-use super::matrix::{self, Matrix};
 use super::web::Connection;
 use super::xmpp::{self, Xmpp};
 use crate::board::Board;
-use crate::limits::{CHAT_TIMEOUT, READ_INTERVAL};
+use crate::limits::{CHAT_TIMEOUT, POLL_INTERVAL, READ_INTERVAL, START_TIMEOUT};
+use crate::system::System;
 
 /// The name of a room for all users. In Chatterbox it exists, and every account is in it.
 pub const EVERYONE: &str = "general";
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Protocol {
-    Chatterbox,
-    Xmpp,
-    Matrix,
-}
-
-impl Protocol {
-    /// Whether the server keeps a private read marker. The markers of XMPP are messages to the room.
-    #[must_use]
-    pub fn has_read_markers(self) -> bool {
-        self != Self::Xmpp
-    }
-}
 
 /// What a user needs to connect.
 #[derive(Debug)]
 pub enum Login {
     Chatterbox { base: String, account: Account },
     Xmpp { port: u16, name: String },
-    Matrix { base: String, token: String },
 }
 
 impl Login {
     /// Creates an account at the server on this port of loopback.
-    pub async fn sign_up(protocol: Protocol, port: u16, name: String) -> Result<Self> {
+    pub async fn sign_up(system: System, port: u16, name: String) -> Result<Self> {
         let base = format!("http://127.0.0.1:{port}");
-        Ok(match protocol {
-            Protocol::Chatterbox => {
+        Ok(match system {
+            System::Chatterbox => {
                 let bases = std::slice::from_ref(&base);
                 let account = Account::sign_up(bases, &name, CHAT_TIMEOUT).await?;
                 Self::Chatterbox { base, account }
             }
-            Protocol::Xmpp => {
+            System::Ejabberd => {
                 xmpp::register(port, &name).await?;
                 Self::Xmpp { port, name }
             }
-            Protocol::Matrix => {
-                let token = matrix::register(&base, &name).await?;
-                Self::Matrix { base, token }
-            }
+            System::Etcd | System::Nats => bail!("{} is not a chat server", system.name()),
         })
     }
 
@@ -71,17 +52,25 @@ impl Login {
                 Member::Chatterbox(Connection::open(base, account, GENERAL, Some(board)).await?)
             }
             Self::Xmpp { port, name } => Member::Xmpp(Xmpp::connect(*port, name, board).await?),
-            Self::Matrix { base, token } => Member::Matrix(Matrix::new(base, token, board)?),
         })
     }
 
     /// Has the server do the work that waits for a reader: Chatterbox may put off its search index
     /// until a search.
     pub async fn demand_index(&self) -> Result<()> {
-        if let Self::Chatterbox { base, account } = self {
-            crate::series::probes::index_lag(base, account).await?;
+        let Self::Chatterbox { base, account } = self else {
+            return Ok(());
+        };
+        let (http, began) = (reqwest::Client::new(), Instant::now());
+        let url = format!("{base}/api/v1/search?q=0");
+        loop {
+            let answer: Value = serde_json::from_slice(&account.get(&http, &url).await?)?;
+            if answer["lags"] == false {
+                return Ok(());
+            }
+            ensure!(began.elapsed() < START_TIMEOUT, "the search index lags");
+            sleep(POLL_INTERVAL).await;
         }
-        Ok(())
     }
 }
 
@@ -90,7 +79,6 @@ impl Login {
 pub enum Member {
     Chatterbox(Connection),
     Xmpp(Xmpp),
-    Matrix(Matrix),
 }
 
 impl Member {
@@ -106,7 +94,6 @@ impl Member {
                 Ok(page.room.to_string())
             }
             Self::Xmpp(client) => client.create(name).await,
-            Self::Matrix(client) => client.create(name).await,
         }
     }
 
@@ -121,17 +108,14 @@ impl Member {
                 Ok(())
             }
             Self::Xmpp(client) => client.join(room).await,
-            Self::Matrix(client) => client.join(room).await,
         }
     }
 
-    /// Begins to receive messages. It is called when the room is complete, because a client of Matrix
-    /// would make a request for each user who joins.
-    pub async fn listen(&mut self) -> Result<()> {
+    /// Begins to receive messages, after the user has joined the room.
+    pub fn listen(&mut self) -> Result<()> {
         match self {
             Self::Chatterbox(_) => Ok(()),
             Self::Xmpp(client) => client.listen(),
-            Self::Matrix(client) => client.listen().await,
         }
     }
 
@@ -140,55 +124,33 @@ impl Member {
         match self {
             Self::Chatterbox(page) => page.send(text).await,
             Self::Xmpp(client) => client.send(text).await,
-            Self::Matrix(client) => client.send(text).await,
         }
     }
 
-    /// Marks each further message as read, and counts the markers that the server has confirmed.
+    /// Marks each further message as read, and counts the markers that the server has confirmed. Like the
+    /// web app, it sends a marker at once, but at most one per interval.
     pub async fn keep_marking(&self, confirmed: &AtomicU64) -> Result<Infallible> {
-        match self {
-            Self::Chatterbox(page) => {
-                mark_each(
-                    page.latest(),
-                    async |frame| page.mark_read(&frame).await,
-                    confirmed,
-                )
-                .await
-            }
-            Self::Matrix(client) => {
-                mark_each(
-                    client.latest(),
-                    async |id| client.mark_read(&id).await,
-                    confirmed,
-                )
-                .await
-            }
-            Self::Xmpp(_) => bail!("XMPP has no private read markers"),
+        let socket = self.web_socket()?;
+        let mut latest = socket.latest();
+        loop {
+            latest.changed().await?;
+            let next = Instant::now() + READ_INTERVAL;
+            let frame = latest.borrow_and_update().clone();
+            socket.mark_read(&frame).await?;
+            confirmed.fetch_add(1, Ordering::Relaxed);
+            sleep_until(next).await;
         }
     }
 
-    /// The frames, reads or responses that the server has sent so far, without heartbeats.
+    /// The frames that the server has sent so far, without heartbeats.
     pub fn received(&self) -> Result<u64> {
-        match self {
-            Self::Chatterbox(page) => page.received(),
-            Self::Xmpp(client) => client.received(),
-            Self::Matrix(client) => client.received(),
-        }
+        self.web_socket()?.received()
     }
-}
 
-/// Sends markers by the rules of the page: at once, but one at a time and one per interval.
-async fn mark_each<T: Clone>(
-    mut latest: watch::Receiver<T>,
-    mark: impl AsyncFn(T) -> Result<()>,
-    confirmed: &AtomicU64,
-) -> Result<Infallible> {
-    loop {
-        latest.changed().await?;
-        let next = Instant::now() + READ_INTERVAL;
-        let message = latest.borrow_and_update().clone();
-        mark(message).await?;
-        confirmed.fetch_add(1, Ordering::Relaxed);
-        sleep_until(next).await;
+    fn web_socket(&self) -> Result<&Connection> {
+        match self {
+            Self::Chatterbox(socket) => Ok(socket),
+            Self::Xmpp(_) => bail!("this workload needs Chatterbox"),
+        }
     }
 }

@@ -16,7 +16,7 @@ use crate::board::Board;
 use crate::limits::{COMMIT_TIMEOUT, PING_EVERY, RETRY, SOCKET_QUEUE_MAX};
 
 /// Where the page connects while its cluster panel is closed.
-pub const PAGE_SOCKET: &str = "/ws?cluster=changes&markers=wait";
+const PAGE_SOCKET: &str = "/ws?cluster=changes&markers=wait";
 
 /// An open socket, served by a task of its own.
 #[derive(Debug)]
@@ -64,7 +64,9 @@ impl Connection {
         board: Option<Arc<Board>>,
     ) -> Result<Self> {
         let mut socket = Socket::open_at(base, PAGE_SOCKET, account).await?;
-        let start = r#"{"t":"start","useq":0,"min_slot":0,"rooms":{},"changes":true}"#;
+        let start = format!(
+            r#"{{"t":"start","useq":0,"min_slot":0,"rooms":{{}},"changes":true,"lazy":true,"focus":{room}}}"#
+        );
         socket.write(Message::text(start)).await?;
         // Waits for `live` instead of `ready`: messages sent before it may be replayed or left out
         // as a gap.
@@ -199,27 +201,6 @@ fn handle(text: Utf8Bytes, inbox: &Inbox, board: Option<&Board>) -> Result<()> {
         }
     }
     Ok(())
-}
-
-/// Users in rooms of equal size.
-#[derive(Debug)]
-pub struct Web {
-    pub connections: Vec<Connection>,
-    /// Tracks the deliveries.
-    pub board: Arc<Board>,
-    /// Users per room.
-    pub per_room: u32,
-}
-
-impl Web {
-    /// Sends one message, and waits until it is acknowledged.
-    pub async fn commit(&self, lane: usize, bytes: usize) -> Result<()> {
-        let number = self.board.send(self.per_room);
-        let body = crate::board::body(number, bytes);
-        self.connections[lane % self.connections.len()]
-            .send(&body)
-            .await
-    }
 }
 
 #[cfg(test)]

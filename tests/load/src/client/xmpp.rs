@@ -4,7 +4,6 @@
 //! per delivery as it does for Chatterbox.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use anyhow::{Context as _, Result, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -103,7 +102,6 @@ pub struct Xmpp {
     name: String,
     room: String,
     board: Arc<Board>,
-    reads: Arc<AtomicU64>,
     /// Dropping the set ends the task.
     listening: JoinSet<()>,
 }
@@ -126,7 +124,6 @@ impl Xmpp {
             name: name.to_owned(),
             room: String::new(),
             board,
-            reads: Arc::default(),
             listening: JoinSet::new(),
         })
     }
@@ -161,14 +158,10 @@ impl Xmpp {
             .reader
             .take()
             .context("the client listens already")?;
-        let (board, reads) = (Arc::clone(&self.board), Arc::clone(&self.reads));
+        let board = Arc::clone(&self.board);
         self.listening.spawn(async move {
             let mut bytes = Vec::with_capacity(READ_BYTES);
             while let Ok(1..) = reader.read_buf(&mut bytes).await {
-                // Servers send white space as a heartbeat.
-                if bytes.last().is_some_and(|last| !last.is_ascii_whitespace()) {
-                    reads.fetch_add(1, Ordering::Relaxed);
-                }
                 take_bodies(&mut bytes, |body| board.receive(body));
             }
         });
@@ -181,15 +174,6 @@ impl Xmpp {
         let message =
             format!("<message type='groupchat' to='{room}'><body>{text}</body></message>");
         Ok(self.stream.writer.write_all(message.as_bytes()).await?)
-    }
-
-    pub(super) fn received(&self) -> Result<u64> {
-        // The task holds the other reference until the connection ends.
-        ensure!(
-            Arc::strong_count(&self.reads) > 1,
-            "the connection is closed"
-        );
-        Ok(self.reads.load(Ordering::Relaxed))
     }
 }
 

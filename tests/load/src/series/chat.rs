@@ -5,6 +5,7 @@ pub mod slow;
 mod team;
 mod text;
 
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::Result;
@@ -14,15 +15,13 @@ use tokio::time::{Instant, sleep};
 use crate::client::{EVERYONE, Member};
 use crate::limits::IDLE_MESSAGES;
 use crate::proc::{WakeUps, memory_kib, own};
-use crate::record::{Cell, Record};
-use crate::system::{Programs, System};
+use crate::record::Record;
+use crate::system::System;
 use team::Team;
 
 const ROOM_SIZE: usize = 10;
 const SENDERS: usize = 50;
 const READERS: usize = 500;
-/// Synapse needs minutes to fill a room of 500, and seconds for each message in it.
-const SYNAPSE_READERS: usize = 100;
 /// Between the last client's leaving and the measurement of an idle server.
 const REST: Duration = Duration::from_secs(3);
 const IDLE: Duration = Duration::from_secs(10);
@@ -40,26 +39,6 @@ pub enum Load {
     Idle,
     /// A message every 2 s, with and without read markers.
     Slow,
-}
-
-impl Load {
-    /// The name of its series in the results.
-    #[must_use]
-    pub const fn series(self) -> &'static str {
-        match self {
-            Self::Readers => "chat-readers",
-            Self::Alone => "chat-alone",
-            Self::Senders => "chat-senders",
-            Self::Idle => "chat-idle",
-            Self::Slow => "chat-slow",
-        }
-    }
-
-    #[must_use]
-    pub fn cell(self, system: System) -> Cell {
-        let replicas = if system == System::Chatterbox { 3 } else { 1 };
-        Cell::new(self.series(), system.name(), replicas, text::BYTES, 0)
-    }
 }
 
 /// How much the senders of a load send. The time limit is for slow servers.
@@ -86,33 +65,31 @@ const WITHOUT_PAUSE: Amount = Amount {
     pause: Duration::ZERO,
 };
 
-/// Runs the loads other than [`Load::Slow`] on one server, and passes on a record for each.
+/// Runs the loads other than [`Load::Slow`] on one server, and returns a record for each.
 pub async fn measure(
-    programs: &Programs,
+    program: &Path,
     system: System,
     loads: &[Load],
-    round: usize,
-    mut keep: impl FnMut(Record),
-) -> Result<()> {
+    round: u32,
+) -> Result<Vec<Record>> {
     let [readers, alone, senders, idle] =
         [Load::Readers, Load::Alone, Load::Senders, Load::Idle].map(|load| loads.contains(&load));
-    let users = match system {
-        _ if !(readers || alone || senders || idle) => return Ok(()),
-        _ if !(readers || idle) => SENDERS,
-        System::Synapse => SYNAPSE_READERS,
-        _ => READERS,
-    };
-    let team = Team::start(programs, system, users).await?;
-    let record = |load: Load| Record::new(load.cell(system), round);
+    let mut records = Vec::new();
+    if !(readers || alone || senders || idle) {
+        return Ok(records);
+    }
+    let users = if readers || idle { READERS } else { SENDERS };
+    let team = Team::start(program, system, users).await?;
+    let record = |load| Record::new(load, system, round);
     if readers {
         let mut members = team.room(EVERYONE, &team.logins).await?;
-        keep(
+        records.push(
             send(
                 &team,
                 &mut members[..1],
                 users,
                 &TO_READERS,
-                record(Load::Readers),
+                record("readers"),
             )
             .await?,
         );
@@ -123,34 +100,26 @@ pub async fn measure(
             members.extend(team.room(&format!("room{number}"), logins).await?);
         }
         if alone {
-            keep(
-                send(
-                    &team,
-                    &mut members[..1],
-                    ROOM_SIZE,
-                    &ALONE,
-                    record(Load::Alone),
-                )
-                .await?,
-            );
+            records.push(send(&team, &mut members[..1], ROOM_SIZE, &ALONE, record("alone")).await?);
         }
         if senders || idle {
-            keep(
+            records.push(
                 send(
                     &team,
                     &mut members,
                     ROOM_SIZE,
                     &WITHOUT_PAUSE,
-                    record(Load::Senders),
+                    record("senders"),
                 )
                 .await?,
             );
         }
     }
     if idle {
-        keep(rest(&team, record(Load::Idle)).await);
+        records.push(rest(&team, record("idle")).await);
     }
-    team.check_archive().await
+    team.check_archive().await?;
+    Ok(records)
 }
 
 /// Each sender has one message on its way, in a room of this size.
@@ -179,7 +148,7 @@ async fn send(
     team.settle().await?;
     let latencies = team.board.take_last();
     record.set_usage(team.usage().since(servers), generator, latencies.len());
-    record.set_latencies("", &latencies);
+    record.set_latencies(&latencies);
     record.set("messages", latencies.len() as f64);
     record.set("members", room_size as f64);
     record.set("per_s", latencies.len() as f64 / took.as_secs_f64());

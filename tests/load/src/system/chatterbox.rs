@@ -1,23 +1,19 @@
 //! Chatterbox: a message is a message in a room.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::{CreateRoom, JoinRoom, command, outcome};
-use scenarios::client::GENERAL;
 use scenarios::{Cluster, ports};
 use wire::Account;
 
-use super::System;
-use super::peer::{Peer, output_of, version_line};
-use crate::board::Board;
-use crate::client::{Connection, Grpc, Kind, Stream, Web};
-use crate::limits::{SETUP_AT_ONCE, START_TIMEOUT, USERS_PER_ROOM};
-use crate::record::Subject;
+use super::peer::Peer;
+use crate::client::{Connection, Grpc, Kind, Stream};
+use crate::limits::{REPLICAS, SETUP_AT_ONCE, START_TIMEOUT, USERS_PER_ROOM};
 
 /// Each writes into a room of its own.
 const AUTHORS: usize = 16;
@@ -38,21 +34,8 @@ const LIMITS: [&str; 10] = [
 ];
 
 #[derive(Debug)]
-pub struct Chatterbox {
-    pub cluster: Cluster,
-    program: PathBuf,
-}
-
-pub(super) fn subject(program: &Path, system: System) -> Result<Subject> {
-    let durability = match system {
-        System::ChatterboxOne => "default: fsync, and applied, before the acknowledgement",
-        _ => "default: fsync on a quorum, and applied, before the acknowledgement",
-    };
-    Ok(Subject {
-        system: system.name().to_owned(),
-        version: version_line(program, &["--version"], ".")?,
-        durability: durability.to_owned(),
-    })
+pub(super) struct Chatterbox {
+    pub(super) cluster: Cluster,
 }
 
 fn raised_limits() -> [(&'static str, String); LIMITS.len()] {
@@ -61,7 +44,8 @@ fn raised_limits() -> [(&'static str, String); LIMITS.len()] {
 
 /// Starts a cluster as an operator does: with a supervisor, and with TLS between the services. Returns
 /// the supervisor and the port of the gateway.
-pub(super) async fn up(program: &Path, replicas: u16, root: &Path) -> Result<(Peer, u16)> {
+pub(super) async fn up(program: &Path, root: &Path) -> Result<(Peer, u16)> {
+    let replicas = u16::try_from(REPLICAS)?;
     // The gateway and membership come first, and then the replicas.
     let port = ports::block(2 + replicas);
     let mut command = Command::new(program);
@@ -87,58 +71,30 @@ impl Chatterbox {
             std::os::unix::fs::symlink(program, root.join(service))?;
         }
         let mut cluster = Cluster::start_of(Some(root), replicas, &[], &raised_limits()).await?;
-        // The check would read millions of messages between two measurements.
+        // The check would read every message between two measurements.
         cluster.skip_deep_check();
-        let program = program.to_owned();
-        Ok(Self { cluster, program })
-    }
-
-    /// Runs an operator's command for this cluster.
-    pub async fn ctl(&self, args: &[&str]) -> Result<String> {
-        let mut command = Command::new(&self.program);
-        command
-            .args(args)
-            .args(["--membership", &self.cluster.membership_url]);
-        output_of(command).await
+        Ok(Self { cluster })
     }
 
     /// host:port of the current leader.
-    pub async fn leader(&self) -> Result<String> {
+    async fn leader(&self) -> Result<String> {
         let leader = self.cluster.leader(START_TIMEOUT).await?;
         Ok(self.cluster.replicas[leader].address.clone())
     }
 
     /// Process ids of replicas, gateways and membership.
     #[must_use]
-    pub fn pids(&self) -> Vec<u32> {
-        let membership = Vec::from_iter(self.cluster.membership.id());
-        [self.replica_pids(), self.gateway_pids(), membership].concat()
-    }
-
-    #[must_use]
-    pub fn gateway_pids(&self) -> Vec<u32> {
-        let gateways = self.cluster.gateways.iter();
-        gateways
-            .filter_map(scenarios::process::Process::id)
-            .collect()
-    }
-
-    #[must_use]
-    pub fn replica_pids(&self) -> Vec<u32> {
-        let replicas = self.cluster.replicas.iter();
-        replicas
-            .filter_map(|replica| replica.process.id())
-            .collect()
-    }
-
-    /// The URL of the gateway.
-    #[must_use]
-    pub fn gateway(&self) -> &str {
-        &self.cluster.gateway_urls[0]
+    pub(super) fn pids(&self) -> Vec<u32> {
+        let cluster = &self.cluster;
+        let replicas = cluster.replicas.iter().map(|replica| &replica.process);
+        let all = replicas
+            .chain(&cluster.gateways)
+            .chain([&cluster.membership]);
+        all.filter_map(scenarios::process::Process::id).collect()
     }
 
     /// Signs up this number of accounts, whose names begin with `prefix`.
-    pub async fn accounts(&self, prefix: &str, count: usize) -> Result<Vec<Account>> {
+    async fn accounts(&self, prefix: &str, count: usize) -> Result<Vec<Account>> {
         let bases = &self.cluster.gateway_urls;
         let made = stream::iter(0..count).map(|number| async move {
             let name = format!("{prefix}{number}");
@@ -148,7 +104,7 @@ impl Chatterbox {
     }
 
     /// Creates a public room with these members.
-    pub async fn room(&self, leader: &Stream, name: &str, members: &[Account]) -> Result<u64> {
+    async fn room(&self, leader: &Stream, name: &str, members: &[Account]) -> Result<u64> {
         let owner = members.first().context("a room has members")?.user;
         let create = CreateRoom {
             name: name.to_owned(),
@@ -190,33 +146,17 @@ impl Chatterbox {
     /// Opens a socket for each of this number of users, four per room.
     pub(super) async fn web(&self, users: usize, prefix: &str) -> Result<Kind> {
         let leader = Stream::open(&self.leader().await?).await?;
-        // Every writer needs readers.
-        let users = users.max(USERS_PER_ROOM);
-        ensure!(
-            users.is_multiple_of(USERS_PER_ROOM),
-            "{users} users cannot be divided into rooms of {USERS_PER_ROOM}"
-        );
         let accounts = self.accounts(prefix, users).await?;
-        let board = Arc::new(Board::new(0)?);
         let mut sockets = Vec::new();
         for (number, four) in accounts.chunks(USERS_PER_ROOM).enumerate() {
             let name = format!("{prefix}-room-{number}");
             let room = self.room(&leader, &name, four).await?;
             for account in four {
-                let board = Some(Arc::clone(&board));
-                sockets.push(Connection::open(self.gateway(), account, room, board).await?);
+                sockets.push(
+                    Connection::open(&self.cluster.gateway_urls[0], account, room, None).await?,
+                );
             }
         }
-        Ok(Kind::Web(Arc::new(Web {
-            connections: sockets,
-            board,
-            per_room: u32::try_from(USERS_PER_ROOM)?,
-        })))
-    }
-
-    /// Signs up an account, and returns it with the first room.
-    pub async fn sign_up(&self, name: &str) -> Result<(Account, u64)> {
-        let account = Account::sign_up(&self.cluster.gateway_urls, name, START_TIMEOUT).await?;
-        Ok((account, GENERAL))
+        Ok(Kind::Web(sockets.into()))
     }
 }

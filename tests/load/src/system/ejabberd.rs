@@ -9,7 +9,6 @@ use serde_json::json;
 use super::peer::{Peer, entries, find, unprivileged};
 use super::postgres::{self, Postgres};
 use crate::client::{XMPP_HOST, XMPP_ROOMS};
-use crate::record::Subject;
 
 const SCHEMA: &str = "/usr/share/ejabberd/sql/pg.sql";
 /// The members of a room; above what any load needs.
@@ -30,21 +29,17 @@ fn application() -> Result<(PathBuf, String)> {
     found.context("ejabberd is not installed (ejabberd, erlang-p1-pgsql)")
 }
 
-pub(super) fn subject() -> Result<Subject> {
+pub(super) fn version() -> Result<String> {
     let (_, version) = application()?;
     postgres::programs().context("ejabberd has no database")?;
-    Ok(Subject {
-        system: "ejabberd".to_owned(),
-        version: format!("ejabberd {version}"),
-        durability: "committed to PostgreSQL, which syncs, before the delivery".to_owned(),
-    })
+    Ok(version)
 }
 
 /// Returns the server and its port for clients.
 pub(super) async fn start(database: &Postgres, root: &Path) -> Result<(Peer, u16)> {
     database.run_script(Path::new(SCHEMA)).await?;
     let (port, home) = (ports::free(), root.join("ejabberd"));
-    let erl = find("erl", &[]).context("Erlang is not installed (erlang-base)")?;
+    let erl = find("erl").context("Erlang is not installed (erlang-base)")?;
     let mut command = unprivileged(&erl, &home)?;
     // JSON is YAML too.
     let settings = json!({

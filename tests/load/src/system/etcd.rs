@@ -7,10 +7,9 @@ use anyhow::{Context, Result, bail};
 use scenarios::ports;
 use tokio::time::{Instant, sleep};
 
-use super::peer::{Peer, find, version_line};
+use super::peer::{self, Peer, find};
 use crate::client::Kind;
 use crate::limits::{POLL_INTERVAL, START_TIMEOUT};
-use crate::record::Subject;
 
 #[derive(Debug)]
 pub(super) struct Etcd {
@@ -18,19 +17,13 @@ pub(super) struct Etcd {
     pub(super) urls: Vec<String>,
 }
 
-pub(super) fn subject() -> Result<Subject> {
-    let program = find("etcd", &[]).context("etcd is not installed (etcd-server)")?;
-    Ok(Subject {
-        system: "etcd".to_owned(),
-        version: version_line(&program, &["--version"], "Version")?,
-        durability: "default: fsync of the write-ahead log on a quorum before the answer"
-            .to_owned(),
-    })
+pub(super) fn version() -> Result<String> {
+    peer::version(&find("etcd").context("etcd is not installed (etcd-server)")?)
 }
 
 impl Etcd {
     pub(super) async fn start(replicas: usize, root: &Path) -> Result<Self> {
-        let program = find("etcd", &[]).context("etcd is not installed")?;
+        let program = find("etcd").context("etcd is not installed")?;
         let members: Vec<(u16, u16)> = (0..replicas)
             .map(|_| (ports::free(), ports::free()))
             .collect();

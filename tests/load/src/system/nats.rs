@@ -1,5 +1,4 @@
-//! NATS: a message is a publish that a JetStream stream acknowledges. For the fan-out over
-//! WebSocket it runs without JetStream.
+//! NATS: a message is a publish that a JetStream stream acknowledges.
 
 use std::path::Path;
 use std::process::Command;
@@ -9,10 +8,9 @@ use async_nats::jetstream::{self, stream};
 use scenarios::ports;
 use tokio::time::{Instant, sleep};
 
-use super::peer::{Peer, find, version_line};
+use super::peer::{self, Peer, find};
 use crate::client::{Kind, SUBJECT};
 use crate::limits::{POLL_INTERVAL, START_TIMEOUT};
-use crate::record::Subject;
 
 const STREAM: &str = "BENCH";
 
@@ -20,72 +18,52 @@ const STREAM: &str = "BENCH";
 pub(super) struct Nats {
     pub(super) nodes: Vec<Peer>,
     /// Server name and URL.
-    pub(super) urls: Vec<(String, String)>,
-    /// The port of the first server for WebSockets.
-    pub(super) web_port: u16,
+    urls: Vec<(String, String)>,
     replicas: usize,
 }
 
 /// Whether this version can sync before the acknowledgement: `sync_interval` requires 2.10.
 fn syncs(version: &str) -> bool {
-    let number = version.rsplit('v').next().unwrap_or_default();
-    let mut parts = number
+    let mut parts = version
         .split('.')
         .filter_map(|part| part.parse::<u32>().ok());
     matches!((parts.next(), parts.next()), (Some(major), Some(minor)) if (major, minor) >= (2, 10))
 }
 
 fn version() -> Result<String> {
-    let program = find("nats-server", &[]).context("nats-server is not installed")?;
-    version_line(&program, &["--version"], "nats-server")
+    let program = find("nats-server").context("nats-server is not installed")?;
+    peer::version(&program)
 }
 
-pub(super) fn subject() -> Result<Subject> {
+pub(super) fn version_and_durability() -> Result<String> {
     let version = version()?;
-    let durability = if syncs(&version) {
-        "JetStream, replicated, `sync_interval: always`: fsync before the acknowledgement"
-    } else {
-        "JetStream, replicated: written on a quorum, **no** fsync before the acknowledgement \
-         (this version cannot; it syncs every two minutes)"
-    };
-    Ok(Subject {
-        system: "NATS".to_owned(),
-        version,
-        durability: durability.to_owned(),
-    })
+    let durability = if syncs(&version) { "with" } else { "without" };
+    Ok(format!("{version}, {durability} disk syncs"))
 }
 
 impl Nats {
     pub(super) async fn start(replicas: usize, root: &Path) -> Result<Self> {
-        let program = find("nats-server", &[]).context("nats-server is not installed")?;
+        let program = find("nats-server").context("nats-server is not installed")?;
         let always = if syncs(&version()?) {
             "sync_interval: always"
         } else {
             ""
         };
-        // A cluster of one server would wait for other servers.
-        let single = replicas == 1;
         let routes: Vec<u16> = (0..replicas).map(|_| ports::free()).collect();
         let known: Vec<String> = routes
             .iter()
             .map(|port| format!("nats://127.0.0.1:{port}"))
             .collect();
         let known = known.join(", ");
-        let web_port = ports::free();
         let (mut nodes, mut urls) = (Vec::new(), Vec::new());
         for (number, route) in routes.iter().enumerate() {
             let (name, port) = (format!("n{number}"), ports::free());
-            let web = if number == 0 { web_port } else { ports::free() };
             let store = root.join(&name).display().to_string();
             let config = format!(
-                "server_name: {name}\nlisten: 127.0.0.1:{port}\nmax_connections: 100000\n\
+                "server_name: {name}\nlisten: 127.0.0.1:{port}\n\
                  jetstream {{ store_dir: \"{store}\"\n {always} }}\n\
-                 websocket {{ listen: \"127.0.0.1:{web}\"\n no_tls: true }}\n"
+                 cluster {{ name: bench\n listen: 127.0.0.1:{route}\n routes: [{known}] }}\n"
             );
-            let cluster = format!(
-                "cluster {{ name: bench\n listen: 127.0.0.1:{route}\n routes: [{known}] }}\n"
-            );
-            let config = if single { config } else { config + &cluster };
             let path = root.join(format!("{name}.conf"));
             std::fs::write(&path, config)?;
             let mut command = Command::new(&program);
@@ -96,7 +74,6 @@ impl Nats {
         Ok(Self {
             nodes,
             urls,
-            web_port,
             replicas,
         })
     }
@@ -145,9 +122,9 @@ mod tests {
 
     #[test]
     fn derives_sync_support_from_the_version() {
-        assert!(!syncs("nats-server: v2.9.10"));
-        assert!(syncs("nats-server: v2.10.0"));
-        assert!(syncs("nats-server: v3.0.1"));
+        assert!(!syncs("2.9.10"));
+        assert!(syncs("2.10.0"));
+        assert!(syncs("3.0.1"));
         assert!(!syncs("something else"));
     }
 }

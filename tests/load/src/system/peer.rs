@@ -139,27 +139,22 @@ pub(super) fn entries(folder: &Path) -> Vec<PathBuf> {
     entries.map(|entry| entry.path()).collect()
 }
 
-/// Searches for a program in `PATH` and in the folders `beside`.
-pub(super) fn find(program: &str, beside: &[&str]) -> Option<PathBuf> {
+/// Searches for a program in `PATH`.
+pub(super) fn find(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let folders = std::env::split_paths(&path).chain(beside.iter().map(PathBuf::from));
-    folders
+    std::env::split_paths(&path)
         .map(|folder| folder.join(program))
         .find(|path| path.is_file())
 }
 
-/// The first line with `word` in the output of a program, which is its version.
-pub(super) fn version_line(program: &Path, args: &[&str], word: &str) -> Result<String> {
+/// The first version number in the output of `--version`.
+pub(super) fn version(program: &Path) -> Result<String> {
     let output = Command::new(program)
-        .args(args)
-        .stdin(Stdio::null())
+        .arg("--version")
         .output()
         .with_context(|| format!("run {}", program.display()))?;
-    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    let line = text.lines().find(|line| line.contains(word));
-    Ok(line
-        .or_else(|| text.lines().next())
-        .unwrap_or_default()
-        .trim()
-        .to_owned())
+    let text = String::from_utf8_lossy(&output.stdout);
+    let number = text.split_whitespace().find(|word| word.contains('.'));
+    let number = number.with_context(|| format!("{} prints no version", program.display()))?;
+    Ok(number.trim_start_matches('v').to_owned())
 }

@@ -29,7 +29,7 @@ pub(super) fn programs() -> Result<PathBuf> {
         .map(|version| version.join("bin/initdb"))
         .filter(|path| path.is_file())
         .max();
-    let initdb = newest.or_else(|| find("initdb", &[]));
+    let initdb = newest.or_else(|| find("initdb"));
     Ok(initdb
         .context("PostgreSQL is not installed (postgresql)")?
         .with_file_name(""))
@@ -48,7 +48,6 @@ impl Postgres {
             "--auth=password",
             "--pwfile=password",
         ]);
-        // Synapse requires this encoding and locale.
         initdb.args(["--encoding=UTF8", "--locale=C", "--no-sync"]);
         output_of(initdb).await?;
         // Otherwise the kernel would write the new files back during a measurement.
@@ -79,11 +78,11 @@ impl Postgres {
         output_of(psql).await.map(drop)
     }
 
-    /// The number of rows in a table, which a condition may follow.
-    pub(super) async fn count(&self, rows: &str) -> Result<u64> {
+    /// The number of rows in a table.
+    pub(super) async fn count(&self, table: &str) -> Result<u64> {
         let mut psql = self.psql();
         psql.arg("--command")
-            .arg(format!("SELECT count(*) FROM {rows}"));
+            .arg(format!("SELECT count(*) FROM {table}"));
         Ok(output_of(psql).await?.trim().parse()?)
     }
 

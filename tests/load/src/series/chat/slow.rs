@@ -7,6 +7,7 @@
 //! machine's speed affects all three alike.
 
 use std::convert::Infallible;
+use std::path::Path;
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
@@ -14,13 +15,13 @@ use anyhow::{Context as _, Result, ensure};
 use futures_util::future::try_join_all;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 
+use super::ROOM_SIZE;
 use super::team::Team;
-use super::{Load, ROOM_SIZE};
 use crate::client::Member;
 use crate::proc::Usage;
 use crate::record::Record;
 use crate::syncs::Syncs;
-use crate::system::{Programs, System};
+use crate::system::System;
 
 /// Between two messages to the same server.
 const PACE: Duration = Duration::from_secs(2);
@@ -43,8 +44,8 @@ struct Office {
 }
 
 impl Office {
-    async fn open(programs: &Programs, system: System) -> Result<Self> {
-        let team = Team::start(programs, system, ROOM_SIZE + 1).await?;
+    async fn open(program: &Path) -> Result<Self> {
+        let team = Team::start(program, System::Chatterbox, ROOM_SIZE + 1).await?;
         let (members, others) = team.logins.split_at(ROOM_SIZE);
         let mut readers = team.room("busy", members).await?;
         let bystander = team.room("quiet", others).await?.pop();
@@ -72,18 +73,10 @@ struct Counts {
     bystander_frames: u64,
 }
 
-pub async fn measure(
-    programs: &Programs,
-    system: System,
-    window: Duration,
-    round: usize,
-) -> Result<Slow> {
-    let open = || Box::pin(Office::open(programs, system));
+pub async fn measure(program: &Path, window: Duration, round: u32) -> Result<Slow> {
+    let open = || Box::pin(Office::open(program));
     let (idle, plain) = tokio::try_join!(open(), open())?;
-    let mut offices = vec![plain];
-    if idle.team.server.protocol.has_read_markers() {
-        offices.push(open().await?);
-    }
+    let mut offices = [plain, open().await?];
     let (mut writing, mut readers) = (Vec::new(), Vec::new());
     for office in &mut offices {
         writing.push(Writing {
@@ -105,7 +98,7 @@ pub async fn measure(
         Err(error) = marking => return Err(error.context("mark a message as read")),
     };
     let mut slow = figures(
-        Record::new(Load::Slow.cell(system), round),
+        Record::new("slow", System::Chatterbox, round),
         messages,
         idle_used,
         counts,
@@ -114,17 +107,12 @@ pub async fn measure(
         .set("window_s", f64::from(messages) * PACE.as_secs_f64());
     slow.record
         .set("idle_cpu_percent", idle_used.percent_of(took));
-    if offices.len() > 1 {
-        let markers = markers.into_inner();
-        ensure!(markers > 0, "the server has confirmed no read marker");
-        slow.record.set(
-            "markers_per_message",
-            markers as f64 / f64::from(WARM_UP + messages),
-        );
-    }
-    for office in &offices {
-        office.team.check_archive().await?;
-    }
+    let markers = markers.into_inner();
+    ensure!(markers > 0, "the server has confirmed no read marker");
+    slow.record.set(
+        "markers_per_message",
+        markers as f64 / f64::from(WARM_UP + messages),
+    );
     Ok(slow)
 }
 
@@ -220,7 +208,7 @@ mod tests {
             syncs,
             bystander_frames,
         });
-        let record = Record::new(Load::Slow.cell(System::Chatterbox), 1);
+        let record = Record::new("slow", System::Chatterbox, 1);
         figures(record, 10, usage(1000), counts.into())
     }
 

@@ -1,5 +1,6 @@
 //! A chat server with its users: what all loads of the chat need.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context as _, Result, ensure};
@@ -11,7 +12,7 @@ use crate::board::Board;
 use crate::client::{Login, Member};
 use crate::limits::{CHAT_TIMEOUT, SETUP_AT_ONCE};
 use crate::proc::{Usage, usage, wait_until_idle};
-use crate::system::{ChatServer, Programs, System};
+use crate::system::{ChatServer, System};
 
 pub(super) struct Team {
     pub(super) server: ChatServer,
@@ -21,15 +22,14 @@ pub(super) struct Team {
 
 impl Team {
     /// Starts a server and signs up this number of users.
-    pub(super) async fn start(programs: &Programs, system: System, users: usize) -> Result<Self> {
-        let server = ChatServer::start(programs, system).await?;
-        let sign_up =
-            |number| Login::sign_up(server.protocol, server.port, format!("user{number}"));
+    pub(super) async fn start(program: &Path, system: System, users: usize) -> Result<Self> {
+        let server = ChatServer::start(program, system).await?;
+        let sign_up = |number| Login::sign_up(system, server.port, format!("user{number}"));
         let logins = stream::iter(0..users).map(sign_up).buffered(SETUP_AT_ONCE);
         Ok(Self {
             logins: logins.try_collect().await.context("sign up")?,
             server,
-            board: Arc::new(Board::new(0)?),
+            board: Arc::new(Board::new()?),
         })
     }
 
@@ -46,11 +46,7 @@ impl Team {
             .try_collect::<()>()
             .await;
         joined.context("join a room")?;
-        let listening = stream::iter(&mut members).map(Member::listen);
-        listening
-            .buffer_unordered(SETUP_AT_ONCE)
-            .try_collect::<()>()
-            .await?;
+        members.iter_mut().try_for_each(Member::listen)?;
         self.deliver(&mut members[0], logins.len()).await?;
         Ok(members)
     }

@@ -3,14 +3,15 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 
-pub(super) const BYTES: usize = 128;
+use crate::limits::MESSAGE_BYTES;
+
 const VOCABULARY: f64 = 20_000.0;
 
 /// The text of the message with this number, which a [board](crate::board) finds in it. It is the same
 /// for every system and in every round.
 pub(super) fn text(number: u64) -> String {
     let mut text = format!("n={number}");
-    while text.len() < BYTES {
+    while text.len() < MESSAGE_BYTES {
         // Zipf's law: the logarithm of a word's rank is evenly distributed.
         let fraction = hash((number, text.len())) as f64 / u64::MAX as f64;
         let rank = VOCABULARY.powf(fraction) as u64;
@@ -22,7 +23,7 @@ pub(super) fn text(number: u64) -> String {
         text.push(' ');
         text.extend(letters.into_iter().take(length));
     }
-    text.truncate(BYTES - 1);
+    text.truncate(MESSAGE_BYTES - 1);
     text + "."
 }
 
@@ -43,7 +44,7 @@ mod tests {
         let mut counts = BTreeMap::<String, usize>::new();
         for number in 0..1000 {
             let text = text(number);
-            assert_eq!(text.len(), BYTES);
+            assert_eq!(text.len(), MESSAGE_BYTES);
             assert!(text.starts_with(&format!("n={number} ")), "{text}");
             for word in text.split(' ').skip(1) {
                 *counts.entry(word.to_owned()).or_default() += 1;

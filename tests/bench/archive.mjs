@@ -1,26 +1,26 @@
 // The series `archive` of `make bench`: what continuous archiving costs, and how fast a restore replays.
-// docs/benchmarks.md describes the method. Linux only.
+// docs/benchmark-method.md describes the method. Linux only.
 //
-//   CHATTERBOX_PROFILE=release node --experimental-websocket tests/bench-archive.mjs [PROGRAM]
+//   node --experimental-websocket tests/bench/archive.mjs PROGRAM RESULTS.json
 //
 // ROUNDS=5 sets the number of throughput rounds. QUICK=1 makes every measurement a tenth as long.
 
 import assert from "node:assert/strict";
 import { randomBytes, randomUUID } from "node:crypto";
-import { cpus } from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { lastSlot, newKey } from "./api/archive/objects.mjs";
-import { CHATTERBOX } from "./support/cluster.mjs";
-import { Command } from "./support/command.mjs";
-import { PORT, signUp, withCluster } from "./support/local-chat.mjs";
-import { SeaweedFs } from "./support/servers/seaweedfs.mjs";
-import { until, upTo } from "./support/waiting.mjs";
+import { lastSlot, newKey } from "../api/archive/objects.mjs";
+import { Command } from "../support/command.mjs";
+import { PORT, signUp, withCluster } from "../support/local-chat.mjs";
+import { findProgram } from "../support/not-run.mjs";
+import { SeaweedFs } from "../support/servers/seaweedfs.mjs";
+import { until, upTo } from "../support/waiting.mjs";
 
 /** @typedef {Record<string, number>} Column */
 
-const PROGRAM = process.argv[2] ?? CHATTERBOX;
+const [PROGRAM, FILE] = process.argv.slice(2);
 const ROUNDS = Number(process.env.ROUNDS || 5);
 const SCALE = process.env.QUICK ? 0.1 : 1;
 const WARM_UP_MESSAGES = 2_000 * SCALE;
@@ -129,7 +129,7 @@ async function compareThroughput(round) {
   };
 }
 
-/** @type {(data: string) => Promise<{columns: Record<string, Column>, idleRequests: string[]}>} */
+/** @type {(data: string) => Promise<{sizes: Record<string, Column>, idleRequests: string[]}>} */
 function measureGrowth(data) {
   return withArchive(data, async ({ archiver, reach, source }) => {
     const load = await Load.prepare();
@@ -148,13 +148,13 @@ function measureGrowth(data) {
     assert.equal(bases.length, 1, "a later base backup would shorten the replay");
     // The replicas may still be indexing, which would slow the restores down.
     await run("down", "--data", data).output();
-    const columns = {};
+    const sizes = {};
     for (const { sent, seconds, slot, baseMib, archiverMib } of points) {
       const target = ["--data", path.join(data, `restored-${sent}`), "--port", String(PORT)];
       const start = performance.now();
       const restore = run("restore", ...source, "--to-slot", String(slot), ...target);
       await restore.output();
-      columns[sent.toLocaleString("en")] = {
+      sizes[sent] = {
         "written, messages per second": sent / seconds,
         "restored, messages per second": sent / secondsSince(start),
         "peak RSS of the archiver, MiB": archiverMib,
@@ -162,40 +162,17 @@ function measureGrowth(data) {
         "peak RSS of the restore, MiB": peakMib(restore),
       };
     }
-    return { columns, idleRequests };
+    return { sizes, idleRequests };
   });
 }
 
-/** @type {(title: string, columns: Record<string, Column>) => void} */
-function printTable(title, columns) {
-  const format = (value) => value.toLocaleString("en", { maximumFractionDigits: value < 20 ? 1 : 0 });
-  const all = Object.values(columns);
-  console.log(`| ${title} | ${Object.keys(columns).join(" | ")} |\n|---|${"--:|".repeat(all.length)}`);
-  for (const row of Object.keys(all[0]))
-    console.log(`| ${row} | ${all.map((column) => format(column[row])).join(" | ")} |`);
-  console.log();
-}
-
+assert.ok(findProgram("age") && findProgram("weed"), "age or SeaweedFS is missing (make setup FOR=bench)");
 assert.ok(Number.isInteger(ROUNDS) && ROUNDS > 0, "ROUNDS must be a positive whole number");
 const bucket = await SeaweedFs.start();
 try {
   const rounds = [];
   for (const round of upTo(ROUNDS)) rounds.push(await compareThroughput(round));
-  const sorted = (row) => rounds.map((round) => round[row]).sort((a, b) => a - b);
-  const rank = (index) =>
-    Object.fromEntries(Object.keys(rounds[0]).map((row) => [row, sorted(row).at(index)]));
-  printTable(`Rounds: ${ROUNDS}`, {
-    Median: rank(Math.floor(ROUNDS / 2)),
-    Lowest: rank(0),
-    Highest: rank(-1),
-  });
-  const { columns, idleRequests } = await withCluster(PROGRAM, measureGrowth);
-  printTable("Messages in the archive", columns);
-  console.log(
-    `Requests to the bucket in ${IDLE_MS / 1_000} idle seconds: ${idleRequests.length}`,
-    ...idleRequests,
-  );
-  console.log(`Measured on ${cpus().length} cores, ${cpus()[0].model}.`);
+  writeFileSync(FILE, JSON.stringify({ rounds, ...(await withCluster(PROGRAM, measureGrowth)) }));
 } finally {
   await bucket.stop();
 }

@@ -1,20 +1,17 @@
 // The series `import` of `make bench`: how long an import takes, how much memory its command needs, and what
 // it does to the messages that people send meanwhile. Linux only.
 //
-//   node --experimental-websocket tests/bench-import.mjs target/release/chatterbox target/bench 10000 100000
-//
-// With PUBLISH set, the table also goes into docs/benchmarks.md.
+//   MESSAGES=10000,100000 node --experimental-websocket tests/bench/import.mjs PROGRAM RESULTS.json
 
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { cpus, totalmem } from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { writeZip } from "./support/exports/archive.mjs";
-import { Command } from "./support/command.mjs";
-import { largeSlack } from "./support/exports/large.mjs";
-import { GENERAL, signUp, withCluster } from "./support/local-chat.mjs";
+import { writeZip } from "../support/exports/archive.mjs";
+import { Command } from "../support/command.mjs";
+import { largeSlack } from "../support/exports/large.mjs";
+import { GENERAL, signUp, withCluster } from "../support/local-chat.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof signUp>>} User */
 
@@ -23,9 +20,6 @@ const WARM_UP_MESSAGES = 50;
 const QUIET_MESSAGES = 300;
 const PAUSE_MS = 20;
 const TEXT = "Team chat that never loses, duplicates or reorders a message. ".repeat(2);
-const DOCUMENT = path.join(import.meta.dirname, "../docs/benchmarks.md");
-const PUBLISHED =
-  /(?<=<!-- begin: written by bench-import.mjs, do not edit -->\n).*(?=<!-- end of imports -->)/s;
 
 /** The milliseconds until each message was acknowledged. @type {(user: User, goesOn: (sent: number) => boolean) => Promise<number[]>} */
 async function chat(user, goesOn) {
@@ -87,32 +81,16 @@ async function measure(program, data, messages) {
   };
 }
 
-/** @param {number} value */
-const format = (value) => value.toLocaleString("en", { maximumFractionDigits: value < 10 ? 2 : 0 });
-
-/** @param {string[]} cells */
-const row = (cells) => `| ${cells.join(" | ")} |`;
-
-const [program, out, ...words] = process.argv.slice(2);
-const sizes = words.map(Number);
-if (sizes.length === 0 || !sizes.every((size) => Number.isInteger(size) && size > 0))
-  throw new Error("usage: bench-import.mjs PROGRAM OUT MESSAGES…");
-const begun = new Date().toISOString().slice(0, 16).replace("T", " ");
-const columns = [];
-for (const size of sizes) {
-  console.error(`import of ${format(size)} messages`);
-  columns.push(await withCluster(program, (data) => measure(program, data, size)));
+const [program, file] = process.argv.slice(2);
+const { MESSAGES, QUICK } = process.env;
+const counts = (MESSAGES || (QUICK ? "10000,100000" : "10000,100000,1000000")).split(",").map(Number);
+assert.ok(
+  counts.every((count) => Number.isInteger(count) && count > 0),
+  "MESSAGES must be positive whole numbers, separated by commas",
+);
+const sizes = {};
+for (const count of counts) {
+  console.log(`importing ${count} messages`);
+  sizes[count] = await withCluster(program, (data) => measure(program, data, count));
+  writeFileSync(file, JSON.stringify({ sizes }));
 }
-const machine = `${cpus().length} cores, ${cpus()[0].model}, ${Math.round(totalmem() / 2 ** 30)} GiB`;
-const table = [
-  row(["Messages", ...sizes.map(format)]),
-  `|---|${"--:|".repeat(sizes.length)}`,
-  ...Object.keys(columns[0]).map((name) => row([name, ...columns.map((column) => format(column[name]))])),
-  "",
-  `From \`make bench SERIES=import\`, begun ${begun} UTC on ${machine}.`,
-].join("\n");
-console.log(table);
-mkdirSync(out, { recursive: true });
-writeFileSync(path.join(out, "import.md"), `${table}\n`);
-if (process.env.PUBLISH)
-  writeFileSync(DOCUMENT, readFileSync(DOCUMENT, "utf8").replace(PUBLISHED, `\n${table}\n\n`));
