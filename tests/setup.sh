@@ -159,7 +159,6 @@ needs_verify() {
     from_debian promtool prometheus
     from_conda cargo-deny cargo-deny
     from_conda cargo-machete cargo-machete
-    from_conda cargo-machete cargo-machete
     kubernetes_clients
 }
 
