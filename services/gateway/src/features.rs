@@ -44,6 +44,13 @@ impl Features {
             tracing::warn!(%error, "cannot set up TLS, so push notifications are disabled");
         });
         let outgoing = outgoing.ok();
+        // Not an error, because earlier releases start with such a value.
+        if !options.public_url.is_empty() && options.page_address().is_none() {
+            tracing::warn!(
+                public_url = options.public_url,
+                "public_url is ignored: it must begin with http:// or https://"
+            );
+        }
         let smtp = Smtp::new(&options.smtp_url, &options.mail_from, &options.public_url);
         let senders = Senders {
             mailer: smtp.map(Mailer::new),

@@ -197,16 +197,19 @@ impl Options {
             "smtp_url",
             "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required",
         );
-        let from = &self.mail_from;
+        let (from, page) = (&self.mail_from, &self.public_url);
         errors.check(
             from.parse::<Mailbox>().is_ok(),
             "mail_from",
             format!("`{from}` must be a sender address, such as `Chat <chat@example.org>`"),
         );
         errors.check(
-            !self.public_url.is_empty(),
+            web_url(page).is_some(),
             "public_url",
-            "must be the web app's URL for links in emails, such as https://chat.example.org/",
+            format!(
+                "`{page}` must be the web app's URL for links in emails, such as \
+                 https://chat.example.org/"
+            ),
         );
     }
 }
@@ -298,12 +301,10 @@ impl Settings for Options {
         );
         let page = &self.public_url;
         errors.check(
-            (page.is_empty() || web_url(page).is_some())
-                && !page.contains(|c: char| c.is_whitespace() || c == '#' || c == '?'),
+            !page.contains(|c: char| c.is_whitespace() || c == '#' || c == '?'),
             "public_url",
             format!(
-                "`{page}` must be an http:// or https:// URL without spaces, ? or #, such as \
-                 https://chat.example.org/"
+                "`{page}` must be a URL without spaces, ? or #, such as https://chat.example.org/"
             ),
         );
         if !self.smtp_url.is_empty() {
@@ -371,13 +372,11 @@ mod tests {
             assert!(report.contains(&format!("- {key}: ")), "{key}: {report}");
         }
         assert!(!report.contains("hunter2"), "{report}");
-        for url in ["https://chat.example.org/ ", "chat.example.org", "12"] {
-            let report = errors(&Options {
-                public_url: url.to_owned(),
-                ..Options::default()
-            });
-            assert!(report.contains("- public_url: "), "{url}: {report}");
-        }
+        let report = errors(&Options {
+            public_url: "https://chat.example.org/ ".to_owned(),
+            ..Options::default()
+        });
+        assert!(report.contains("- public_url: "), "{report}");
     }
 
     #[test]
