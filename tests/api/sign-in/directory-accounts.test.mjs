@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 
 import { PASSWORD } from "../../support/credentials.mjs";
 import { Directory, DIRECTORY_PASSWORD, needDirectory } from "../../support/servers/directory.mjs";
-import { addProvider, checkHidden, groupMembers, startTeam } from "./providers.mjs";
+import { addProvider, checkHidden, groupMembers, signInResponse, startTeam } from "./providers.mjs";
 
 await needDirectory();
 const team = await startTeam();
@@ -71,16 +71,10 @@ test("lets no one in by a name that two entries have", async (t) => {
 test("answers alike for an unknown name, a wrong password and an entry outside of the filter", async (t) => {
   await directory.addPeople({ temp: { employeeType: "extern" } });
   await addProvider(team, t, directory, { directory: { filter: "(&(uid=*)(!(employeeType=extern)))" } });
-  /** @type {(name: string, password: string) => Promise<object>} */
-  const answer = async (name, password) => {
-    const response = await team.visitor().send("POST", "/sign-in", { name, password });
-    // These two headers follow the clock.
-    return { ...response, headers: { ...response.headers, date: "", "x-ratelimit-reset": "" } };
-  };
-  const unknown = await answer("nobody", DIRECTORY_PASSWORD);
+  const unknown = await signInResponse(team, "nobody", DIRECTORY_PASSWORD);
   assert.equal(unknown.code, "wrong_credentials");
-  assert.deepEqual(await answer("ann", "a guessed password"), unknown);
-  assert.deepEqual(await answer("temp", DIRECTORY_PASSWORD), unknown);
+  assert.deepEqual(await signInResponse(team, "ann", "a guessed password"), unknown);
+  assert.deepEqual(await signInResponse(team, "temp", DIRECTORY_PASSWORD), unknown);
   assert.equal((await team.lastAudit("sign_in_failed")).method, "password");
 });
 

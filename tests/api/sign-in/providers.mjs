@@ -22,6 +22,15 @@ export function startTeam({ env, ...options } = {}) {
 }
 
 /**
+ * The whole response to a sign-in, except for the two headers that depend on the time.
+ * @type {(team: Team, name: string, password: string) => Promise<Json>}
+ */
+export async function signInResponse(team, name, password) {
+  const response = await team.visitor().send("POST", "/sign-in", { name, password });
+  return { ...response, headers: { ...response.headers, date: "", "x-ratelimit-reset": "" } };
+}
+
+/**
  * Adds a provider until the end of the test. `save` replaces its changes of the default settings.
  * @type {(team: Team, t: import("node:test").TestContext, server: Server, changes?: Json) => Promise<SavedProvider>}
  */

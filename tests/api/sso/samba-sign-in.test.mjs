@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
 import { needSamba, Samba, SAMBA_ENV, SAMBA_PASSWORD } from "../../support/servers/samba.mjs";
-import { addProvider, checkHidden, diagnose, startTeam } from "../sign-in/providers.mjs";
+import { addProvider, checkHidden, diagnose, signInResponse, startTeam } from "../sign-in/providers.mjs";
 
 await needSamba();
 const samba = await Samba.start();
@@ -105,14 +105,14 @@ test("tells admins, but not the visitor, who was rejected and why", async (t) =>
   await samba.expire("gil");
   await samba.disable("hal");
   await addProvider(team, t, samba, { directory: { filter: "(objectClass=user)" } });
-  const unknown = await team.visitor().send("POST", "/sign-in", { name: "nobody", password: SAMBA_PASSWORD });
+  const unknown = await signInResponse(team, "nobody", SAMBA_PASSWORD);
   for (const [name, password, why] of [
     ["fay", SAMBA_PASSWORD, "the password must be changed first"],
     ["gil", SAMBA_PASSWORD, "the account has expired"],
     ["hal", SAMBA_PASSWORD, "the account is disabled"],
     ["ida", "a guessed password", "the server rejected the password"],
   ]) {
-    assert.deepEqual(await team.visitor().send("POST", "/sign-in", { name, password }), unknown);
+    assert.deepEqual(await signInResponse(team, name, password), unknown);
     const { provider, reason } = await team.lastAudit("sign_in_failed");
     assert.deepEqual([provider, reason], ["Active Directory", `${name}: ${why}`]);
   }
