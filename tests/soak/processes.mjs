@@ -10,7 +10,7 @@ import { promisify } from "node:util";
 import { SET_UP } from "../team/organisation.mjs";
 import { gatewayEnv } from "../team/servers.mjs";
 
-/** Emits each `line` of `chaos`, and the name of any other program that has `died`. */
+/** Emits each `line` for the log, and the name of any other program that has `died`. */
 export class Processes extends EventEmitter {
   /** @type {Map<string, import("node:child_process").ChildProcess>} */
   running = new Map();
@@ -94,6 +94,9 @@ export class Processes extends EventEmitter {
 
   /** Runs a command on the cluster under test. @param {string[]} words */
   ctl(...words) {
-    return this.run(...words, "--membership", this.membership);
+    return this.run(...words, "--membership", this.membership).catch((error) => {
+      this.emit("line", error.message.trim());
+      throw error;
+    });
   }
 }

@@ -95,13 +95,16 @@ export function measureDisk(folder, messages) {
     /^\/files\//,
     /^\/retired\//,
   ].map((pattern) => mib(replica, pattern));
+  // One snapshot for other replicas comes and goes. A second one would count.
+  const snapshot = Math.max(0, ...replica.map((file) => mib([file], /^\/snapshot\//)));
   return {
     "databases MiB": databases,
     "databases less new messages MiB": databases - (messages * MESSAGE_BYTES) / MIB,
     "log MiB": log,
     "uploads MiB": uploads,
     "retired MiB": retired,
-    "other files MiB": mib([...replica, ...membership, ...temporary]) - databases - log - uploads - retired,
+    "other files MiB":
+      mib([...replica, ...membership, ...temporary]) - databases - log - uploads - retired - snapshot,
     "archived log and uploads MiB": mib(archive) - mib(archive, /\/base\//),
     "base backups": archive.filter(({ name }) => name.includes("/base/")).length,
   };
