@@ -2070,6 +2070,8 @@ export interface components {
             active_week: number;
             /** @description Omitted while continuous archiving is off. */
             archive?: components["schemas"]["ArchiveStatus"];
+            /** @description The abbreviated Git commit that the gateway was built from, or `unknown`. */
+            commit: string;
             deactivated: number;
             guests: number;
             /** @description Omitted until `chatterbox backup` has succeeded. */
@@ -2078,6 +2080,8 @@ export interface components {
             people: number;
             /** @description When a test restore last succeeded, as Unix time in milliseconds. Omitted if none has. */
             restore_tested_ms?: number;
+            /** @description The Chatterbox version of the responding gateway. */
+            version: string;
         };
         /** @description A single-use challenge for the browser. It expires after five minutes. */
         PasskeyChallenge: {
