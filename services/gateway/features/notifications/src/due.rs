@@ -9,6 +9,9 @@ use frames::ids::{Slot, UserId};
 use gateway_core::errors::Error;
 use gateway_core::replicas::reads::Reads;
 
+/// An event id is its slot, followed by this many bits for its position in the slot.
+const EVENT_ORDINAL_BITS: u32 = 16;
+
 /// Applies what depends on the clock: a muted room, a pause, quiet hours, and the end of access
 /// tokens. `None`: the user wants no notification at present.
 pub(super) fn at_present(mut notification: Notification) -> Option<Notification> {
@@ -29,13 +32,14 @@ pub(super) async fn list(
     reads: &Reads,
     user: UserId,
     after: u64,
+    min_slot: Slot,
 ) -> Result<Option<ListNotificationsResponse>, Error> {
     let request = ListNotificationsRequest {
         after,
         user: user.0,
         ..Default::default()
     };
-    match reads.query_at(Slot(0), request).await {
+    match reads.query_at(min_slot, request).await {
         Ok(page) => Ok(Some(page)),
         Err(status) if status.code() == Code::NotFound => Ok(None),
         Err(status) => Err(Error::from_status(&status)),
@@ -49,7 +53,10 @@ pub(super) async fn read(
     user: UserId,
     event: u64,
 ) -> Result<Option<Notification>, Error> {
-    let page = list(reads, user, event.saturating_sub(1)).await?;
+    // After an election, the job can find a message at the leader before the tail delivers it from
+    // a follower. A replica that lacks the message would answer as if it had been deleted.
+    let slot = Slot(event >> EVENT_ORDINAL_BITS);
+    let page = list(reads, user, event.saturating_sub(1), slot).await?;
     // A replica of an older version responds with a whole page.
     let mut all = page.unwrap_or_default().notifications.into_iter();
     let found = all.find(|found| (found.event, found.user) == (event, user.0));

@@ -13,7 +13,7 @@ use ops::clock::now_ms;
 use proto::v1::{DelayedPush, JobKind, Notification, SubscribePush, TailResponse, command};
 use uuid::Uuid;
 
-use frames::ids::{Cid, UserId};
+use frames::ids::{Cid, Slot, UserId};
 use gateway_core::config::Options;
 use gateway_core::errors::Error;
 use gateway_core::jobs::{
@@ -160,7 +160,7 @@ impl Kind for PushJob {
         let mut found = Found::default();
         let reading = self.examined.begin();
         let cursor = self.outbox().cursor;
-        let Some(page) = due::list(&self.replicas.reads, UserId(0), cursor).await? else {
+        let Some(page) = due::list(&self.replicas.reads, UserId(0), cursor, Slot(0)).await? else {
             return Ok(found);
         };
         self.push.get_or_init(|| {
