@@ -153,8 +153,9 @@ async function soak() {
   processes.membership = membership;
   const ports = gateways.map((url) => Number(new URL(url).port));
   const cluster = { port: ports[0], data: folder, ctl: (...words) => processes.ctl(...words) };
+  // The checker's clients are in #general, and it expects a command in the log for each message that they see.
   const day = new WorkingDay(
-    await populate(cluster, PEOPLE, { progress: (done) => log(`created ${done}`) }),
+    await populate(cluster, PEOPLE, { skipsGeneral: true, progress: (done) => log(`created ${done}`) }),
     ports,
   );
   const [api, owner] = [new Api(gateways), new Client(gateways[0], { token, retries: true })];

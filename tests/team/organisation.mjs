@@ -80,7 +80,7 @@ async function writeTo(partners, person, port, rooms) {
 }
 
 /** An import is the fastest way to add members and history. Every fifth message is a reply. */
-async function importChannels(cluster, people, channels, pick, history) {
+async function importChannels(cluster, people, channels, pick, history, skipsGeneral) {
   const folder = path.join(cluster.data, "export");
   const write = (name, content) => {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
@@ -101,7 +101,7 @@ async function importChannels(cluster, people, channels, pick, history) {
   const run = () => cluster.ctl("import", "slack", folder, "--map", path.join(folder, "map.csv"));
   // A single import would add the members last, and the latest page of each room would have only joins.
   await run();
-  for (const { name, members } of channels) {
+  for (const { name, members } of channels.slice(skipsGeneral ? 1 : 0)) {
     const length = Math.max(history, Math.round((members.length * IMPORTED_EACH) / ROOMS_EACH));
     const messages = Array.from({ length }, (_, index) => ({
       type: "message",
@@ -117,10 +117,14 @@ async function importChannels(cluster, people, channels, pick, history) {
 }
 
 /**
- * `size` is at least 7. `history` is the least number of messages in a room.
- * @type {(cluster: Cluster, size: number, options?: {history?: number, progress?: (done: string) => void}) => Promise<Organisation>}
+ * `size` is at least 7. `history` is the least number of messages in a room. `skipsGeneral` imports none into #general.
+ * @type {(cluster: Cluster, size: number, options?: {history?: number, skipsGeneral?: boolean, progress?: (done: string) => void}) => Promise<Organisation>}
  */
-export async function populate(cluster, size, { history = 5, progress = () => {} } = {}) {
+export async function populate(
+  cluster,
+  size,
+  { history = 5, skipsGeneral = false, progress = () => {} } = {},
+) {
   const { port } = cluster;
   const pick = picker(size);
   const people = Array.from({ length: size }, () => ({ name: `${word()} ${word()}`, rooms: [] }));
@@ -133,7 +137,7 @@ export async function populate(cluster, size, { history = 5, progress = () => {}
   const get = (person, url) => call(routeOf(port, person), "GET", url);
   progress("accounts");
 
-  const rooms = { [GENERAL]: { head: people.at(-1).id } };
+  const rooms = { [GENERAL]: { head: size } };
   await inParallel(people, 48, (person, index) => {
     const partners = [1, 2, 3].map((step) => people[(index + step * Math.floor(size / 7)) % size]);
     return writeTo(partners, person, port, rooms);
@@ -145,7 +149,7 @@ export async function populate(cluster, size, { history = 5, progress = () => {}
     while (members.size < count) members.add(pick(people));
     return { name: rank === 0 ? "general" : `${word()}-${rank}`, members: [...members] };
   });
-  await importChannels(cluster, people, channels, pick, history);
+  await importChannels(cluster, people, channels, pick, history, skipsGeneral);
   progress("rooms and history");
 
   const ids = new Map((await get(people[0], "/rooms")).rooms.map(({ name, id }) => [name, id]));
@@ -155,6 +159,10 @@ export async function populate(cluster, size, { history = 5, progress = () => {}
     let head;
     for (const author of members.slice(0, 3))
       head = (await call(routeOf(port, author), "POST", `/rooms/${id}/messages`, { body: sentence() })).seq;
+    if (skipsGeneral && id === GENERAL) {
+      const reply = { body: sentence(), reply_to: head };
+      head = (await call(routeOf(port, members[0]), "POST", `/rooms/${id}/messages`, reply)).seq;
+    }
     const { events } = await get(members[0], `/rooms/${id}/events?before=${head + 1}&limit=50`);
     const authors = events.filter(({ kind }) => kind === "message").map(({ author }) => author.id);
     rooms[id] = {
