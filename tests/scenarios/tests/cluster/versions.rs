@@ -36,6 +36,9 @@ async fn two_versions_are_one_cluster() -> Result<()> {
     let uploaders = usize::from(old.join("chatterbox").exists());
     let options = Options {
         uploaders,
+        // The older binaries are not optimised.
+        rate: 50.0,
+        upload_every: Duration::from_secs(2),
         ..sixteen_clients(run.path(), &cluster)
     };
     let mut load = Workload::start(options, Clock::start()).await?;
