@@ -28,6 +28,7 @@ pub(crate) use self::settings::{RunArgs, check_environment};
 const STOP_TIMEOUT: Duration = Duration::from_secs(7);
 
 pub(crate) async fn run(args: RunArgs) -> anyhow::Result<ExitCode> {
+    ops::process::unmap_large_blocks();
     let settings = Arc::new(Settings::load(args)?);
     let _telemetry = ops::telemetry::start("archiver")?;
     let stop = ops::shutdown::on_signals()?;
