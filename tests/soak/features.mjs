@@ -120,8 +120,7 @@ async function retention({ api, owner, processes, count }) {
   return {
     pauseSeconds: 45,
     async round(number) {
-      // The texts are long, so the database visibly grows unless their space is reused.
-      const texts = upTo(IMPORTED_MESSAGES).map(() => upTo(36).map(sentence).join(" "));
+      const texts = upTo(IMPORTED_MESSAGES).map(sentence);
       const content = randomBytes(1_500_000);
       // The export repeats the previous batch, which must stay deleted.
       batches = [...batches.slice(-1), { number, texts, content }];

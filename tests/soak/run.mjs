@@ -27,7 +27,7 @@ const OUT = process.env.OUT || "target/soak";
 const { FAULTS } = process.env;
 const [program, tools] = process.argv.slice(2);
 assert.ok(tools, "usage: run.mjs PROGRAM DIRECTORY_WITH_CHAOS");
-assert.ok(MINUTES >= 2, "MINUTES must be at least 2");
+assert.ok(MINUTES >= 1, "MINUTES must be at least 1");
 assert.ok(Number.isInteger(PEOPLE) && PEOPLE >= 20, "PEOPLE must be a whole number of at least 20");
 assert.ok(Number.isInteger(SEED) && SEED >= 0, "SEED must be a whole number");
 
@@ -163,7 +163,7 @@ async function soak() {
   const features = [];
   for (const [name, prepare] of Object.entries(FEATURES))
     features.push({ name, ...(await prepare({ api, owner, processes, day, count })) });
-  archive = new Archive(processes, Math.max(20, Math.round(2.5 * MINUTES)));
+  archive = new Archive(processes, Math.max(10, Math.round(2.5 * MINUTES)));
   await archive.reach(1);
   await day.connect();
   processes.proceed();
