@@ -88,7 +88,7 @@ export class Processes extends EventEmitter {
     return promisify(execFile)(this.program, words, {
       env: this.env,
       maxBuffer: 2 ** 28,
-      timeout: 1_200_000,
+      timeout: 3_600_000,
     });
   }
 
