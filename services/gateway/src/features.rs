@@ -45,7 +45,7 @@ impl Features {
         });
         let outgoing = outgoing.ok();
         // Not an error, because earlier releases start with such a value.
-        if !options.public_url.is_empty() && options.page_address().is_none() {
+        if !options.public_url.is_empty() && !options.public_url.starts_with("http") {
             tracing::warn!(
                 public_url = options.public_url,
                 "public_url is ignored: it must begin with http:// or https://"

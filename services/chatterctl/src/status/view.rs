@@ -424,6 +424,11 @@ fn summarise(
     if !formed {
         return match &membership.waiting_for {
             Some(missing) => format!("bootstrapping: waiting for {missing}"),
+            None if voters == 0 && membership.error.is_some() => {
+                "no replica responds, and the membership service is unreachable; \
+                 if replicas are running, name one with --replica"
+                    .to_owned()
+            }
             None if voters == 0 => "no replica responds".to_owned(),
             None => "no quorum: no replica of the cluster responds".to_owned(),
         };
@@ -651,6 +656,16 @@ pub(super) mod tests {
         assert_eq!(json["replicas"][2]["suspected"], true);
         assert_eq!(json["replicas"][2]["applied"], serde_json::Value::Null);
         assert_eq!(json["gateways"][0]["connections"], 2);
+    }
+
+    #[test]
+    fn suggests_naming_a_replica_when_membership_is_down() {
+        let membership = Membership {
+            error: Some("connection refused".to_owned()),
+            ..Membership::default()
+        };
+        let view = View::judge(membership, Vec::new(), Vec::new());
+        assert!(view.summary.contains("--replica"), "{}", view.summary);
     }
 
     #[test]
