@@ -122,6 +122,14 @@ test("a fetched backup restores with a recipient's key, and with no other", asyn
   assert.deepEqual(await readdir(work), []);
 });
 
+test("a test restore starts no gateway, which would send the backup's pending notifications", async () => {
+  const { directory } = await newSeries()(first);
+  // A gateway cannot start with this setting.
+  const env = { ...process.env, TMPDIR: work, CHATTERBOX_GATEWAY_SOCKETS: "invalid" };
+  const args = ["backup", "check", directory, "--identity", first.identity];
+  assert.match(await new Command(CHATTERBOX, args, { env }).output(), /restored and started/);
+});
+
 test("files are reused only if they are intact and have the same recipients", async () => {
   const backup = newSeries();
   const links = async ({ directory }) => (await stat(path.join(directory, chunk))).nlink;

@@ -75,7 +75,8 @@ pub(crate) async fn start_restored(
         replicas: None,
         port: None,
         base_port: None,
-        gateways: None,
+        // A gateway would send the backup's pending notifications and webhooks to their real recipients.
+        gateways: Some(0),
         metrics: Some(0),
         plain: true,
         foreground: false,
