@@ -28,6 +28,7 @@ use crate::limits::{
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::{Cluster, View};
 use crate::replicas::seen::SeenSlot;
+use crate::telemetry::logs::LogThrottle;
 use frames::ids::{NodeId, RoomId, Seq, Slot, UserId};
 use frames::{EventsAnswer, Me, PersonEntry, TokenScope};
 
@@ -46,6 +47,8 @@ pub struct Reads {
     cluster: Cluster,
     channels: Arc<Channels>,
     seen: Arc<SeenSlot>,
+    /// During an outage, every read of every client fails.
+    failure_log: Arc<LogThrottle>,
 }
 
 impl Reads {
@@ -54,6 +57,7 @@ impl Reads {
             cluster,
             channels,
             seen,
+            failure_log: Arc::default(),
         }
     }
 
@@ -120,7 +124,7 @@ impl Reads {
             self.cluster.poll_now();
         }
         // Expected during an upgrade.
-        if last.code() != Code::Unimplemented {
+        if last.code() != Code::Unimplemented && self.failure_log.due() {
             tracing::warn!(%min_slot, error = last.message(), "no replica responded to a read");
         }
         Err(last)

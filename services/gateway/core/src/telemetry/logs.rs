@@ -1,4 +1,4 @@
-//! Throttled warnings about misconfigured proxies, which every request would repeat.
+//! Throttles warnings that every request would repeat, such as those about misconfigured proxies.
 
 use std::net::IpAddr;
 use std::sync::{Mutex, Once, PoisonError};
