@@ -14,6 +14,10 @@ pub mod versions;
 
 pub use query::Query;
 
+/// An event id is its slot, followed by this many bits for its position in the slot. Stored ids and
+/// the state machine's SQL depend on the value.
+pub const EVENT_ORDINAL_BITS: u32 = 16;
+
 /// Version 1 of the contract.
 pub mod v1 {
     // Generated code documents fields through the .proto comments, where there are any.

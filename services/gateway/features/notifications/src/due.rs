@@ -1,6 +1,7 @@
 //! Whether a notification is due at the moment at which it is sent.
 
 use ops::clock::now_ms;
+use proto::EVENT_ORDINAL_BITS;
 use proto::v1::{ListNotificationsRequest, ListNotificationsResponse, Notification};
 use tonic::Code;
 
@@ -8,9 +9,6 @@ use super::schedule;
 use frames::ids::{Slot, UserId};
 use gateway_core::errors::Error;
 use gateway_core::replicas::reads::Reads;
-
-/// An event id is its slot, followed by this many bits for its position in the slot.
-const EVENT_ORDINAL_BITS: u32 = 16;
 
 /// Applies what depends on the clock: a muted room, a pause, quiet hours, and the end of access
 /// tokens. `None`: the user wants no notification at present.

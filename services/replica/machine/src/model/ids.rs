@@ -107,7 +107,7 @@ impl ToSql for ProducerSessionId {
 pub(crate) struct EventId(u64);
 
 impl EventId {
-    const ORDINAL_BITS: u32 = 16;
+    const ORDINAL_BITS: u32 = proto::EVENT_ORDINAL_BITS;
     pub(crate) const ORDINAL_MAX: u64 = (1 << Self::ORDINAL_BITS) - 1;
     /// The highest slot whose keys fit into SQLite's signed integers.
     pub(crate) const SLOT_MAX: Slot = Slot((1 << (63 - Self::ORDINAL_BITS)) - 1);
