@@ -45,10 +45,10 @@ impl Features {
         });
         let outgoing = outgoing.ok();
         // Not an error, because earlier releases start with such a value.
-        if !options.public_url.is_empty() && !options.public_url.starts_with("http") {
+        if options.ignores_public_url() {
             tracing::warn!(
                 public_url = options.public_url,
-                "public_url is ignored: it must begin with http:// or https://"
+                "public_url is ignored: it must be a URL such as https://chat.example.org/"
             );
         }
         let smtp = Smtp::new(&options.smtp_url, &options.mail_from, &options.public_url);

@@ -177,10 +177,14 @@ ops::settings! {
 impl Options {
     /// Where others reach the page, with a slash at its end. `None`: the settings do not say it.
     pub fn page_address(&self) -> Option<String> {
-        let addresses = std::iter::once(&self.public_url).chain(&self.public_origins);
-        let mut addresses = addresses.map(|address| address.trim_end_matches('/'));
-        let is_web = |address: &&str| address.starts_with("http") && !address.contains('*');
-        addresses.find(is_web).map(|address| format!("{address}/"))
+        let mut addresses = std::iter::once(&self.public_url).chain(&self.public_origins);
+        let address = addresses.find(|address| is_page_url(address))?;
+        Some(format!("{}/", address.trim_end_matches('/')))
+    }
+
+    /// Whether `public_url` is set to a value that [`Self::page_address`] cannot use.
+    pub fn ignores_public_url(&self) -> bool {
+        !self.public_url.is_empty() && !is_page_url(&self.public_url)
     }
 
     /// `None`: `outgoing_proxy` is empty or invalid.
@@ -326,6 +330,10 @@ fn web_url(text: &str) -> Option<Url> {
     text.parse().ok().filter(|_| is_web)
 }
 
+fn is_page_url(text: &str) -> bool {
+    web_url(text).is_some() && !text.contains('*')
+}
+
 pub(crate) fn parse_header(name: &str) -> Option<HeaderName> {
     name.trim().parse().ok()
 }
@@ -377,6 +385,26 @@ mod tests {
             ..Options::default()
         });
         assert!(report.contains("- public_url: "), "{report}");
+    }
+
+    #[test]
+    fn replaces_an_unusable_public_url_with_the_first_exact_origin() {
+        for (public_url, expected, is_ignored) in [
+            ("https://a.test/chat", "https://a.test/chat/", false),
+            ("http://[::1]:1050/", "http://[::1]:1050/", false),
+            ("", "https://b.test/", false),
+            ("a.test", "https://b.test/", true),
+            ("httpd.a.test", "https://b.test/", true),
+            ("https://*.a.test", "https://b.test/", true),
+        ] {
+            let options = Options {
+                public_url: public_url.to_owned(),
+                public_origins: vec!["https://*.b.test".to_owned(), "https://b.test".to_owned()],
+                ..Options::default()
+            };
+            assert_eq!(options.page_address().as_deref(), Some(expected));
+            assert_eq!(options.ignores_public_url(), is_ignored, "{public_url}");
+        }
     }
 
     #[test]

@@ -50,7 +50,7 @@ pub(crate) const RATE_LIMITER_KEYS_MAX: usize = 20_000;
 /// clients. One user behind it must not lock out all others at once, but guessing passwords must
 /// still hit a limit.
 pub(crate) const SHARED_ADDRESS_FACTOR: u32 = 10;
-/// Between two warnings about the same misconfiguration of a proxy.
+/// Between two warnings about the same problem.
 pub(crate) const WARNING_INTERVAL: Duration = Duration::from_secs(10 * 60);
 /// The name of a session's device, in ASCII.
 pub(crate) const DEVICE_BYTES_MAX: usize = 64;
