@@ -7,9 +7,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
-import { measure } from "./measure.mjs";
+import { measure, originOf } from "./measure.mjs";
 import { SERIES, selectSeries } from "./plan.mjs";
-import { publish } from "./publish.mjs";
+import { publish, requireOneSet } from "./publish.mjs";
 import { sections } from "./report.mjs";
 
 const { env } = process;
@@ -39,10 +39,16 @@ function publishResults() {
 function measureSelected() {
   mkdirSync(OUT, { recursive: true });
   const results = readResults();
+  const selected = selectSeries(env);
+  const program = path.resolve(env.PROGRAM || "target/dist/chatterbox");
+  if (env.PUBLISH) {
+    const planned = selected.map((series) => [series, originOf(series, program)]);
+    requireOneSet({ ...results, ...Object.fromEntries(planned) });
+  }
   const failed = [];
-  for (const series of selectSeries(env)) {
+  for (const series of selected) {
     console.log(`\n=== ${series}`);
-    const run = measure(series, path.resolve(env.PROGRAM || "target/dist/chatterbox"), OUT);
+    const run = measure(series, program, OUT);
     if (!run || run.problems.length > 0) failed.push(series);
     if (!run) continue;
     results[series] = run;

@@ -33,9 +33,9 @@ function commandOf(series, program, file) {
   return ["target/release/load", series, program, "--out", file, ...flags];
 }
 
-/** Returns nothing if the series wrote no results. @type {(series: string, program: string, out: string) => Run | undefined} */
-export function measure(series, program, out) {
-  const origin = {
+/** What is known before a run starts. @type {(series: string, program: string) => Omit<Run, "problems" | "data">} */
+export function originOf(series, program) {
+  return {
     version: execFileSync(program, ["--version"], { encoding: "utf8" }).trim(),
     sha256: createHash("sha256").update(readFileSync(program)).digest("hex"),
     program: /target\/[^/]+\/chatterbox$/.exec(program)?.[0] ?? path.basename(program),
@@ -43,6 +43,11 @@ export function measure(series, program, out) {
     begun: new Date().toISOString().slice(0, 16).replace("T", " "),
     variables: variablesOf(series, process.env),
   };
+}
+
+/** Returns nothing if the series wrote no results. @type {(series: string, program: string, out: string) => Run | undefined} */
+export function measure(series, program, out) {
+  const origin = originOf(series, program);
   const file = path.join(out, `${series}.json`);
   rmSync(file, { force: true });
   const [command, ...args] = commandOf(series, program, file);

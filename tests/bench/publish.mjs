@@ -9,7 +9,7 @@ import { headlines, sections } from "./report.mjs";
 /** @typedef {import("./report.mjs").Results} Results */
 
 /** @param {Results} results */
-function requireOneSet(results) {
+export function requireOneSet(results) {
   const names = Object.keys(SERIES);
   const missing = names.filter((name) => !results[name]);
   if (missing.length > 0) throw new Error(`cannot publish an incomplete set; also measure SERIES=${missing}`);
