@@ -80,7 +80,7 @@ const HEADLINES = [
 
 /** @param {Results} results a complete set */
 export function headlines(results) {
-  const { version, machine, data } = results.team;
+  const { version, program, machine, data } = results.team;
   const lines = HEADLINES.map(([text, workload, figure, ...others]) => {
     const of = (system) => format(medianOf(recordsOf(results), system, workload, figure));
     return `- ${of("Chatterbox")} ${text} (${others.map((other) => `${other}: ${of(other)}`).join("; ")})`;
@@ -88,7 +88,7 @@ export function headlines(results) {
   const restart = format(data.restart?.program?.["all live, s"]);
   return [
     `These [benchmarks](docs/benchmarks.md) of \`${version}\` ran three replicas and the load generator`,
-    `on one machine (${machine}):`,
+    `on one machine (${machine}). The binary was \`${program}\`.`,
     "",
     ...lines,
     `- ${restart} s until 5,000 users of a simulated team of 10,000 are back online after their gateway restarts`,
