@@ -8,6 +8,8 @@
 mod batch;
 mod collect;
 
+use std::collections::BTreeSet;
+
 use machine::{Chunk, ChunkHash, FileChange, FileId};
 use paxos::ids::Slot;
 use tokio::time::{Instant, sleep, timeout};
@@ -142,16 +144,19 @@ impl<'a> Repair<'a> {
             self.has_missed_changes = true;
             self.is_compared = false;
         }
+        let mut incomplete = BTreeSet::new();
         for change in changes.list {
             match change {
                 FileChange::Added(file, hash) => {
                     if !self.storage().has(file, hash).await.unwrap_or_default() {
                         self.backlog.add((file, hash));
+                        incomplete.insert(file);
                     }
                 }
                 FileChange::Deleted(file) => self.delete(file).await,
             }
         }
+        self.prune_backlog(incomplete).await;
         self.collect_arrivals().await;
     }
 

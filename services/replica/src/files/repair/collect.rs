@@ -19,6 +19,22 @@ impl Repair<'_> {
         }
     }
 
+    /// Drops the unreferenced chunks of these files from the backlog. A read that races with a deletion
+    /// reports such a chunk as damaged, and it would count as lost.
+    pub(super) async fn prune_backlog(&mut self, files: BTreeSet<FileId>) {
+        let files: Vec<FileId> = files.into_iter().collect();
+        for page in files.chunks(FILE_CHUNKS_PAGE as usize) {
+            // After a failed read, the next comparison drops them.
+            for (file, content) in self.final_contents(page.to_vec()).await.unwrap_or_default() {
+                let named = match content {
+                    FinalContent::Deleted => BTreeSet::new(),
+                    FinalContent::Chunks(named) => named,
+                };
+                self.backlog.keep_only(file, &named);
+            }
+        }
+    }
+
     /// Collects what gateways have stored for uploads that have ended since.
     pub(super) async fn collect_arrivals(&mut self) {
         let member = self.member;

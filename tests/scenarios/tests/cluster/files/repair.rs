@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use proto::v1::GetChunkRequest;
+use proto::v1::files_client::FilesClient;
 use scenarios::client::GENERAL;
 use scenarios::many_files::{cluster_with_files, replace_frozen_voter};
 use scenarios::{Client, Cluster};
@@ -200,6 +202,36 @@ async fn gives_up_a_chunk_only_if_no_voter_has_it_or_by_force() -> Result<()> {
     let next = format!("r{node}");
     let (output, done) = cluster.ctl(&["node", "replace", &new, &next]).await?;
     ensure!(done, "{output}");
+    Ok(())
+}
+
+/// To a read, a chunk that is being deleted looks like these damaged ones: it exists, and then it does not.
+#[tokio::test(flavor = "multi_thread")]
+async fn does_not_count_an_unreferenced_chunk_as_lost() -> Result<()> {
+    let mut picture = Picture::send().await?;
+    let (cluster, follower) = (&picture.cluster, picture.follower);
+    let replica = &cluster.replicas[follower];
+    let mut client = FilesClient::connect(format!("http://{}", replica.address)).await?;
+    let complete: u64 = picture.file.parse()?;
+    let deleted = complete - 1;
+    for file in [deleted, complete] {
+        let directory = replica.data.join(format!("files/{file}"));
+        let chunk = directory.join("11".repeat(32));
+        fs::create_dir_all(&directory)?;
+        fs::write(&chunk, "damaged")?;
+        let request = GetChunkRequest {
+            file,
+            sha256: vec![0x11; 32],
+            report_deleted: false,
+        };
+        ensure!(client.get_chunk(request).await.is_err() && !chunk.exists());
+    }
+    picture.alice.send_file(GENERAL, "later.gif", GIF).await?;
+    let leader = cluster.leader(TIMEOUT).await?;
+    let sent = Some(cluster.status(leader).await?.decided);
+    let status = cluster.until(follower, TIMEOUT, |status| status.files_checked_to >= sent);
+    let status = status.await?;
+    ensure!(status.unavailable_chunks == 0, "{status:?}");
     Ok(())
 }
 
