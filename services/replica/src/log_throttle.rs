@@ -38,6 +38,10 @@ impl LogThrottle {
         since.elapsed() >= threshold && self.should_log()
     }
 
+    pub(crate) const fn has_logged(&self) -> bool {
+        self.last.is_some()
+    }
+
     /// To be called when the failure is over, so that the next one is logged at once.
     pub(crate) fn reset(&mut self) {
         *self = Self::default();

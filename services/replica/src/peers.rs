@@ -18,6 +18,7 @@ pub(crate) mod framing;
 mod callers;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
@@ -76,6 +77,7 @@ pub(crate) struct Peer {
     pub(crate) node: NodeId,
     /// Messages that wait for the stream.
     pub(crate) outbox: Outbox,
+    is_voter: AtomicBool,
 }
 
 impl Peer {
@@ -150,6 +152,10 @@ impl Peers {
     pub(crate) fn set_voters(&self, voters: &BTreeSet<NodeId>) {
         let mut state = self.lock();
         state.voters.clone_from(voters);
+        for (node, Stream { peer, .. }) in &state.streams {
+            let is_voter = voters.contains(node);
+            peer.is_voter.store(is_voter, Ordering::Relaxed);
+        }
         for node in voters {
             self.stream(&mut state, *node);
         }
@@ -182,6 +188,7 @@ impl Peers {
             let peer = Arc::new(Peer {
                 node: to,
                 outbox: Outbox::default(),
+                is_voter: AtomicBool::new(state.voters.contains(&to)),
             });
             let stop = self.0.stop.child_token();
             let (local_node, directory) = (

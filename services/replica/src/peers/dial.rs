@@ -4,6 +4,7 @@ mod direct;
 mod grpc;
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use ops::shutdown::Token;
@@ -111,6 +112,10 @@ fn jittered(delay: Duration) -> Duration {
 }
 
 fn report(peer: &Peer, address: &str, ended: &Ended, log_throttle: &mut LogThrottle) {
+    // A standby keeps pinging replaced nodes, which never come back.
+    if log_throttle.has_logged() && !peer.is_voter.load(Ordering::Relaxed) {
+        return;
+    }
     let node = peer.node;
     match ended {
         // An operator has to act.

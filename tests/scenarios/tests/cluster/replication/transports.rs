@@ -133,3 +133,27 @@ async fn closes_a_direct_connection_that_sends_no_valid_hello() -> Result<()> {
     futures_util::future::try_join_all(cases.map(&refuse)).await?;
     replicate(&cluster).await
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn repeats_a_connection_warning_only_for_a_voter() -> Result<()> {
+    let mut cluster = Cluster::start(3).await?;
+    let (gone, gone_node) = cluster.warm_standby(TIMEOUT).await?;
+    cluster.replicas[gone].process.kill();
+    let (standby, _) = cluster.warm_standby(TIMEOUT).await?;
+    // Otherwise the dead voter could be replaced.
+    cluster.membership.kill();
+    let warnings = |cluster: &Cluster, node: u64| {
+        let text = format!("no stream to a peer; trying again node=r{node} ");
+        let log = cluster.replicas[standby].process.output();
+        log.matches(&text).count()
+    };
+    cluster
+        .until(standby, TIMEOUT, |_| warnings(&cluster, gone_node) > 0)
+        .await?;
+    cluster.replicas[0].process.kill();
+    cluster
+        .until(standby, TIMEOUT, |_| warnings(&cluster, 1) >= 3)
+        .await?;
+    assert_eq!(warnings(&cluster, gone_node), 1);
+    Ok(())
+}
