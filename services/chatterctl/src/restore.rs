@@ -94,7 +94,7 @@ fn access_summary(access: &Access, end_sessions: bool) -> String {
     }
     format!(
         "The backup contains {accounts} active accounts, {sessions} sessions, {invitations} \
-         invitations, which all work again.\n{undone} Sessions that were signed out and \
+         invitations.\n{undone} Sessions that were signed out and \
          invitations that were used or revoked after the backup are valid again.\nTo revoke all \
          sessions and invitations, restore with --end-sessions."
     )

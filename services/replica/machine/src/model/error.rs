@@ -153,13 +153,15 @@ pub enum Error {
     )]
     NoSpace { path: PathBuf },
     /// No correct replica of this version sent this manifest.
-    #[error("invalid snapshot manifest ({found}): request a snapshot from another replica")]
+    #[error(
+        "invalid snapshot manifest ({found}): use the version that made this snapshot or backup, or \
+         try another one"
+    )]
     BadManifest { found: String },
     #[error("cannot append the chunk at offset {offset} ({found}): request it again")]
     BadChunk { offset: u64, found: &'static str },
     #[error(
-        "{path} does not match the manifest of its snapshot ({found}): request a snapshot from \
-         another replica"
+        "{path} does not match the manifest of its snapshot ({found}): use another snapshot or backup"
     )]
     BadSnapshot { path: PathBuf, found: String },
     /// The file system failed.
