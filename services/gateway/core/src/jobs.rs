@@ -4,7 +4,7 @@
 //! attempts, and their progress in the log.
 //! Must hold: every job is done at least once, whichever process dies. So jobs are not stored: they
 //! follow from the state and from the progress that is reported after an attempt. A gateway starts
-//! attempts only while it holds the one [`lease`]. Neither a quiet chat nor a message that makes no
+//! attempts only while it holds the one `lease`. Neither a quiet chat nor a message that makes no
 //! work causes a read or a write.
 //! Tests: the modules `jobs` of tests/scenarios.
 

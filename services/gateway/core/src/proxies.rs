@@ -27,7 +27,7 @@ pub struct TrustedProxies {
 pub struct ClientAddress {
     pub address: IpAddr,
     /// It is the address of a trusted proxy that did not name its client. Many users may share it,
-    /// so its limits are [`SHARED_ADDRESS_FACTOR`] times higher.
+    /// so its limits are `SHARED_ADDRESS_FACTOR` times higher.
     pub shared: bool,
 }
 

@@ -65,12 +65,12 @@ impl Cluster {
     }
 
     /// The latest view. Roles and voters are up to date; slots and measurements may be some seconds
-    /// old, unless there is a [`SlotsWanted`].
+    /// old, unless there is a `SlotsWanted`.
     pub fn view(&self) -> Arc<View> {
         Arc::clone(&self.view.borrow())
     }
 
-    /// A view whose statuses are at most [`POLL_INTERVAL`] old, as far as the replicas answer.
+    /// A view whose statuses are at most `POLL_INTERVAL` old, as far as the replicas answer.
     pub async fn fresh_view(&self) -> Arc<View> {
         let now = Instant::now();
         let is_fresh = |view: &Arc<View>| view.as_of.is_none_or(|at| at + POLL_INTERVAL >= now);

@@ -1,7 +1,7 @@
 //! Collects the changes of the team from the followed log, and passes them on to the sessions.
 //!
-//! In: `TailResponse.team_changes`. Out: an [`Update`] for all subscribers, at most one per
-//! [`TEAM_UPDATE_INTERVAL`].
+//! In: `TailResponse.team_changes`. Out: an `Update` for all subscribers, at most one per
+//! `TEAM_UPDATE_INTERVAL`.
 //! Must hold: the log never waits for this. The changed people are read once per gateway, however
 //! many sockets it has. Tests: `product::team_changes` of the quick scenarios.
 

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use crate::limits::WARNING_INTERVAL;
 use crate::proxies::ClientAddress;
 
-/// Lets one log line pass per [`WARNING_INTERVAL`].
+/// Lets one log line pass per `WARNING_INTERVAL`.
 #[derive(Debug, Default)]
 pub struct LogThrottle {
     last: Mutex<Option<Instant>>,

@@ -1,7 +1,7 @@
 //! Mails about unread mentions and direct messages.
 //!
 //! Each user is a key of this job. A mail is reported after the server has taken it, so a crash in
-//! between repeats it, with the same `Message-ID`. Links in mails work without signing in: [`link`]
+//! between repeats it, with the same `Message-ID`. Links in mails work without signing in: `link`
 //! proves that this cluster made them.
 
 pub(crate) mod link;
