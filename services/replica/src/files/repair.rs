@@ -38,7 +38,8 @@ pub(crate) async fn run(member: &Member) {
         is_compared: false,
         has_missed_changes: false,
         retry_stuck_at: now,
-        retry_lost_at: now,
+        // A replica that is still catching up would warn about files that were deleted since its snapshot.
+        retry_lost_at: now + FILE_RETRY_DELAY,
         log_throttle: LogThrottle::default(),
     };
     repair.storage().discard_staged().await;
