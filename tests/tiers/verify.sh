@@ -35,13 +35,8 @@ page_advisories() {
 
 # Keys and tokens that were committed by mistake. Such a one counts as public: replace it, then remove it.
 secrets() {
-    if have gitleaks; then
-        gitleaks git --no-banner --redact .
-    elif have ripsecrets; then
-        git ls-files -z | xargs -0 ripsecrets --strict-ignore
-    else
-        impossible "gitleaks or ripsecrets is missing (cargo install --locked ripsecrets)"
-    fi
+    have ripsecrets || cargo install --quiet --locked --debug --root target/tools ripsecrets@0.1.11
+    git ls-files -z | xargs -0 ripsecrets --strict-ignore
 }
 
 unused_dependencies() {
