@@ -2,7 +2,7 @@
 //!
 //! In: a request, and the slot that the answer must at least contain. Out: the answer, or an error
 //! of the client protocol.
-//! Must hold: every read asks for at least [`SeenSlot`], so that no client sees an older state than
+//! Must hold: every read asks for at least `SeenSlot`, so that no client sees an older state than
 //! this gateway has already shown.
 
 mod call;
