@@ -35,8 +35,12 @@ page_advisories() {
 
 # Keys and tokens that were committed by mistake. Such a one counts as public: replace it, then remove it.
 secrets() {
-    have ripsecrets || cargo install --quiet --locked --debug --root target/tools ripsecrets@0.1.11
-    git ls-files -z | xargs -0 ripsecrets --strict-ignore
+    if have gitleaks; then
+        gitleaks git --no-banner --redact .
+    else
+        have ripsecrets || cargo install --quiet --locked --debug --root target/tools ripsecrets@0.1.11
+        git ls-files -z | xargs -0 ripsecrets --strict-ignore
+    fi
 }
 
 unused_dependencies() {
