@@ -57,7 +57,7 @@ fn parsed(json: &str) -> Option<Value> {
     lenient_json(json).ok().filter(Value::is_object)
 }
 
-/// Also takes the faults within strings that `mended` knows.
+/// Parses JSON, and tolerates unescaped characters and unpaired surrogates in its strings.
 pub fn lenient_json(json: &str) -> serde_json::Result<Value> {
     serde_json::from_str(json).or_else(|_| serde_json::from_str(&mended(json)))
 }

@@ -1,8 +1,8 @@
-//! Mails about unread mentions and direct messages.
+//! Emails about unread mentions and direct messages.
 //!
-//! Each user is a key of this job. A mail is reported after the server has taken it, so a crash in
-//! between repeats it, with the same `Message-ID`. Links in mails work without signing in: `link`
-//! proves that this cluster made them.
+//! The job is keyed by user. An email is recorded as sent after the SMTP server accepts it, so a crash
+//! in between sends it again with the same `Message-ID`. Links in emails work without signing in; the
+//! `link` module verifies that this cluster created them.
 
 pub(crate) mod link;
 mod text;
