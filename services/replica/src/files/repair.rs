@@ -157,8 +157,7 @@ impl<'a> Repair<'a> {
                 FileChange::Deleted(file) => self.delete(file).await,
             }
         }
-        self.prune_backlog(incomplete).await;
-        self.collect_arrivals().await;
+        self.collect_ended(incomplete).await;
     }
 
     async fn fetch_batch(&mut self) {

@@ -19,28 +19,14 @@ impl Repair<'_> {
         }
     }
 
-    /// Drops the unreferenced chunks of these files from the backlog. A read that races with a deletion
-    /// reports such a chunk as damaged, and it would count as lost.
-    pub(super) async fn prune_backlog(&mut self, files: BTreeSet<FileId>) {
+    /// Collects the unreferenced chunks of uploads that have ended, and of `files`. A read
+    /// that races with a deletion puts such a chunk into the backlog, where it would count as lost.
+    pub(super) async fn collect_ended(&mut self, mut files: BTreeSet<FileId>) {
+        let member = self.member;
+        files.extend(member.files.arrivals.files());
         let files: Vec<FileId> = files.into_iter().collect();
         for page in files.chunks(FILE_CHUNKS_PAGE as usize) {
-            // After a failed read, the next comparison drops them.
-            for (file, content) in self.final_contents(page.to_vec()).await.unwrap_or_default() {
-                let named = match content {
-                    FinalContent::Deleted => BTreeSet::new(),
-                    FinalContent::Chunks(named) => named,
-                };
-                self.backlog.keep_only(file, &named);
-            }
-        }
-    }
-
-    /// Collects what gateways have stored for uploads that have ended since.
-    pub(super) async fn collect_arrivals(&mut self) {
-        let member = self.member;
-        let files = member.files.arrivals.files();
-        for page in files.chunks(FILE_CHUNKS_PAGE as usize) {
-            // After a failed read, the uploads are still there in the next round.
+            // After a failed read, the next round or the next comparison collects them.
             let Ok(ended) = self.final_contents(page.to_vec()).await else {
                 return;
             };
