@@ -127,7 +127,7 @@ impl Life {
         }
         let answers = batch.commands.iter().zip(&applied.outcomes);
         for (index, (command, outcome)) in answers.enumerate() {
-            self.answers.check(outcome)?;
+            self.answers.check(command, outcome)?;
             // Effects do not name their command, so members are known only between two entries.
             if index == 0 {
                 commands::check(&self.team, command, outcome, now_ms)?;

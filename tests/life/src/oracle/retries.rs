@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use proto::v1::Outcome;
+use proto::v1::command::Body;
 use proto::v1::outcome::Result as Answer;
+use proto::v1::{Command, Outcome};
 
-use crate::oracle::is_out_of_order;
+use crate::oracle::{accepted, is_out_of_order};
 use crate::violation::{Checked, require};
 
 /// The latest execution of each author and cid. The machine forgets the answers to some kinds of
@@ -14,7 +15,7 @@ use crate::violation::{Checked, require};
 pub(crate) struct Answers(BTreeMap<(u64, Vec<u8>), Outcome>);
 
 impl Answers {
-    pub(crate) fn check(&mut self, outcome: &Outcome) -> Checked {
+    pub(crate) fn check(&mut self, command: &Command, outcome: &Outcome) -> Checked {
         if is_out_of_order(outcome) {
             return Ok(());
         }
@@ -29,10 +30,30 @@ impl Answers {
                 format!("the answer {first:?} became {outcome:?}")
             })?;
         }
+        self.follow_rename(command, outcome);
         if !outcome.duplicate {
             self.0.insert(key, outcome.clone());
         }
         Ok(())
+    }
+
+    /// A retry gets the name that the account had at the end of the batch, so this clears the name in
+    /// earlier answers of the same batch.
+    fn follow_rename(&mut self, command: &Command, outcome: &Outcome) {
+        let user = match (&command.body, accepted(outcome)) {
+            (Some(Body::ChangeProfile(change)), Some(_)) if !change.name.is_empty() => {
+                command.author
+            }
+            (Some(Body::ApplyIdentity(_)), Some(Answer::AccountCreated(account))) => account.user,
+            _ => return,
+        };
+        for earlier in self.0.values_mut().filter(|one| one.slot == outcome.slot) {
+            if let Some(Answer::AccountCreated(account)) = &mut earlier.result
+                && account.user == user
+            {
+                account.name.clear();
+            }
+        }
     }
 }
 
@@ -40,7 +61,7 @@ impl Answers {
 fn is_same(first: &Outcome, again: &Outcome) -> bool {
     match (&first.result, &again.result) {
         (Some(Answer::AccountCreated(first)), Some(Answer::AccountCreated(again)))
-            if again.name.starts_with("Former member ") =>
+            if first.name.is_empty() || again.name.starts_with("Former member ") =>
         {
             first.user == again.user
         }

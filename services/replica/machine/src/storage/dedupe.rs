@@ -98,7 +98,7 @@ pub(crate) fn find_answer<'a>(
             }));
         }
         (kind::ACCOUNT_CREATED, Some(user)) => {
-            let name = account_name(connection, UserId(user))?;
+            let name = account_name(connection, UserId(user), Slot(from_sql(place)))?;
             outcome::Result::AccountCreated(AccountCreated { user, name })
         }
         (kind::DONE, None) => outcome::Result::Done(Done {}),
@@ -296,12 +296,12 @@ fn message_posted(connection: &Connection, event: EventId) -> Result<MessagePost
     })
 }
 
-/// The name at sign-up.
-fn account_name(connection: &Connection, user: UserId) -> rusqlite::Result<String> {
+/// The name after `slot`. It differs from the first answer if a later command of that batch changed it.
+fn account_name(connection: &Connection, user: UserId, slot: Slot) -> rusqlite::Result<String> {
     connection.value(
-        "SELECT coalesce((SELECT name FROM former_names WHERE user = ?1 ORDER BY until LIMIT 1),
-                         name)
+        "SELECT coalesce((SELECT name FROM former_names WHERE user = ?1 AND until > ?2
+                          ORDER BY until LIMIT 1), name)
          FROM accounts WHERE id = ?1",
-        [user],
+        params![user, EventId::last_of(slot).to_sql()],
     )
 }

@@ -4,12 +4,13 @@ use machine::{Role, limits};
 use proto::v1::command::Body;
 use proto::v1::restore_access::Change;
 use proto::v1::{
-    ApplyIdentity, RefusalCode, RequestPasswordLink, UsePasswordLink, apply_identity::Occasion,
+    AccountCreated, ApplyIdentity, ChangeProfile, RefusalCode, RequestPasswordLink,
+    UsePasswordLink, apply_identity::Occasion, outcome,
 };
 
 use crate::support::sign_in::{ADMIN, ANN, Answer, BEN, NO_ONE, OWNER, Team, identity, new_app};
-use crate::support::token;
 use crate::support::workspace::{PHC, set_role};
+use crate::support::{command, token};
 
 const ADDRESS: &str = "ann@example.org";
 
@@ -77,6 +78,31 @@ fn counts_once_ends_the_rest_and_leaves_the_second_factor() {
         );
         assert_eq!(team.found_by(ADDRESS), found);
     }
+}
+
+#[test]
+fn returns_the_same_name_to_a_retry_of_a_renamed_user() {
+    let rename = |name: &str| {
+        Body::ChangeProfile(ChangeProfile {
+            name: name.to_owned(),
+            ..Default::default()
+        })
+    };
+    let mut team = Team::new();
+    team.send(ANN, rename("Anna")).unwrap();
+    let used = Body::UsePasswordLink(UsePasswordLink {
+        secret_hash: hand_over(&mut team, ADMIN),
+        password: PHC.to_owned(),
+    });
+    let used = command(team.fixture.fresh_cid(), NO_ONE, used);
+    let expected = outcome::Result::AccountCreated(AccountCreated {
+        user: ANN,
+        name: "Anna".to_owned(),
+    });
+    assert_eq!(team.fixture.one(used.clone()), expected);
+    assert_eq!(team.fixture.one(used.clone()), expected);
+    team.send(ANN, rename("Annie")).unwrap();
+    assert_eq!(team.fixture.one(used), expected);
 }
 
 #[test]
