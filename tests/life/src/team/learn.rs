@@ -30,7 +30,7 @@ impl Team {
         self.learn_sign_in(author, body, answer, outcome.slot);
         match (body, answer) {
             // These answer with an account that may have existed.
-            (Body::ApplyIdentity(_) | Body::UsePasswordLink(_), _) => {}
+            (Body::ApplyIdentity(_) | Body::ReportIdentity(_) | Body::UsePasswordLink(_), _) => {}
             (
                 Body::Import(Import {
                     owner,

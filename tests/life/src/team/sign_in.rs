@@ -106,6 +106,7 @@ impl Team {
     }
 
     fn learn_identity(&mut self, apply: &ApplyIdentity, found: &AccountCreated) {
+        self.places.add(&apply.address, Place::Account(found.user));
         let known = &mut self.sign_in;
         known
             .identities
