@@ -12,6 +12,8 @@ pub(crate) enum Place {
     Room(u64),
     /// What only this account may read, such as a reminder or an upload.
     Account(u64),
+    /// A file that an import has uploaded for an account that was already erased.
+    UploadOfErased(u64),
     /// The name of a profile picture or an emoji. The machine's tests check who reads which.
     Team,
     /// The audit log, which keeps the name of a deleted public room.
@@ -59,7 +61,7 @@ impl Places {
             let places = self.0.entry(mark).or_default();
             match places
                 .iter()
-                .position(|old| matches!(old, Place::Account(_)))
+                .position(|old| matches!(old, Place::Account(_) | Place::UploadOfErased(_)))
             {
                 Some(own) => places[own] = place,
                 None => places.push(place),

@@ -256,7 +256,7 @@ impl Team {
             _ if user == GATEWAY => true,
             Place::Message { room, .. } => self.may_query(user, room, query),
             Place::Room(room) => self.may_see_room(user, room),
-            Place::Account(owner) => user == owner,
+            Place::Account(owner) | Place::UploadOfErased(owner) => user == owner,
             Place::Audit => self.is(user, Account::is_admin),
             Place::Team => self.is_active(user),
             Place::Public => true,

@@ -22,6 +22,7 @@ impl Team {
         now_ms: u64,
     ) {
         self.learn_sequence(command, outcome);
+        self.learn_refusal(command, outcome);
         let (Some(body), Some(answer)) = (&command.body, accepted(outcome)) else {
             return;
         };
@@ -192,7 +193,11 @@ impl Team {
             ..File::default()
         };
         self.files.insert(id, upload);
-        self.places.add(&file.name, Place::Account(owner));
+        let place = match self.history.erased.contains_key(&owner) {
+            true => Place::UploadOfErased(owner),
+            false => Place::Account(owner),
+        };
+        self.places.add(&file.name, place);
     }
 
     pub(super) fn learn_content(&mut self, append: &AppendFile) {
@@ -257,6 +262,23 @@ impl Team {
                 *next = refusal.next_sender_seq;
             }
             _ => *next += u64::from(command.sender_seq == *next),
+        }
+    }
+
+    /// Before batch version 12, a webhook was deleted even if its bot was an admin who could not be deactivated.
+    fn learn_refusal(&mut self, command: &Command, outcome: &Outcome) {
+        if let (Some(Body::DeleteHook(delete)), Some(Answer::Refusal(_))) =
+            (&command.body, &outcome.result)
+            && self.version < 12
+            && !outcome.duplicate
+            && !is_out_of_order(outcome)
+            && self.is(command.author, Account::is_admin)
+            && self
+                .accounts
+                .get(&delete.hook)
+                .is_some_and(Account::is_admin)
+        {
+            self.deleted_hooks.insert(delete.hook);
         }
     }
 

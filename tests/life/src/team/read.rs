@@ -22,6 +22,19 @@ impl Team {
         let outgoing = reader.outgoing_hooks(Caller::Gateway)?.value;
         let mut webhooks: Vec<u64> = incoming.iter().map(|one| one.hook).collect();
         webhooks.extend(outgoing.iter().flatten().map(|one| one.hook));
+        let rooms = incoming.iter().map(|one| (one.hook, one.room));
+        for (hook, room) in rooms.chain(outgoing.iter().flatten().map(|one| (one.hook, one.room))) {
+            if let Some(room) = self.rooms.get_mut(&room) {
+                room.hooks.push(hook);
+            }
+        }
+        let commands = outgoing
+            .iter()
+            .flatten()
+            .filter(|one| !one.command.is_empty());
+        self.slash_commands = commands
+            .map(|one| (one.command.clone(), one.hook))
+            .collect();
         for person in reader.people(OWNER)?.value {
             let user = UserId(person.user);
             for listed in reader.rooms(user)?.value {
