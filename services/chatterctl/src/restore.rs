@@ -32,6 +32,14 @@ pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Resu
     };
     let new = NewCluster::new(&args.new, &old)?;
     backup.check().context("the backup is corrupt")?;
+    let skipped = backup.skipped_files();
+    if skipped > 0 {
+        output.line(&format!(
+            "WARNING: uploaded files without content in this backup: {skipped}. They were deleted \
+             during the backup, or were already lost. The new cluster will report missing chunks \
+             until you delete their messages."
+        ))?;
+    }
     create(args, &new, &backup, output)?;
     Ok(ExitCode::SUCCESS)
 }

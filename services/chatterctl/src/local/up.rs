@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::net::TcpListener;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
 use std::time::{Duration, Instant};
@@ -73,6 +74,12 @@ pub(crate) async fn run(
         require_same_plan(&plan, state, &adopted)?;
     }
     check_ports(&plan, &adopted)?;
+    warn_of_other_owner(&data, output)?;
+    if !plan.https && before.as_ref().is_some_and(|state| state.plan.https) {
+        output.line(
+            "WARNING: HTTPS is now off. To keep it on, set CHATTERBOX_GATEWAY_PUBLIC_TLS at every start.",
+        )?;
+    }
     if before.is_some_and(|state| state.rebuilt) {
         output.line(&format!(
             "cluster.json was missing or corrupt. Options recovered from the data: `chatterbox \
@@ -101,6 +108,20 @@ pub(crate) async fn run(
     archiving::report(&data, output)?;
     output.line(&welcome(&plan, directory, started.elapsed()))?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Only a warning, because some operators switch to root for good, to listen on port 443.
+fn warn_of_other_owner(data: &Path, output: &mut Output) -> anyhow::Result<()> {
+    // The first start creates `logs`, whereas the data directory may be older.
+    let owner = data.join("logs").metadata().map_or(0, |logs| logs.uid());
+    if owner != 0 && rustix::process::geteuid().is_root() {
+        output.line(&format!(
+            "WARNING: the data belongs to user {owner}, but new files will belong to root. Before \
+             that user starts the cluster again, run `chown -R {owner} {}`.",
+            shell_word(data.display())
+        ))?;
+    }
+    Ok(())
 }
 
 fn require_utf8(data: &Path) -> anyhow::Result<()> {

@@ -101,6 +101,12 @@ impl Backup {
         )?)
     }
 
+    /// The number of uploaded files that were skipped when the backup was made.
+    #[must_use]
+    pub fn skipped_files(&self) -> usize {
+        content::read_missing(&self.directory).lines().count()
+    }
+
     /// Reads everything: verifies the state against the manifest, and the content of each file.
     ///
     /// # Errors

@@ -56,10 +56,15 @@ fn list(files: &BTreeSet<FileId>) -> String {
     files.iter().map(|file| format!("{}\n", file.0)).collect()
 }
 
+/// The list [`MISSING`] of a backup, which is empty if the backup has none.
+pub(crate) fn read_missing(backup: &Path) -> String {
+    fs::read_to_string(backup.join(files::DIRECTORY).join(MISSING)).unwrap_or_default()
+}
+
 /// Reads all chunks of a backup.
 pub(crate) fn check(state: &Path, backup: &Path) -> Result<(), Error> {
     let path = backup.join(files::DIRECTORY);
-    let missing = fs::read_to_string(path.join(MISSING)).unwrap_or_default();
+    let missing = read_missing(backup);
     let missing: BTreeSet<&str> = missing.lines().collect();
     let store = ChunkStore::new(backup);
     let mut damaged = BTreeSet::new();

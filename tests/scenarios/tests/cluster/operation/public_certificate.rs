@@ -30,7 +30,7 @@ fn issue(into: &Path, days: i64) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn reports_the_days_left_of_the_public_certificate() -> Result<()> {
+async fn reports_the_days_left_of_the_public_certificate_and_a_start_without_it() -> Result<()> {
     let directory = tempfile::tempdir()?;
     issue(directory.path(), 3)?;
     let setting = directory.path().display().to_string();
@@ -46,9 +46,17 @@ async fn reports_the_days_left_of_the_public_certificate() -> Result<()> {
     loop {
         let (output, ok) = local.run(&["status"]).await?;
         if !ok && output.contains("gateway-1 expired 3 days ago") {
-            return Ok(());
+            break;
         }
         ensure!(Instant::now() < deadline, "{output}");
         sleep(Duration::from_millis(200)).await;
     }
+
+    local.run(&["down"]).await?;
+    let (output, ok) = local.run(&["up"]).await?;
+    ensure!(
+        ok && output.contains("WARNING: HTTPS is now off"),
+        "{output}"
+    );
+    Ok(())
 }

@@ -69,3 +69,20 @@ async fn survives_hangups_and_the_death_of_the_supervisor() -> Result<()> {
     }
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn warns_root_who_starts_the_cluster_of_another_user() -> Result<()> {
+    if !rustix::process::geteuid().is_root() {
+        testkit::not_run("a start as root", "the tests do not run as root");
+        return Ok(());
+    }
+    let local = Local::up_with(&["--replicas", "1"], &[]).await?;
+    for (owner, warns) in [(0, false), (1234, true)] {
+        local.run(&["down"]).await?;
+        std::os::unix::fs::chown(format!("{}/logs", local.data()), Some(owner), None)?;
+        let (output, ok) = local.run(&["up"]).await?;
+        let remedy = format!("chown -R {owner} ");
+        ensure!(ok && output.contains(&remedy) == warns, "{output}");
+    }
+    Ok(())
+}
