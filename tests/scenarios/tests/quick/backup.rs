@@ -282,7 +282,10 @@ async fn refuses_a_backup_with_damaged_files() -> Result<()> {
     ensure!(!data.exists(), "a part of the backup was restored");
 
     std::fs::remove_dir_all(content.join(changed))?;
-    std::fs::write(content.join("missing.txt"), format!("{deleted}\n{changed}\n{lost}\n"))?;
+    std::fs::write(
+        content.join("missing.txt"),
+        format!("{deleted}\n{changed}\n{lost}\n"),
+    )?;
     let (output, restored) = chatterctl(&["restore", backup, "--data", new]).await?;
     let warning = "uploaded files without content in this backup: 3.";
     ensure!(restored && output.contains(warning), "{output}");
