@@ -37,21 +37,24 @@ impl Answers {
         Ok(())
     }
 
-    /// A retry gets the name that the account had at the end of the batch, so this clears the name in
-    /// earlier answers of the same batch.
+    /// A retry gets the name that the account had at the end of the batch, so this updates the name
+    /// in earlier answers of the same batch. `ChangeProfile` does not return the normalised name, so
+    /// it leaves an empty one, which matches any.
     fn follow_rename(&mut self, command: &Command, outcome: &Outcome) {
-        let user = match (&command.body, accepted(outcome)) {
+        let (user, name) = match (&command.body, accepted(outcome)) {
             (Some(Body::ChangeProfile(change)), Some(_)) if !change.name.is_empty() => {
-                command.author
+                (command.author, "")
             }
-            (Some(Body::ApplyIdentity(_)), Some(Answer::AccountCreated(account))) => account.user,
+            (Some(Body::ApplyIdentity(_)), Some(Answer::AccountCreated(account))) => {
+                (account.user, account.name.as_str())
+            }
             _ => return,
         };
         for earlier in self.0.values_mut().filter(|one| one.slot == outcome.slot) {
             if let Some(Answer::AccountCreated(account)) = &mut earlier.result
                 && account.user == user
             {
-                account.name.clear();
+                name.clone_into(&mut account.name);
             }
         }
     }

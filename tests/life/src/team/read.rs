@@ -1,5 +1,7 @@
 //! Reads the team of a state that a release has written.
 
+use std::collections::BTreeMap;
+
 use machine::{AccountKey, Caller, Reader, RoomId, UserId};
 use proto::v1::{Role, effect};
 
@@ -20,12 +22,12 @@ impl Team {
         self.public_rooms_readable = reader.team(OWNER)?.value.public_rooms_readable;
         let incoming = reader.hooks(OWNER)?.value.unwrap_or_default();
         let outgoing = reader.outgoing_hooks(Caller::Gateway)?.value;
-        let mut webhooks: Vec<u64> = incoming.iter().map(|one| one.hook).collect();
-        webhooks.extend(outgoing.iter().flatten().map(|one| one.hook));
-        let rooms = incoming.iter().map(|one| (one.hook, one.room));
-        for (hook, room) in rooms.chain(outgoing.iter().flatten().map(|one| (one.hook, one.room))) {
-            if let Some(room) = self.rooms.get_mut(&room) {
-                room.hooks.push(hook);
+        let mut webhook_rooms: BTreeMap<u64, u64> =
+            incoming.iter().map(|one| (one.hook, one.room)).collect();
+        webhook_rooms.extend(outgoing.iter().flatten().map(|one| (one.hook, one.room)));
+        for (hook, room) in &webhook_rooms {
+            if let Some(room) = self.rooms.get_mut(room) {
+                room.hooks.push(*hook);
             }
         }
         let commands = outgoing
@@ -53,7 +55,7 @@ impl Team {
             let credentials = reader.credentials(&AccountKey::User(user))?.value;
             let purpose = match person.role() {
                 Role::Bot if person.name == "Reminders" => Purpose::Service,
-                Role::Bot if webhooks.contains(&user.0) => Purpose::Webhook,
+                Role::Bot if webhook_rooms.contains_key(&user.0) => Purpose::Webhook,
                 Role::Bot => Purpose::Bot,
                 _ => Purpose::Person,
             };
