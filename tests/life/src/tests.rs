@@ -3,8 +3,8 @@
 use proto::v1::command::Body;
 use proto::v1::proof::First;
 use proto::v1::{
-    Batch, Command, CreateAccount, CreateRoom, ExpireMessages, Nonce, PostMessage, Proof, Role,
-    SetPassword, StartSession,
+    Batch, Command, CreateAccount, CreateHook, CreateRoom, DeleteHook, ExpireMessages, Nonce,
+    PostMessage, Proof, Role, SetPassword, SetRole, StartSession,
 };
 
 use crate::life::Life;
@@ -64,12 +64,16 @@ fn command(number: u8, author: u64, body: Body) -> Command {
 }
 
 fn batch(slot: u64, commands: Vec<Command>) -> Step {
+    batch_of_version(machine::limits::BATCH_VERSION, slot, commands)
+}
+
+fn batch_of_version(version: u32, slot: u64, commands: Vec<Command>) -> Step {
     Step::Propose(Proposal {
         slot,
         at_ms: slot,
         commits: true,
         content: Content::Batch(Batch {
-            version: machine::limits::BATCH_VERSION,
+            version,
             commands,
             ..Default::default()
         }),
@@ -207,6 +211,37 @@ fn reports_a_sign_in_with_a_used_challenge_or_without_the_second_factor() {
         violated_with(is_admin, &Step::Inspect { seed: 0 }),
         Some("as-granted")
     );
+}
+
+#[test]
+fn keeps_an_old_webhook_after_a_deletion_without_a_cid() {
+    let create = CreateHook {
+        name: "Builds".to_owned(),
+        secret_hash: vec![2; 32],
+        room: 1,
+        ..Default::default()
+    };
+    let promote = SetRole {
+        user: 2,
+        role: Role::Admin.into(),
+    };
+    let delete = command(4, 1, Body::DeleteHook(DeleteHook { hook: 2 }));
+    let mut without_cid = delete.clone();
+    without_cid.cid.clear();
+    let commands = vec![
+        sign_up(1),
+        command(2, 1, Body::CreateHook(create)),
+        command(3, 1, Body::SetRole(promote)),
+        without_cid,
+        delete,
+    ];
+    let steps = [
+        batch_of_version(11, 1024, commands),
+        Step::Inspect { seed: 0 },
+    ];
+    let life = Life::after(Origin::Empty, &steps).unwrap();
+    let bot = &life.team.accounts[&2];
+    assert!(bot.is_admin() && !bot.active);
 }
 
 #[test]

@@ -3,9 +3,9 @@
 use proto::v1::command::Body;
 use proto::v1::outcome::Result as Answer;
 use proto::v1::{
-    AccountCreated, AppendFile, Command, CreateFile, Effect, Import, Outcome, RenewLease, Role,
-    RoomEvent, RoomKind, UserEvent, WriteStream, effect, job_progress, notice, room_event,
-    user_event,
+    AccountCreated, AppendFile, Command, CreateFile, Effect, Import, Outcome, RefusalCode,
+    RenewLease, Role, RoomEvent, RoomKind, UserEvent, WriteStream, effect, job_progress, notice,
+    room_event, user_event,
 };
 
 use crate::marks::{Place, mark, marks_in};
@@ -267,11 +267,11 @@ impl Team {
 
     /// Before batch version 12, a webhook was deleted even if its bot was an admin who could not be deactivated.
     fn learn_refusal(&mut self, command: &Command, outcome: &Outcome) {
-        if let (Some(Body::DeleteHook(delete)), Some(Answer::Refusal(_))) =
+        if let (Some(Body::DeleteHook(delete)), Some(Answer::Refusal(refusal))) =
             (&command.body, &outcome.result)
             && self.version < 12
             && !outcome.duplicate
-            && !is_out_of_order(outcome)
+            && refusal.code() == RefusalCode::Forbidden
             && self.is(command.author, Account::is_admin)
             && self
                 .accounts
