@@ -32,7 +32,7 @@ export async function signInWithToken(team, provider, login) {
   return Object.assign(client, { access });
 }
 
-/** The provider's entry in the settings. @type {(team: Team, provider: SavedProvider) => Promise<any>} */
+/** The provider's entry in the settings. @type {(team: Team, provider: {id: number}) => Promise<any>} */
 export async function entryOf(team, { id }) {
   return (await team.settings()).providers.find((one) => one.id === id);
 }

@@ -6,6 +6,7 @@ import path from "node:path";
 
 import { PASSWORD } from "../../support/credentials.mjs";
 import { Team } from "../../support/team.mjs";
+import { entryOf, poll } from "./offboarding.mjs";
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {{settings: (changes?: Json) => Json}} Server An `OpenIdProvider` or a `Directory`. */
@@ -35,9 +36,14 @@ export async function signInResponse(team, name, password) {
  * @type {(team: Team, t: import("node:test").TestContext, server: Server, changes?: Json) => Promise<SavedProvider>}
  */
 export async function addProvider(team, t, server, changes) {
-  await team.owner.ok("POST", "/providers", { provider: server.settings(changes) });
+  const provider = server.settings(changes);
+  await team.owner.ok("POST", "/providers", { provider });
   const id = Math.max(...(await team.settings()).providers.map((one) => one.id));
   t.after(() => team.owner.ok("DELETE", `/providers/${id}`));
+  // A new provider is synced at once. A late sync would recheck the people whom the test signs in.
+  if (provider.enabled && provider.openid && provider.openid.recheck_minutes !== 0) {
+    await poll(async () => (await entryOf(team, { id })).compared_ms).toBeDefined();
+  }
   const save = (/** @type {Json} */ to) =>
     team.owner.ok("PUT", `/providers/${id}`, { provider: server.settings(to) });
   return { id, server, save };
