@@ -18,7 +18,7 @@ pub const ALERT_ROUNDS: u32 = 10;
 pub const RECONNECT_MS: u64 = HEARTBEAT_MS / 2;
 /// Rows that arrive for this long without a pause are steady load, whose end is worth a round.
 pub const STEADY_LOAD_MS: u64 = 2 * HEARTBEAT_MS;
-/// Undecided slots of a leader. Pipelining this many hides the latency of a slow disk.
+/// Undecided slots that a leader sends. Pipelining this many hides the latency of a slow disk.
 pub const WINDOW_SLOTS_MAX: u64 = 1024;
 /// Undecided bytes of a leader. Bounds what a new leader fetches and proposes again.
 pub const WINDOW_BYTES_MAX: usize = 8 * 1024 * 1024;

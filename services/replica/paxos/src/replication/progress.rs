@@ -127,7 +127,9 @@ impl Core {
         if progress.probing && !progress.send_due {
             return None;
         }
-        let window = Slot(progress.up_to.0.saturating_add(WINDOW_SLOTS_MAX));
+        // Phase 1 can select more than a window of rows, so the commit index limits a fast peer.
+        let window_start = progress.up_to.min(decided);
+        let window = Slot(window_start.0.saturating_add(WINDOW_SLOTS_MAX));
         let mut entries: Vec<Entry> = self.log.page(progress.next, last.min(window));
         if entries.is_empty() && progress.next <= decided && !self.log.holds(progress.next) {
             progress.next = decided.next();
@@ -218,7 +220,8 @@ mod tests {
     use crate::limits::{HEARTBEAT_MS, RETRANSMIT_MS, WINDOW_SLOTS_MAX};
     use crate::message::{Message, Pong};
     use crate::testing::{
-        Bench, accepted, accepts_to, ballot, promised_leader, rows_to, sent, slot,
+        Bench, accept, accepted, accepts_to, ballot, entries, promise, promised_leader, rows_to,
+        sent, slot,
     };
 
     #[test]
@@ -290,6 +293,23 @@ mod tests {
         };
         assert_eq!(accept.first, slot(far + 1));
         assert_eq!(accept.entries.len(), 1);
+    }
+
+    /// Acceptors hold up to two windows of undecided rows, and phase 1 selects all of them.
+    #[test]
+    fn a_new_leader_sends_selected_rows_one_window_at_a_time() {
+        let mut bench = Bench::new(5);
+        bench.receive(2, accept(ballot(1, 2), &[], 0));
+        bench.campaign(&[3, 4]);
+        let (own, last) = (ballot(2, 1), WINDOW_SLOTS_MAX + 2);
+        bench.receive(3, promise(own, entries(ballot(1, 2), last, b'a')));
+        let elected = bench.receive(4, promise(own, Vec::new()));
+        assert_eq!(rows_to(3, &elected).last(), Some(&slot(WINDOW_SLOTS_MAX)));
+        bench.persisted();
+        let no_quorum = bench.receive(3, accepted(own, WINDOW_SLOTS_MAX));
+        assert_eq!(rows_to(3, &no_quorum), []);
+        let quorum = bench.receive(4, accepted(own, WINDOW_SLOTS_MAX));
+        assert_eq!(rows_to(3, &quorum), [slot(last - 1), slot(last)]);
     }
 
     /// The timeout begins when rows are sent, not with the pause before.
