@@ -272,6 +272,9 @@ pub(crate) const SEARCH_URGENT_PAUSE: Duration = Duration::from_millis(500);
 /// After this time a search begins no further batch, and answers that the index is behind. A gateway
 /// waits 700 ms for a replica, which must also cover the last batch and the search itself.
 pub(crate) const SEARCH_CATCH_UP_TIMEOUT: Duration = Duration::from_millis(250);
+/// How long a search waits for a batch that it has begun. A full batch can take seconds on a slow
+/// machine, and the search must still answer within [`READ_TIMEOUT`].
+pub(crate) const SEARCH_BATCH_TIMEOUT: Duration = Duration::from_millis(1500);
 /// The pause between two batches while the index is behind. It leaves the disk to commits.
 pub(crate) const SEARCH_BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// The delay before the index is opened again after a failure.

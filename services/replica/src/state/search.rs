@@ -20,13 +20,14 @@ use ops::shutdown::Token;
 use paxos::ids::Slot;
 use tokio::runtime::Builder;
 use tokio::sync::Notify;
-use tokio::time::{sleep, sleep_until, timeout_at};
+use tokio::time::{sleep, sleep_until, timeout, timeout_at};
 
 pub(crate) use self::schedule::Changes;
 use self::schedule::{Round, Schedule};
 use crate::driver::signals::Signals;
 use crate::limits::{
-    SEARCH_BATCH_PAUSE, SEARCH_CATCH_UP_TIMEOUT, SEARCH_RETRY_DELAY, WIPE_RETRY_DELAY,
+    SEARCH_BATCH_PAUSE, SEARCH_BATCH_TIMEOUT, SEARCH_CATCH_UP_TIMEOUT, SEARCH_RETRY_DELAY,
+    WIPE_RETRY_DELAY,
 };
 
 /// The index of a member, shared by its thread, the searches and the apply thread.
@@ -93,7 +94,7 @@ impl SearchIndex {
     }
 
     /// Takes in what is committed. Begins no batch after [`SEARCH_CATCH_UP_TIMEOUT`], and leaves the
-    /// rest to the thread.
+    /// rest to the thread. A batch that outlasts [`SEARCH_BATCH_TIMEOUT`] finishes in the background.
     pub(super) async fn catch_up_for_search(self: &Arc<Self>, round: Round) {
         let target = self.signals.committed();
         let deadline = tokio::time::Instant::now() + SEARCH_CATCH_UP_TIMEOUT;
@@ -104,7 +105,7 @@ impl SearchIndex {
             };
             let this = Arc::clone(self);
             let batch = tokio::task::spawn_blocking(move || this.batch(&mut writer, target));
-            if !batch.await.unwrap_or(false) {
+            if !matches!(timeout(SEARCH_BATCH_TIMEOUT, batch).await, Ok(Ok(true))) {
                 break;
             }
         }

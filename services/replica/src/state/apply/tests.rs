@@ -16,7 +16,7 @@ use super::*;
 use crate::files::Files;
 use crate::files::storage::Storage;
 use crate::genesis::{Cluster, tests::genesis};
-use crate::limits::{COMMIT_INTERVAL, SEARCH_BACKLOG_AGE, SYNC_INTERVAL};
+use crate::limits::{COMMIT_INTERVAL, READ_TIMEOUT, SEARCH_BACKLOG_AGE, SYNC_INTERVAL};
 use crate::state::reads::Reads;
 use crate::state::snapshots::Snapshots;
 
@@ -271,6 +271,28 @@ async fn answers_that_the_index_is_behind_if_it_cannot_catch_up() {
     let slot = environment.apply(&mut thread, post("apple")).await;
     let found = environment.search("apple").await;
     assert!(found.hits.is_empty() && found.indexed < slot && found.applied == slot);
+}
+
+#[test]
+fn a_search_stops_waiting_for_a_slow_batch() {
+    let mut builder = tokio::runtime::Builder::new_current_thread();
+    let runtime = builder.enable_all().max_blocking_threads(1).build();
+    runtime.expect("a runtime").block_on(async {
+        let (mut environment, mut thread) = Environment::with_thread();
+        environment.apply(&mut thread, sign_up()).await;
+        let slot = environment.apply(&mut thread, post("apple")).await;
+        let reads = &environment.reads;
+        assert_eq!(reads.read(0, Reader::applied).await.expect("read"), slot);
+        // The batch cannot run while this task occupies the only blocking thread.
+        let (release, released) = std::sync::mpsc::channel::<()>();
+        tokio::task::spawn_blocking(move || released.recv());
+        let index = &environment.listeners.search_index;
+        let catch_up = index.catch_up_for_search(index.begin_search());
+        timeout(READ_TIMEOUT, catch_up).await.expect("gives up");
+        drop(release);
+        let found = reads.read_committed(find("apple")).await.expect("read");
+        assert_eq!(found.hits.len(), 1, "the batch still completes");
+    });
 }
 
 #[tokio::test]
