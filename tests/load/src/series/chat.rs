@@ -156,24 +156,36 @@ async fn send(
     Ok(record)
 }
 
+/// Reports the median of three windows, because a server may still do work that the load has caused.
 async fn rest(team: &Team, mut record: Record) -> Record {
     sleep(REST).await;
-    let (wake_ups, before, began) = (
-        WakeUps::of(&team.server.pids()),
-        team.usage(),
-        Instant::now(),
-    );
-    sleep(IDLE).await;
-    let (used, took, pids) = (
-        team.usage().since(before),
-        began.elapsed(),
-        team.server.pids(),
-    );
-    let wake_ups = WakeUps::of(&pids).since(&wake_ups);
-    record.set("cpu_percent", used.percent_of(took));
-    record.set("wake_ups_per_s", wake_ups as f64 / took.as_secs_f64());
+    let first = idle_window(team).await;
+    let pids = team.server.pids();
     record.set("pss_mib", memory_kib(&pids) as f64 / 1024.0);
     record.set("processes", pids.len() as f64);
     record.set("messages", team.board.sent() as f64);
+    let mut windows = [first, idle_window(team).await, idle_window(team).await];
+    windows.sort_by(|a, b| a.cpu_percent.total_cmp(&b.cpu_percent));
+    let [_, median, busiest] = windows;
+    record.set("cpu_percent", median.cpu_percent);
+    record.set("busiest_cpu_percent", busiest.cpu_percent);
+    record.set("wake_ups_per_s", median.wake_ups_per_s);
     record
+}
+
+struct IdleWindow {
+    cpu_percent: f64,
+    wake_ups_per_s: f64,
+}
+
+async fn idle_window(team: &Team) -> IdleWindow {
+    let wake_ups = WakeUps::of(&team.server.pids());
+    let (before, began) = (team.usage(), Instant::now());
+    sleep(IDLE).await;
+    let (used, took) = (team.usage().since(before), began.elapsed());
+    let wake_ups = WakeUps::of(&team.server.pids()).since(&wake_ups);
+    IdleWindow {
+        cpu_percent: used.percent_of(took),
+        wake_ups_per_s: wake_ups as f64 / took.as_secs_f64(),
+    }
 }
