@@ -121,7 +121,8 @@ test("shows dates and present names in the panels", async () => {
   await cleo.id("account").click();
   await cleo.id("account-name").fill("Cleopatra");
   await cleo.id("account-name").press("Enter");
-  await ann.page.clock.setSystemTime(Date.now() + 40 * DAY_MS);
+  // A date includes its year only in another year.
+  await ann.page.clock.setSystemTime(Date.now() + 400 * DAY_MS);
   await ann.message("No training tomorrow").getByTestId("thread-link").click();
   await inThread(ann, "A pity").waitFor();
   await expect(ann.id("thread").locator(".day")).toHaveText([/\d+ [A-Z][a-z]+/]);
