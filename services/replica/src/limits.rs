@@ -269,8 +269,7 @@ pub(crate) const SEARCH_WANTED_FOR: Duration = Duration::from_secs(60);
 /// How long edits and deletions accumulate after the index has caught up. The first one after a quiet
 /// time does not wait.
 pub(crate) const SEARCH_URGENT_PAUSE: Duration = Duration::from_millis(500);
-/// After this time a search begins no further batch, and answers that the index is behind. A gateway
-/// waits 700 ms for a replica, which must also cover the last batch and the search itself.
+/// After this time a search begins no further batch, and answers that the index is behind.
 pub(crate) const SEARCH_CATCH_UP_TIMEOUT: Duration = Duration::from_millis(250);
 /// How long a search waits for a batch that it has begun. A full batch can take seconds on a slow
 /// machine, and the search must still answer within [`READ_TIMEOUT`].
