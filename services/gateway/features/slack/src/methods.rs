@@ -152,7 +152,8 @@ methods! {
     "reactions.remove", Write, marks::unreact, "channel timestamp name", "";
     "search.messages", Read, search::messages, "query count page",
         "Searches the caller's rooms with [Chatterbox's syntax](../use/search.md), and finds at most 500 \
-         messages, newest first. `total` is a lower bound until the last page.";
+         messages, newest first. `total` is a lower bound until the last page. During and shortly \
+         after a large import, messages may be missing without notice.";
     "team.info", Read, users::team_info, "", "";
     "team.profile.get", Read, profiles::team_fields, "",
         "Lists the title and pronouns fields. Chatterbox has no custom profile fields.";
