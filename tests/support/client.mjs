@@ -160,7 +160,7 @@ export class Client {
     if (away) socket.send({ t: "away", away });
     const ready = await socket.find((frame) => frame.t === "ready");
     for (const { id } of ready?.rooms ?? [])
-      await socket.find((frame) => frame.t === "live" && frame.room === id);
+      await socket.find((frame) => (frame.t === "live" && frame.room === id) || frame.left === id);
     return socket;
   }
 

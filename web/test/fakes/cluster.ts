@@ -92,12 +92,10 @@ export class FakeCluster {
   }
 
   /** `fails` decides for each request whether it is lost. */
-  history(fails: () => boolean): History & { requests: number } {
+  history(fails: () => boolean): History {
     const cluster = this;
     return {
-      requests: 0,
       async page(room: RoomId, position: PagePosition, limit: number) {
-        this.requests += 1;
         if (fails()) throw new RequestFailed("internal", "lost", true);
         const all = cluster.events(room);
         const events =

@@ -68,6 +68,7 @@ export class Device {
   account_changes = 0;
   /** Makes HTTP requests fail. */
   http_down = false;
+  historyRequests = 0;
   readonly steps = new StepLog(fakeLocalStorage(), "steps.");
   /** The files of all messages have arrived. */
   hasUploaded = true;
@@ -150,7 +151,10 @@ export class Device {
       randomBytes: (length) => Uint8Array.from({ length }, () => Math.floor(this.random() * 256)),
       open: this.gateway.open,
       loadCounts: async () => this.cluster.joined(),
-      history: this.cluster.history(() => this.http_down),
+      history: this.cluster.history(() => {
+        this.historyRequests += 1;
+        return this.http_down;
+      }),
       storage: this.storage,
       request_storage: this.request_storage,
       tabs: new FakeTabs(`tab-${this.tab}`),

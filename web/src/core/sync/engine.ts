@@ -128,8 +128,8 @@ export class Engine extends RoomRequests {
   private sentFocus: RoomId | undefined;
   /** All changes of the team up to this slot were received. */
   private changesSlot = 0;
-  /** Rooms that were paused by `lag`. They need a `resume` once their missing events are loaded. */
-  private readonly lagging = new Set<RoomId>();
+  /** Set from `lag` until `resume`: the rooms whose missing events must be loaded first. */
+  private lagging: RoomId[] | undefined;
   private readonly live = new Set<RoomId>();
   private catch_up: CatchUp | undefined;
   private was_ready = false;
@@ -424,7 +424,7 @@ export class Engine extends RoomRequests {
     this.hasMissedUserEvents = !this.was_ready || user_seq !== this.user_seq;
     this.user_seq = Math.max(this.user_seq, user_seq);
     this.live.clear();
-    this.lagging.clear();
+    this.lagging = undefined;
     const ids = new Set([...joined.map((room) => room.id), ...unchanged]);
     this.catch_up = this.was_ready ? new CatchUp(ids) : undefined;
     this.was_ready = true;
@@ -507,13 +507,18 @@ export class Engine extends RoomRequests {
     if (frame.wishes !== undefined)
       this.rooms.get(frame.wishes.room)?.notificationsChanged(frame.wishes);
     if (frame.joined !== undefined) this.addOrUpdate(frame.joined);
-    if (frame.left !== undefined) {
-      this.rooms.delete(frame.left);
-      this.reads.keepOnly(new Set(this.rooms.keys()));
-      this.live.delete(frame.left);
-      this.lagging.delete(frame.left);
-    }
+    if (frame.left !== undefined) this.removeRoom(frame.left);
     this.options.events.rooms();
+  }
+
+  /** The room's missing events and its `live` frame will not arrive, so nothing may wait for them. */
+  private removeRoom(id: RoomId): void {
+    this.rooms.get(id)?.cancelRepair();
+    this.rooms.delete(id);
+    this.reads.keepOnly(new Set(this.rooms.keys()));
+    this.live.delete(id);
+    this.reportCatchUp(this.catch_up?.live(id));
+    this.resumeIfRepaired();
   }
 
   private failed(frame: Extract<ServerFrame, { t: "err" }>): void {
@@ -541,10 +546,10 @@ export class Engine extends RoomRequests {
     for (const [key, head] of Object.entries(heads)) {
       const room = this.rooms.get(Number(key));
       if (room === undefined) continue;
-      this.lagging.add(room.id);
       this.live.delete(room.id);
       room.loadUpTo(head);
     }
+    this.lagging = Object.keys(heads).map(Number);
     // The gateway cleared its queue, possibly with answers to requests in flight.
     this.outbox.connectionLost();
     this.requests.connectionLost();
@@ -558,9 +563,8 @@ export class Engine extends RoomRequests {
   }
 
   private resumeIfRepaired(): void {
-    const rooms = [...this.lagging].flatMap((id) => this.rooms.get(id) ?? []);
-    if (rooms.length === 0 || !rooms.every((room) => room.isComplete)) return;
-    this.lagging.clear();
+    if (!this.lagging?.every((id) => this.rooms.get(id)?.isComplete ?? true)) return;
+    this.lagging = undefined;
     this.transmit({ t: "resume", rooms: this.lastSeqs() });
   }
 
@@ -599,7 +603,7 @@ export class Engine extends RoomRequests {
       this.retryNow();
     } else {
       this.live.clear();
-      this.lagging.clear();
+      this.lagging = undefined;
       this.outbox.connectionLost();
       this.requests.connectionLost();
       for (const room of this.rooms.values()) room.cancelRepair();

@@ -143,6 +143,48 @@ test("after lag, loads the missing events, resumes and is live again", async () 
   invariants.check();
 });
 
+function removeFromRoom(device: Device, room: number): void {
+  device.cluster.rooms.delete(room);
+  device.gateway.push({ t: "uev", useq: ++device.cluster.user_seq, left: room });
+}
+
+test("finishes catching up when the user is removed from a room during its replay", async () => {
+  const { clock, device } = await connected([1, 2]);
+  device.gateway.mangle = (frame) => (frame.t === "live" && frame.room === 2 ? [] : once(frame));
+  device.gateway.cut();
+  device.otherWrites(1, 3);
+  await clock.advance(5_000);
+  assert.deepEqual(device.caught_up, []);
+  removeFromRoom(device, 2);
+  await clock.advance(100);
+  assert.deepEqual(device.caught_up, [3]);
+});
+
+test("after lag, resumes without a room that the user was removed from, and stops loading it", async () => {
+  const { clock, device } = await connected([1, 2]);
+  device.http_down = true;
+  device.otherWrites(2, 2);
+  device.gateway.lag();
+  await clock.advance(100);
+  removeFromRoom(device, 2);
+  device.otherWrites(1, 1);
+  await clock.advance(100);
+  assert.equal(device.shown(1).length, 1);
+  const requests = device.historyRequests;
+  assert.ok(requests > 0);
+  await clock.advance(60_000);
+  assert.equal(device.historyRequests, requests);
+  assert.equal(device.gateway.connections, 1);
+});
+
+test("after lag, resumes once even if the user has no room left", async () => {
+  const { clock, device } = await connected();
+  removeFromRoom(device, 1);
+  device.gateway.lag();
+  await clock.advance(100);
+  assert.deepEqual(device.gateway.received.filter(({ t }) => t === "resume"), [{ t: "resume", rooms: {} }]);
+});
+
 test("repeats a message whose ack was lost by lag", async () => {
   const { clock, device, invariants } = await connected();
   device.gateway.mangle = (frame) => (frame.t === "ack" || frame.t === "ev" ? [] : once(frame));
