@@ -153,7 +153,7 @@ methods! {
     "search.messages", Read, search::messages, "query count page",
         "Searches the caller's rooms with [Chatterbox's syntax](../use/search.md), and finds at most 500 \
          messages, newest first. `total` is a lower bound until the last page. During and shortly \
-         after a large import, messages may be missing without notice.";
+         after a large import, results may be incomplete, and the response does not indicate this.";
     "team.info", Read, users::team_info, "", "";
     "team.profile.get", Read, profiles::team_fields, "",
         "Lists the title and pronouns fields. Chatterbox has no custom profile fields.";
