@@ -428,7 +428,7 @@ export class Engine extends RoomRequests {
     const ids = new Set([...joined.map((room) => room.id), ...unchanged]);
     this.catch_up = this.was_ready ? new CatchUp(ids) : undefined;
     this.was_ready = true;
-    for (const id of this.rooms.keys()) if (!ids.has(id)) this.rooms.delete(id);
+    for (const id of this.rooms.keys()) if (!ids.has(id)) this.removeRoom(id);
     this.reads.keepOnly(ids);
     for (const room of joined) this.addOrUpdate(room);
     this.options.events.rooms();
@@ -507,18 +507,23 @@ export class Engine extends RoomRequests {
     if (frame.wishes !== undefined)
       this.rooms.get(frame.wishes.room)?.notificationsChanged(frame.wishes);
     if (frame.joined !== undefined) this.addOrUpdate(frame.joined);
-    if (frame.left !== undefined) this.removeRoom(frame.left);
+    if (frame.left !== undefined) this.leftRoom(frame.left);
     this.options.events.rooms();
   }
 
   /** The room's missing events and its `live` frame will not arrive, so nothing may wait for them. */
-  private removeRoom(id: RoomId): void {
-    this.rooms.get(id)?.cancelRepair();
-    this.rooms.delete(id);
+  private leftRoom(id: RoomId): void {
+    this.removeRoom(id);
     this.reads.keepOnly(new Set(this.rooms.keys()));
     this.live.delete(id);
     this.reportCatchUp(this.catch_up?.live(id));
     this.resumeIfRepaired();
+  }
+
+  private removeRoom(id: RoomId): void {
+    this.rooms.get(id)?.cancelRepair();
+    this.rooms.delete(id);
+    this.outbox.advancedTo(id, Infinity);
   }
 
   private failed(frame: Extract<ServerFrame, { t: "err" }>): void {

@@ -185,6 +185,20 @@ test("after lag, resumes once even if the user has no room left", async () => {
   assert.deepEqual(device.gateway.received.filter(({ t }) => t === "resume"), [{ t: "resume", rooms: {} }]);
 });
 
+for (const when of ["online", "offline"]) {
+  test(`drops an acknowledged message from the outbox when its room is removed ${when}`, async () => {
+    const { clock, device } = await connected([1, 2]);
+    device.gateway.mangle = (frame) => (frame.t === "ev" ? [] : once(frame));
+    await device.engine.send(2, "mine");
+    await clock.advance(50);
+    assert.deepEqual(progress(device), ["chosen"]);
+    if (when === "offline") device.gateway.cut();
+    removeFromRoom(device, 2);
+    await clock.advance(5_000);
+    assert.deepEqual(progress(device), []);
+  });
+}
+
 test("repeats a message whose ack was lost by lag", async () => {
   const { clock, device, invariants } = await connected();
   device.gateway.mangle = (frame) => (frame.t === "ack" || frame.t === "ev" ? [] : once(frame));
