@@ -137,7 +137,7 @@ check_containers() {
 # chat PROJECT NAME TEXT: sends the text to #general and prints the room as NAME sees it.
 chat() {
     gateway=$(container "$1" gateway-1)
-    { print "$3"; sleep 2; } | timeout 30 docker exec -i -e XDG_STATE_HOME=/tmp "$gateway" \
+    send_line "$3" timeout 30 docker exec -i -e XDG_STATE_HOME=/tmp "$gateway" \
         /usr/local/bin/chatterbox chat --name "$2"
 }
 

@@ -39,7 +39,7 @@ package() { OUT="$work/$1" VERSION="$1" services/chatterbox/package/build.sh "$b
 
 # chat PROGRAM NAME TEXT: sends a line to #general and prints the room.
 chat() {
-    { print "$3"; sleep 1; } | XDG_STATE_HOME="$work/state" timeout 30 "$1" chat \
+    send_line "$3" env XDG_STATE_HOME="$work/state" timeout 30 "$1" chat \
         --url "http://localhost:$PORT" --name "$2"
 }
 

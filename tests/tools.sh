@@ -72,6 +72,29 @@ holds() {
     done
 }
 
+# send_line TEXT COMMAND…: sends the text with a `chatterbox chat` command, and prints its output. Stdin
+# stays open until the message is shown, for at most 30 seconds: with stdin closed, the client exits on
+# the acknowledgement, which can arrive before the message.
+send_line() (
+    text=$1
+    shift
+    run=$(mktemp -d)
+    trap 'rm -r "$run"' EXIT
+    {
+        print "$text"
+        for _ in $(seq 300); do
+            if [ -e "$run/status" ] || grep -qsF ": $text" "$run/output"; then break; fi
+            sleep 0.1
+        done
+    } | {
+        status=0
+        "$@" >"$run/output" || status=$?
+        print "$status" >"$run/status"
+    }
+    cat "$run/output"
+    exit "$(cat "$run/status")"
+)
+
 # python_venv DIRECTORY PACKAGE…: a Python environment with these packages, kept for the next run.
 python_venv() {
     venv=$1

@@ -38,7 +38,7 @@ answering() { print "$1" | env "$2" "$work/k8s/cluster.sh" "$3"; }
 # chat NAME TEXT: sends the text to #general and prints the room.
 chat() {
     within 60 curl --fail --silent --max-time 2 "$(gateway_url)/health/ready"
-    { print "$2"; sleep 2; } | HOME=$work XDG_CONFIG_HOME=$work "$program" chat --url "$(gateway_url)" --name "$1"
+    send_line "$2" env HOME="$work" XDG_CONFIG_HOME="$work" "$program" chat --url "$(gateway_url)" --name "$1"
 }
 
 # voters_are NUMBER: succeeds if so many replicas vote, and all of them answer.
