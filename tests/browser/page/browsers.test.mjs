@@ -108,6 +108,24 @@ test("loads the page again if another version of the gateway answered for its fi
   await page.context().close();
 });
 
+test("starts without errors if the rooms arrive before the texts", async () => {
+  const tess = await open("tess", () => {});
+  await tess.page.goto("about:blank");
+  // The first render then opens a room, and so renders again while its lazy components are still loading.
+  const roomsArrived = tess.page
+    .waitForEvent("websocket")
+    .then((socket) => socket.waitForEvent("framereceived", ({ payload }) => JSON.parse(payload).t === "live"));
+  await tess.page.route("**/assets/en-*.js", async (route) => {
+    await roomsArrived;
+    await settle(tess.page);
+    await route.fallback();
+  });
+  await tess.page.goto(cluster.url);
+  await tess.send("After a slow start");
+  await alice.sees("After a slow start");
+  assert.deepEqual(tess.errors, []);
+});
+
 test("says so when it cannot show anything", async () => {
   const page = await (await browser.newContext({ serviceWorkers: "block" })).newPage();
   await page.route("**/assets/parts-*.js", (route) => route.fulfill({ status: 404 }));
