@@ -126,6 +126,25 @@ test("starts without errors if the rooms arrive before the texts", async () => {
   assert.deepEqual(tess.errors, []);
 });
 
+test("closes a dialog whose file is still loading", async () => {
+  const uma = await open("uma", () => {});
+  const held = [];
+  await uma.page.route("**/assets/extras-*.js", (route) => held.push(route));
+  await uma.page.reload({ waitUntil: "commit" });
+  const dialog = uma.page.locator("dialog[open]");
+  await uma.id("account").click();
+  await expect(dialog).toContainText("Loading");
+  await dialog.getByRole("button").click();
+  await expect(dialog).toHaveCount(0);
+  await uma.send("While the settings load");
+  await alice.sees("While the settings load");
+
+  await uma.id("account").click();
+  await expect(dialog).toContainText("Loading");
+  for (const route of held) await route.fallback();
+  await uma.id("open-security").waitFor();
+});
+
 test("says so when it cannot show anything", async () => {
   const page = await (await browser.newContext({ serviceWorkers: "block" })).newPage();
   await page.route("**/assets/parts-*.js", (route) => route.fulfill({ status: 404 }));

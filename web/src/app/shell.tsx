@@ -84,6 +84,8 @@ export function Shell() {
   const panel_room = workspace.readableRoom(panel_room_id);
   const has_panel = shown?.kind === "search" || panel_room !== undefined;
 
+  // Suspense keeps its fallback after a loading child is removed. A new key discards the fallback.
+  const dialogsKey = (dialog.value ?? inspecting.value ?? shown_image.value) === undefined ? "closed" : "open";
   const closeAll = () => {
     closeDialog();
     inspecting.value = shown_image.value = undefined;
@@ -140,7 +142,7 @@ export function Shell() {
       <ClusterPanel />
       <Suspense fallback={null}>{modalTab !== undefined && <AppModal key={modalTab} tab={modalTab} />}</Suspense>
       {/* Takes the focus: what is typed while a dialog is loading must not become a message. */}
-      <Suspense fallback={<Dialog title={words.value.loading} close={closeAll}>{null}</Dialog>}>
+      <Suspense key={dialogsKey} fallback={<Dialog title={words.value.loading} close={closeAll}>{null}</Dialog>}>
         {dialog.value === "palette" && <Palette close={closeDialog} />}
         {dialog.value === "new-room" && <NewRoom close={closeDialog} />}
         {dialog.value === "browse-rooms" && <BrowseRooms close={closeDialog} />}
