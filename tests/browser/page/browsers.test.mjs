@@ -145,6 +145,32 @@ test("closes a dialog whose file is still loading", async () => {
   await uma.id("open-security").waitFor();
 });
 
+for (const [name, openField, field] of [
+  ["palette", (user) => user.id("composer").press("Control+k"), "palette-field"],
+  ["search", (user) => user.id("search").click(), "search-field"],
+]) {
+  test(`keeps text out of the composer while the ${name} is loading`, async () => {
+    const user = await open(`slow-${name}`, () => {});
+    const held = [];
+    await user.page.route("**/assets/parts-*.js", (route) => held.push(route));
+    await user.page.reload({ waitUntil: "commit" });
+    await user.id("composer").waitFor();
+    await settle(user.page);
+    const dialog = user.page.locator("dialog[open]");
+    await openField(user);
+    await expect(dialog).toContainText("Loading");
+    await user.page.keyboard.press("Escape");
+    await expect(dialog).toHaveCount(0);
+
+    await openField(user);
+    // Space and Enter activate a focused button.
+    await user.page.keyboard.type("secret plans\nsecret plans", { delay: 30 });
+    await expect(user.id("composer")).toHaveValue("");
+    for (const route of held) await route.fallback();
+    await expect(user.id(field)).toBeFocused();
+  });
+}
+
 test("says so when it cannot show anything", async () => {
   const page = await (await browser.newContext({ serviceWorkers: "block" })).newPage();
   await page.route("**/assets/parts-*.js", (route) => route.fulfill({ status: 404 }));

@@ -63,6 +63,16 @@ const Notifications = onDemand(() => import("../features/account/account.tsx"), 
 const NotificationCentre = onDemand(() => import("../features/notifications/notifications.tsx"), "NotificationCentre");
 const RoomSettings = onDemand(() => import("../features/rooms/room-settings.tsx"), "RoomSettings");
 
+/** Takes the focus: what is typed while a dialog or the search is loading must not become a message. */
+function LoadingDialog({ close }: { close(): void }) {
+  return (
+    <Dialog title={words.value.loading} close={close}>
+      {/* Otherwise the close button gets the focus, and a typed space activates it. */}
+      <div class="hidden-visually" tabIndex={-1} data-autofocus />
+    </Dialog>
+  );
+}
+
 export function Shell() {
   const workspace = useWorkspace();
   const open = useComputed(() => workspace.room(openRoom.value));
@@ -86,6 +96,10 @@ export function Shell() {
 
   // Suspense keeps its fallback after a loading child is removed. A new key discards the fallback.
   const dialogsKey = (dialog.value ?? inspecting.value ?? shown_image.value) === undefined ? "closed" : "open";
+  const panelKey = has_panel ? "open" : "closed";
+  const closePanel = () => {
+    panel.value = undefined;
+  };
   const closeAll = () => {
     closeDialog();
     inspecting.value = shown_image.value = undefined;
@@ -134,15 +148,14 @@ export function Shell() {
           </Suspense>
           {(room ?? list ?? other) === undefined && workspace.is_loaded.value && <NoRoom />}
         </main>
-        <Suspense fallback={null}>
+        <Suspense key={panelKey} fallback={shown?.kind === "search" && <LoadingDialog close={closePanel} />}>
           {shown !== undefined && has_panel && <SidePanel shown={shown} room={panel_room} />}
         </Suspense>
       </div>
       <Tabs />
       <ClusterPanel />
       <Suspense fallback={null}>{modalTab !== undefined && <AppModal key={modalTab} tab={modalTab} />}</Suspense>
-      {/* Takes the focus: what is typed while a dialog is loading must not become a message. */}
-      <Suspense key={dialogsKey} fallback={<Dialog title={words.value.loading} close={closeAll}>{null}</Dialog>}>
+      <Suspense key={dialogsKey} fallback={<LoadingDialog close={closeAll} />}>
         {dialog.value === "palette" && <Palette close={closeDialog} />}
         {dialog.value === "new-room" && <NewRoom close={closeDialog} />}
         {dialog.value === "browse-rooms" && <BrowseRooms close={closeDialog} />}
