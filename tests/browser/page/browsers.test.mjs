@@ -145,22 +145,30 @@ test("closes a dialog whose file is still loading", async () => {
   await uma.id("open-security").waitFor();
 });
 
+async function openWithPendingChunk(name) {
+  const user = await open(name, () => {});
+  // A download that the reload interrupts would count as a failure.
+  await user.page.waitForLoadState("networkidle");
+  const held = [];
+  await user.page.route("**/assets/parts-*.js", (route) => held.push(route));
+  await user.page.reload({ waitUntil: "commit" });
+  await user.id("composer").waitFor();
+  await settle(user.page);
+  return { user, held, dialog: user.page.locator("dialog[open]") };
+}
+
 for (const [name, openField, field] of [
   ["palette", (user) => user.id("composer").press("Control+k"), "palette-field"],
   ["search", (user) => user.id("search").click(), "search-field"],
 ]) {
   test(`keeps text out of the composer while the ${name} is loading`, async () => {
-    const user = await open(`slow-${name}`, () => {});
-    const held = [];
-    await user.page.route("**/assets/parts-*.js", (route) => held.push(route));
-    await user.page.reload({ waitUntil: "commit" });
-    await user.id("composer").waitFor();
-    await settle(user.page);
-    const dialog = user.page.locator("dialog[open]");
-    await openField(user);
-    await expect(dialog).toContainText("Loading");
-    await user.page.keyboard.press("Escape");
-    await expect(dialog).toHaveCount(0);
+    const { user, held, dialog } = await openWithPendingChunk(`slow-${name}`);
+    for (const close of [() => user.page.evaluate(() => history.back()), () => user.page.keyboard.press("Escape")]) {
+      await openField(user);
+      await expect(dialog).toContainText("Loading");
+      await close();
+      await expect(dialog).toHaveCount(0);
+    }
 
     await openField(user);
     // Space and Enter activate a focused button.
@@ -169,7 +177,29 @@ for (const [name, openField, field] of [
     for (const route of held) await route.fallback();
     await expect(user.id(field)).toBeFocused();
   });
+
+  test(`keeps text out of the composer if the ${name} fails to load`, async () => {
+    const { user, held, dialog } = await openWithPendingChunk(`failed-${name}`);
+    await openField(user);
+    await expect(dialog).toContainText("Loading");
+    await user.page.route("**/assets/parts-*.js", (route) => route.abort());
+    for (const route of held) await route.abort();
+    await expect(dialog).toContainText("could not be loaded");
+    await user.page.keyboard.type("secret plans\nsecret plans", { delay: 30 });
+    await expect(dialog).toContainText("could not be loaded");
+    await expect(user.id("composer")).toHaveValue("");
+  });
 }
+
+test("keeps the focus in the search field after a reload", async () => {
+  const vera = await open("vera", () => {});
+  await vera.id("search").click();
+  await expect(vera.id("search-field")).toBeFocused();
+  await vera.page.waitForLoadState("networkidle");
+  await vera.page.reload();
+  await vera.id("composer").waitFor();
+  await expect(vera.id("search-field")).toBeFocused();
+});
 
 test("says so when it cannot show anything", async () => {
   const page = await (await browser.newContext({ serviceWorkers: "block" })).newPage();

@@ -15,7 +15,7 @@ import { closeDialog, dialog, homeRoom, inspecting, openDialog, panel, shown_ima
 import type { RoomSync } from "../core/sync/room-sync.ts";
 import { ClusterPanel } from "../features/cluster/cluster-panel.tsx";
 import { summary } from "../features/cluster/summary.ts";
-import { Dialog } from "../ui/dialog.tsx";
+import { Dialog, FocusSink } from "../ui/dialog.tsx";
 import { Logo } from "../ui/icons.tsx";
 import { loadAll, onDemand } from "../ui/on-demand.ts";
 import { Sidebar } from "../features/sidebar/sidebar.tsx";
@@ -67,8 +67,7 @@ const RoomSettings = onDemand(() => import("../features/rooms/room-settings.tsx"
 function LoadingDialog({ close }: { close(): void }) {
   return (
     <Dialog title={words.value.loading} close={close}>
-      {/* Otherwise the close button gets the focus, and a typed space activates it. */}
-      <div class="hidden-visually" tabIndex={-1} data-autofocus />
+      <FocusSink />
     </Dialog>
   );
 }
@@ -149,7 +148,7 @@ export function Shell() {
           {(room ?? list ?? other) === undefined && workspace.is_loaded.value && <NoRoom />}
         </main>
         <Suspense key={panelKey} fallback={shown?.kind === "search" && <LoadingDialog close={closePanel} />}>
-          {shown !== undefined && has_panel && <SidePanel shown={shown} room={panel_room} />}
+          {shown !== undefined && has_panel && <SidePanel shown={shown} room={panel_room} close={closePanel} />}
         </Suspense>
       </div>
       <Tabs />

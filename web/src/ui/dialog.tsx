@@ -16,6 +16,11 @@ interface DialogProps {
   children: ComponentChildren;
 }
 
+/** For a dialog that opens while the user may be typing: a space would activate a focused button. */
+export function FocusSink() {
+  return <div class="hidden-visually" tabIndex={-1} data-autofocus />;
+}
+
 export function Dialog({ title, wide = false, close, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const title_id = useId();

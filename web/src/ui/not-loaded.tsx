@@ -6,7 +6,8 @@ import type { ComponentChildren } from "preact";
 
 import { words } from "../core/i18n/language.ts";
 import { session } from "../core/store/session.ts";
-import { Dialog } from "./dialog.tsx";
+import { Dialog, FocusSink } from "./dialog.tsx";
+import { dialog } from "./navigation/view-state.ts";
 
 const RELOADED = "chatterbox.reloaded";
 const PAUSE_MS = 60_000;
@@ -24,6 +25,8 @@ export function reload(): boolean {
 export async function reloadOnce(): Promise<undefined> {
   // `HEAD` is not answered by the service worker, which also works without a network.
   const answer = await fetch("./", { method: "HEAD" }).catch(() => undefined);
+  // A reload closes the palette, so the rest of a query would go to the composer.
+  if (dialog.peek() === "palette") return;
   // The part stays unfinished until the new page replaces this one.
   if (answer?.ok === true && reload()) await new Promise(() => {});
 }
@@ -38,15 +41,10 @@ export function NotLoaded({ close, fallback }: { close?: () => void; fallback?: 
   const text = words.value.recovery;
   return (
     <Dialog title={text.title} close={close}>
+      <FocusSink />
       <p>{text.notLoaded}</p>
       <div class="dialog-actions">
-        <button
-          type="button"
-          class="button button-primary"
-          data-autofocus
-          data-testid="reload"
-          onClick={() => location.reload()}
-        >
+        <button type="button" class="button button-primary" data-testid="reload" onClick={() => location.reload()}>
           {words.value.banner.reload}
         </button>
       </div>

@@ -38,6 +38,8 @@ interface ComposerProps {
   alsoInRoom?: Signal<boolean>;
 }
 
+let isFirstComposer = true;
+
 export function Composer({ room, thread, toLatest, alsoInRoom }: ComposerProps) {
   const workspace = useWorkspace();
   const { engine } = workspace;
@@ -55,7 +57,10 @@ export function Composer({ room, thread, toLatest, alsoInRoom }: ComposerProps) 
   // Focused before it is painted, so that no typed character goes elsewhere; also when the user opens
   // the same thread again. On a phone the keyboard would cover the messages.
   useLayoutEffect(() => {
-    if (!isTyping() && !isTouch()) field.current?.focus();
+    // After a reload, the search can have the focus before the room has loaded.
+    const isSearching = isFirstComposer && document.activeElement?.closest('[data-kind="search"]');
+    isFirstComposer = false;
+    if (!isSearching && !isTyping() && !isTouch()) field.current?.focus();
   }, [is_thread && panel.value]);
 
   /** Puts a text that was not sent back into the field. */

@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import * as api from "../../core/http/api.ts";
 import { words } from "../../core/i18n/language.ts";
-import { type Panel, panel } from "../../ui/navigation/view-state.ts";
+import type { Panel } from "../../ui/navigation/view-state.ts";
 import { changesOf } from "../../core/sync/current-message.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
@@ -25,13 +25,11 @@ interface PanelProps {
   shown: Panel;
   /** Undefined for search. */
   room: RoomSync | undefined;
+  close(): void;
 }
 
-export function SidePanel({ shown, room }: PanelProps) {
+export function SidePanel({ shown, room, close }: PanelProps) {
   const text = words.value.panel;
-  const close = () => {
-    panel.value = undefined;
-  };
   const element = useRef<HTMLElement>(null);
   // Before a field of the panel takes the focus.
   const [opener] = useState(() => document.activeElement);

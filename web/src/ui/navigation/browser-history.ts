@@ -112,8 +112,10 @@ function arrive(): void {
   if (isNew) placeBelow = undefined;
   batch(() => {
     const staying = isNew ? 0 : entry.depth - (entry.panel ? 1 : 0);
+    // Compared first, because closing the dialog of a loading panel also closes that panel.
+    const changesPanel = !isSame(entry.panel, panel.peek());
     for (const close of layers.peek().slice(staying).reverse()) close();
-    if (!isSame(entry.panel, panel.peek())) panel.value = entry.panel;
+    if (changesPanel) panel.value = entry.panel;
     if (isNew) arrival.value = { place };
   });
 }
