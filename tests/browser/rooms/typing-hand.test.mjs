@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { findings } from "../src/axe.mjs";
 import { meet } from "../src/conversation.mjs";
 import { expect } from "../../support/expect.mjs";
+import { idOf } from "../src/lists.mjs";
 import { request } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -90,4 +91,17 @@ test("opens another room for a user who leaves by their own click", async () => 
   await ann.id("leave-room").click();
   await ann.id("confirm").click();
   await ann.opened("general");
+});
+
+test("moves the focus from search to the composer only when another room opens", async () => {
+  await meet(ben, ann, "garden");
+  await ann.id("search").click();
+  await ann.id("search-field").fill("secret ");
+  await request(ann, [{ t: "leave", room: "garden" }]);
+  await expect(ann.id("composer")).toHaveCount(0);
+  await request(ben, [{ t: "invite", room: "garden", user: await idOf(ann) }]);
+  await ann.id("composer").waitFor();
+  await expect(ann.id("search-field")).toBeFocused();
+  await ann.page.keyboard.press("Alt+ArrowDown");
+  await expect(ann.id("composer")).toBeFocused();
 });

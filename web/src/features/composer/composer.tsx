@@ -12,7 +12,7 @@ import { withTexts, words } from "../../core/i18n/language.ts";
 import type { SentFile } from "../../core/outbox/storage.ts";
 import { private_notes } from "../../core/store/private-notes.ts";
 import { editing, panel } from "../../ui/navigation/view-state.ts";
-import type { Seq } from "../../core/protocol/event.ts";
+import type { RoomId, Seq } from "../../core/protocol/event.ts";
 import { endsInCodeBlock } from "../../core/markdown/open-code.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { SendIcon } from "../../ui/icons.tsx";
@@ -38,7 +38,7 @@ interface ComposerProps {
   alsoInRoom?: Signal<boolean>;
 }
 
-let isFirstComposer = true;
+let previousRoom: RoomId | undefined;
 
 export function Composer({ room, thread, toLatest, alsoInRoom }: ComposerProps) {
   const workspace = useWorkspace();
@@ -57,9 +57,10 @@ export function Composer({ room, thread, toLatest, alsoInRoom }: ComposerProps) 
   // Focused before it is painted, so that no typed character goes elsewhere; also when the user opens
   // the same thread again. On a phone the keyboard would cover the messages.
   useLayoutEffect(() => {
-    // After a reload, the search can have the focus before the room has loaded.
-    const isSearching = isFirstComposer && document.activeElement?.closest('[data-kind="search"]');
-    isFirstComposer = false;
+    // A room also appears without a user action, such as after a reload. Search then keeps the focus.
+    const hasSwitchedRoom = previousRoom !== undefined && previousRoom !== room.id;
+    const isSearching = !hasSwitchedRoom && document.activeElement?.closest('[data-kind="search"]');
+    previousRoom = room.id;
     if (!isSearching && !isTyping() && !isTouch()) field.current?.focus();
   }, [is_thread && panel.value]);
 
