@@ -16,7 +16,8 @@ before(async () => {
   for (const user of users) await user.sees("not in the backup");
   await ann.id("search").click();
   await ann.id("search-field").fill("secret ");
-  await ben.id("composer").press("Control+k");
+  await ben.id("search").click();
+  await ben.id("search-field").press("Control+k");
   await ben.id("palette-field").fill("secret ");
 
   await cluster.ctl("down");
@@ -37,8 +38,10 @@ test("keeps the focus in the search field", async () => {
   await expect(ann.id("search-field")).toBeFocused();
 });
 
-test("keeps the input of a closed dialog out of the composer, until a click", async () => {
+test("keeps the input of a closed dialog out of search and the composer, until a click", async () => {
+  await ben.id("search-field").waitFor();
   await ben.page.keyboard.type("plans\nplans");
+  await expect(ben.id("search-field")).toHaveValue("");
   await expect(ben.id("composer")).toHaveValue("");
   await ben.page.locator(".bar-heading").click();
   await ben.page.keyboard.type("hello");

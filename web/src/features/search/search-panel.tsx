@@ -11,6 +11,7 @@ import { panelWords } from "../../core/i18n/panels/words.ts";
 import { type Panel, panel } from "../../ui/navigation/view-state.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
 import { announce } from "../../ui/announcer.tsx";
+import { hand, isTyping } from "../../ui/typing-hand.ts";
 import { usePeopleSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Hit } from "./hit.tsx";
@@ -42,7 +43,10 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
   const latest = useRef(0);
   const running = useRef<string | undefined>(undefined);
   // Focused before it is painted, so that no typed character goes elsewhere.
-  useLayoutEffect(() => field.current?.focus(), []);
+  useLayoutEffect(() => {
+    // Search also reopens after a restore, when the user may be typing in another field.
+    if (!isTyping() || hand.field?.closest(".search-form")) field.current?.focus();
+  }, []);
 
   const notes = panelWords.value.search;
   const unknownFilters = () => [...new Set(last.value?.unknown_filters)].map((one) => notes.unknownFilter(one));
