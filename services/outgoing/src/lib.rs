@@ -22,6 +22,9 @@ use tokio::time::timeout;
 /// For a whole request, unless it sets a time of its own.
 const OUTGOING_TIMEOUT: Duration = Duration::from_secs(10);
 const OUTGOING_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// Many servers close a connection after 5 idle seconds. A request that is sent at that moment fails,
+/// and a POST cannot safely be retried.
+const OUTGOING_IDLE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Web application firewalls refuse requests without one.
 const USER_AGENT: &str = concat!("Chatterbox/", env!("CARGO_PKG_VERSION"));
@@ -153,6 +156,7 @@ fn client_builder(networks: Arc<[IpNet]>, reach: Reach) -> ClientBuilder {
         // A proxy of the environment would get requests whose names were never checked.
         .no_proxy()
         .connect_timeout(OUTGOING_CONNECT_TIMEOUT)
+        .pool_idle_timeout(OUTGOING_IDLE_TIMEOUT)
         .timeout(OUTGOING_TIMEOUT)
 }
 
@@ -252,7 +256,33 @@ fn is_public_v6(address: Ipv6Addr) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+    use tokio::net::TcpListener;
+
     use super::*;
+
+    #[tokio::test]
+    async fn opens_a_new_connection_after_five_idle_seconds() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let address = listener.local_addr().expect("an address");
+        // The server closes each connection just as the second request arrives.
+        tokio::spawn(async move {
+            while let Ok((mut stream, _)) = listener.accept().await {
+                let (reader, mut writer) = stream.split();
+                let mut lines = BufReader::new(reader).lines();
+                while matches!(lines.next_line().await, Ok(Some(line)) if !line.is_empty()) {}
+                let _ = writer.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").await;
+                let _ = lines.next_line().await;
+            }
+        });
+        let outgoing = Outgoing::new(&["127.0.0.1".to_owned()], None).expect("a client");
+        let url = format!("http://{address}/").parse().expect("a URL");
+        for idle_seconds in [0, 5] {
+            tokio::time::sleep(Duration::from_secs(idle_seconds)).await;
+            let response = outgoing.post(&url).expect("an allowed URL").send().await;
+            assert_eq!(response.expect("a response").status(), 204);
+        }
+    }
 
     #[test]
     fn knows_public_addresses() {

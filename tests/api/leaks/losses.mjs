@@ -84,7 +84,7 @@ async function signInWithSso(scene) {
   scene.provider = await addProvider(team, { allowed_groups: ["staff"], groups });
   scene.provider.server.accounts.reader = { name: team.newName("employee"), groups: ["staff", "crew"] };
   const browser = team.visitor();
-  await browser.visit(scene.provider, "reader");
+  assert.equal(await browser.visit(scene.provider, "reader"), "signed_in");
   scene.person = await sessionOf(team, browser);
 }
 
@@ -458,7 +458,7 @@ export const ROUNDS = [
         prepare: (scene) => followGroup(scene).then(() => signInWithSso(scene)),
         async lose({ team, provider }) {
           provider.server.accounts.reader.groups = ["staff"];
-          await team.visitor().visit(provider, "reader");
+          assert.equal(await team.visitor().visit(provider, "reader"), "signed_in");
         },
       },
       {
