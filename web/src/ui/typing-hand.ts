@@ -1,5 +1,5 @@
-// The message field that the user is typing in. If the page takes that field away, the rest of the
-// sentence must not land in another one, whose readers it was not meant for.
+// The field that the user is typing in: a message field, or any field after a restore. If the page removes
+// it, the rest of the text must not go into another field, where other people could read it.
 // Tests: tests/browser/rooms/typing-hand.test.mjs
 
 /** Kept up to date by watch-typing.ts, which is not part of the first load. */
