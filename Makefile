@@ -1,6 +1,6 @@
 # All commands of Chatterbox Messenger. `make` without a target lists them.
 #
-# Long steps are scripts (docker/cluster.sh, tests/*.sh); this file holds dependencies and short
+# Long steps are scripts (docker/cluster.sh and those in tests); this file holds dependencies and short
 # recipes. Settings are variables on the command line: `make up MODE=local PORT=8080`.
 
 # The port of the web app.
@@ -136,11 +136,11 @@ sbom: ## Write the image's CycloneDX SBOM to target/sbom; needs cargo-cyclonedx
 
 .PHONY: test-containers
 test-containers: ## Test the image and a cluster of containers; needs Docker
-	@tests/containers.sh
+	@tests/install/containers.sh
 
 .PHONY: test-versions
 test-versions: ## Test a rolling upgrade from each release, or from one revision: FROM=HEAD~1
-	@FROM='$(FROM)' tests/versions.sh
+	@FROM='$(FROM)' tests/install/versions.sh
 
 .PHONY: sim
 sim: ## Simulate Paxos (OF=paxos) and the state machine (OF=life): SEED=42 replays one seed, SEEDS=100000 SEED_START=0 runs many
@@ -158,30 +158,30 @@ zoo: ## Run the mutation tests, which check that tests catch planted bugs: ONLY=
 
 .PHONY: fuzz
 fuzz: ## Fuzz the parsers of untrusted input: MINUTES=5 per parser, ONLY=retry_after selects one
-	@MINUTES='$(MINUTES)' ONLY='$(ONLY)' tests/fuzz.sh
+	@MINUTES='$(MINUTES)' ONLY='$(ONLY)' tests/fuzz/run.sh
 
 .PHONY: chaos
 chaos: ## Inject faults into a separate test cluster under load: MODE=local|compose|k8s MINUTES=10 SEED=7 FAULTS=kill,replace
 	@MODE='$(MODE)' MINUTES='$(MINUTES)' SEED='$(SEED)' FAULTS='$(FAULTS)' \
 		REPLICAS='$(REPLICAS)' GATEWAYS='$(GATEWAYS)' STANDBYS='$(STANDBYS)' \
 		CLIENTS='$(CLIENTS)' RATE='$(RATE)' ROOMS='$(ROOMS)' UPLOADERS='$(UPLOADERS)' OUT='$(OUT)' \
-		PROFILE='$(PROFILE)' tests/chaos.sh
+		PROFILE='$(PROFILE)' tests/chaos/run.sh
 
 .PHONY: disaster
 disaster: ## Destroy a test cluster under load and faults, and check its restore from S3: ROUNDS=20 SEED=7
 	@ROUNDS='$(ROUNDS)' SEED='$(SEED)' MINUTES='$(MINUTES)' FAULTS='$(FAULTS)' CLIENTS='$(CLIENTS)' OUT='$(OUT)' \
-		tests/disaster.sh
+		tests/chaos/disaster.sh
 
 .PHONY: soak
 soak: ## Run a large team and its features under faults, and look for leaks: MINUTES=120 PEOPLE=10000 SEED=7 PROGRAM=FILE
 	@MINUTES='$(MINUTES)' PEOPLE='$(PEOPLE)' SEED='$(SEED)' PROGRAM='$(PROGRAM)' FAULTS='$(FAULTS)' OUT='$(OUT)' \
-		tests/soak.sh
+		tests/chaos/soak/run.sh
 
 .PHONY: bench
 bench: ## Benchmark against ejabberd, etcd and NATS: SERIES=goals|team, QUICK=1, PROGRAM=FILE, PUBLISH=1
 	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' MESSAGES='$(MESSAGES)' \
 		BASELINE='$(BASELINE)' PEOPLE='$(PEOPLE)' CONNECTED='$(CONNECTED)' STEPS='$(STEPS)' PATIENCE='$(PATIENCE)' CACHE='$(CACHE)' \
-		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' PUBLISH='$(PUBLISH)' tests/bench.sh
+		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' PUBLISH='$(PUBLISH)' tests/bench/run.sh
 
 .PHONY: verify
 verify: ## Run all static checks: formatting, lints, docs, dependencies, types

@@ -29,11 +29,11 @@ check() {
     require_version "$CHART/Chart.yaml" '/^version:/p'
     require_version "$CHART/Chart.yaml" '/^appVersion:/p'
     cd "$root"
-    for file in Cargo.toml tests/fuzz/Cargo.toml tests/load/Cargo.toml; do
+    for file in Cargo.toml tests/fuzz/Cargo.toml tests/bench/load/Cargo.toml; do
         require_version "$file" '/^version = /p'
     done
     # Our own crates are those without a source.
-    for file in Cargo.lock tests/load/Cargo.lock; do
+    for file in Cargo.lock tests/bench/load/Cargo.lock; do
         require_version "$file" '/^version = "/{N;/\nsource/!P;}'
     done
     require_version web/package.json '/^  "version":/p'

@@ -9,7 +9,7 @@
 set -eu
 
 cd "$(dirname "$0")/.."
-. tests/tools.sh
+. tests/support/tools.sh
 
 [ $# = 1 ] || fail "give one command, such as: .github/vm.sh 'make setup FOR=install && make test-install'"
 need debootstrap qemu-system-x86_64 rustc node npm micromamba

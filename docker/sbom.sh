@@ -5,7 +5,7 @@
 set -eu
 
 cd "$(dirname "$0")/.."
-. tests/tools.sh
+. tests/support/tools.sh
 
 OUT=${OUT:-target/sbom}
 

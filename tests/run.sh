@@ -8,7 +8,7 @@
 set -eu
 
 cd "$(dirname "$0")/.."
-. tests/tools.sh
+. tests/support/tools.sh
 . tests/tiers/report.sh
 . tests/tiers/tests.sh
 . tests/tiers/lint.sh

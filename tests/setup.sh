@@ -9,7 +9,7 @@
 set -eu
 
 cd "$(dirname "$0")/.."
-. tests/tools.sh
+. tests/support/tools.sh
 
 # Debian asks this program whether a package may start its server.
 POLICY=/usr/sbin/policy-rc.d

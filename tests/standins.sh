@@ -8,7 +8,7 @@
 set -eu
 
 cd "$(dirname "$0")/.."
-. tests/tools.sh
+. tests/support/tools.sh
 
 # The Dockerfile is the only place that names the images.
 image_of() { sed -n "s/^ARG $1_IMAGE=//p" docker/Dockerfile; }

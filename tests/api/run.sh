@@ -8,7 +8,7 @@
 set -eu
 
 cd "$(dirname "$0")/../.."
-. tests/tools.sh
+. tests/support/tools.sh
 
 [ $# -gt 0 ] || fail "name a folder or file in tests/api, or run 'make test-api'"
 for selected in "$@"; do

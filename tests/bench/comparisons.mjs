@@ -1,4 +1,4 @@
-// The tables that compare Chatterbox with other systems, from the records of tests/load.
+// The tables that compare Chatterbox with other systems, from the records of tests/bench/load.
 
 import { format, median, range, table, verdict } from "./table.mjs";
 

@@ -24,7 +24,7 @@ import { variablesOf } from "./plan.mjs";
 function commandOf(series, program, file) {
   // A larger young generation saves the generator most of its garbage collections.
   if (series === "team")
-    return ["node", "--max-semi-space-size=64", "tests/team/bench.mjs", program, path.dirname(file)];
+    return ["node", "--max-semi-space-size=64", "tests/bench/team/bench.mjs", program, path.dirname(file)];
   if (series === "import" || series === "archive")
     return ["node", "--experimental-websocket", `tests/bench/${series}.mjs`, program, file];
   const { QUICK, ...variables } = variablesOf(series, process.env);

@@ -1,4 +1,4 @@
-// The published selection of the figures that tests/team measures.
+// The published selection of the figures that tests/bench/team measures.
 
 import { table, verdict } from "./table.mjs";
 

@@ -8,7 +8,7 @@
 set -eu
 
 cd "$(dirname "$0")/../.."
-. tests/tools.sh
+. tests/support/tools.sh
 COPY=$PWD/target/zoo/copy
 export CARGO_TARGET_DIR="$PWD/target/zoo/target"
 FAILED=0

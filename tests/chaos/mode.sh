@@ -1,4 +1,4 @@
-# Decides where `make chaos` runs, and prints that. tests/chaos.sh sources this file.
+# Decides where `make chaos` runs, and prints that. tests/chaos/run.sh sources this file.
 # shellcheck shell=sh
 
 # A cluster that takes longer to answer counts as not running.

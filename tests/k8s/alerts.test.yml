@@ -1,5 +1,5 @@
 # The alerts of the chart's PrometheusRule: those about pods, and that all keep to their namespace.
-# tests/k8s.sh renders alerts.yml.
+# tests/k8s/manifests.sh renders alerts.yml.
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:

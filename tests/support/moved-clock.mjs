@@ -1,4 +1,4 @@
-// A wall clock that a test moves for all processes of a cluster, by the library of tests/interpose.
+// A wall clock that a test moves for all processes of a cluster, by the library of tests/support/interpose.
 
 import { closeSync, existsSync, mkdtempSync, openSync, rmSync, symlinkSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";

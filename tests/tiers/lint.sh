@@ -21,7 +21,7 @@ check_new() {
 lint_format() {
     cargo fmt --version >/dev/null || impossible "rustfmt is missing (rustup component add rustfmt)"
     cargo fmt --all --check
-    cargo fmt --manifest-path tests/load/Cargo.toml --check
+    cargo fmt --manifest-path tests/bench/load/Cargo.toml --check
     cargo fmt --manifest-path tests/fuzz/Cargo.toml --check
 }
 
@@ -37,7 +37,7 @@ lint_types() {
 
 lint_api_types() {
     npm_packages tests/lint
-    node tests/api-types.mjs --check
+    node tests/lint/api-types.mjs --check
 }
 
 lint_scripts() {
@@ -70,6 +70,6 @@ tier_lint() {
     suite "lint: ruff" lint_python
     suite "lint: actionlint" lint_workflows
     # The benchmark uses crates of the workspace, but has a lock file of its own.
-    suite "lint: the benchmark's lock file" cargo update --quiet --workspace --locked --manifest-path tests/load/Cargo.toml
+    suite "lint: the benchmark's lock file" cargo update --quiet --workspace --locked --manifest-path tests/bench/load/Cargo.toml
     suite "lint: clippy" lint_rust
 }

@@ -1,4 +1,4 @@
-# Runs the suites of a tier and reports each as passed, failed or not run. Tests: tests/tidy.
+# Runs the suites of a tier and reports each as passed, failed or not run. Tests: tests/lint/tidy.
 # shellcheck shell=sh
 
 begin_report() {

@@ -93,10 +93,10 @@ tier_cluster() {
     suite "chaos: faults under load" env MODE=local MINUTES=1.6 SEED=3 CLIENTS=20 \
         AT_LEAST_KINDS=6 AT_LEAST_REPLACED=1 \
         FAULTS=kill-leader,pause,partition-one,partition-halves,loss,restart,replace,power-one,power-all,gateway \
-        tests/chaos.sh
-    suite "chaos: restore after losing every server" env ROUNDS=2 CLIENTS=20 tests/disaster.sh
-    suite "soak: the level-off rule" node --test tests/soak/levels.test.mjs
-    suite "HTTP API: answers as described" tests/api.sh
+        tests/chaos/run.sh
+    suite "chaos: restore after losing every server" env ROUNDS=2 CLIENTS=20 tests/chaos/disaster.sh
+    suite "soak: the level-off rule" node --test tests/chaos/soak/levels.test.mjs
+    suite "HTTP API: answers as described" tests/api/schema.sh
     api_suites bots archive
 }
 
@@ -104,17 +104,17 @@ tier_cluster() {
 tier_install() {
     build
     suite "proxies: the manual's configurations" cargo test --locked -p scenarios --test cluster public_port::proxies
-    suite "alerts" tests/observe.sh
-    suite "kubernetes: chart and manifests" tests/k8s.sh
-    suite "the commit in the binary" tests/commit.sh
-    suite "packages: cargo install, archive and .deb" tests/package.sh
-    suite "containers: image and cluster" env OPT_LEVEL=0 tests/containers.sh target/installed/bin/chatterbox
+    suite "alerts" tests/install/observe.sh
+    suite "kubernetes: chart and manifests" tests/k8s/manifests.sh
+    suite "the commit in the binary" tests/install/commit.sh
+    suite "packages: cargo install, archive and .deb" tests/install/package.sh
+    suite "containers: image and cluster" env OPT_LEVEL=0 tests/install/containers.sh target/installed/bin/chatterbox
 }
 
 # `make test-kubernetes`: after a change of k8s/, of readiness or of how a service stops.
 tier_kubernetes() {
     suite "page: build" "${MAKE:-make}" --no-print-directory page
-    suite "kubernetes: three real nodes" tests/kubernetes.sh
+    suite "kubernetes: three real nodes" tests/k8s/run.sh
 }
 
 # `make test-all`: before a release.

@@ -12,7 +12,7 @@ benchmark_lints() {
 
 dependencies() {
     need cargo-deny
-    for manifest in Cargo.toml tests/load/Cargo.toml; do
+    for manifest in Cargo.toml tests/bench/load/Cargo.toml; do
         cargo deny --log-level error --manifest-path "$manifest" check --config deny.toml bans licenses sources
     done
 }
@@ -45,8 +45,8 @@ secrets() {
 
 unused_dependencies() {
     need cargo-machete
-    # tests/unify uses none of its dependencies, on purpose.
-    git ls-files '*/Cargo.toml' | sed '/^tests.unify/d; s/.Cargo.toml$//' | xargs cargo machete
+    # tests/support/unify uses none of its dependencies, on purpose.
+    git ls-files '*/Cargo.toml' | sed '/^tests.support.unify/d; s/.Cargo.toml$//' | xargs cargo machete
 }
 
 # Counts instructions, which do not depend on the load of the machine as time does.
@@ -71,6 +71,6 @@ tier_verify() {
     suite "hot paths: instructions" instructions
     build
     suite "repository conventions" cargo test --locked -p tidy
-    suite "kubernetes: chart and manifests" tests/k8s.sh
-    suite "alerts" tests/observe.sh
+    suite "kubernetes: chart and manifests" tests/k8s/manifests.sh
+    suite "alerts" tests/install/observe.sh
 }

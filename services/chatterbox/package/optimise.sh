@@ -6,7 +6,7 @@
 set -eu
 
 cd "$(dirname "$0")/../../.."
-. tests/tools.sh
+. tests/support/tools.sh
 
 host=$(rustc --print host-tuple)
 work=$PWD/target/optimise

@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { CurrentApp, ReleasedApp } from "../../team/apps.mjs";
-import { Client } from "../../team/client.mjs";
-import { Ledger } from "../../team/ledger.mjs";
-import { populate } from "../../team/organisation.mjs";
-import { Servers } from "../../team/servers.mjs";
+import { CurrentApp, ReleasedApp } from "../../bench/team/apps.mjs";
+import { Client } from "../../bench/team/client.mjs";
+import { Ledger } from "../../bench/team/ledger.mjs";
+import { populate } from "../../bench/team/organisation.mjs";
+import { Servers } from "../../bench/team/servers.mjs";
 import { CHATTERBOX, Cluster } from "../../support/cluster.mjs";
 import { expect } from "../../support/expect.mjs";
 

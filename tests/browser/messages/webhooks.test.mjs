@@ -17,7 +17,7 @@ import { testWith } from "../../support/not-run.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const ROOT = path.resolve(import.meta.dirname, "../../..");
-const cases = JSON.parse(await readFile(path.join(ROOT, "tests/cases/webhooks.json"), "utf8"));
+const cases = JSON.parse(await readFile(path.join(ROOT, "tests/support/cases/webhooks.json"), "utf8"));
 
 const IMAGE = path.join(ROOT, "docs/images/webhooks/messages.webp");
 const is_pictured = process.env.WEBHOOK_IMAGE !== undefined;

@@ -1,15 +1,15 @@
 // The client of `make bench SERIES=team` must send what the web app sends, or the benchmark measures another
-// product. After a change of the web app's requests, update tests/team/apps.mjs or user.mjs.
+// product. After a change of the web app's requests, update tests/bench/team/apps.mjs or user.mjs.
 
 import { test } from "node:test";
 
-import { CurrentApp } from "../../team/apps.mjs";
-import { SOCKET_PATH } from "../../team/client.mjs";
-import { call } from "../../team/http.mjs";
-import { Ledger } from "../../team/ledger.mjs";
-import { GENERAL, populate, routeOf, SET_UP } from "../../team/organisation.mjs";
-import { inParallel } from "../../team/pacing.mjs";
-import { gatewayEnv, Servers } from "../../team/servers.mjs";
+import { CurrentApp } from "../../bench/team/apps.mjs";
+import { SOCKET_PATH } from "../../bench/team/client.mjs";
+import { call } from "../../bench/team/http.mjs";
+import { Ledger } from "../../bench/team/ledger.mjs";
+import { GENERAL, populate, routeOf, SET_UP } from "../../bench/team/organisation.mjs";
+import { inParallel } from "../../bench/team/pacing.mjs";
+import { gatewayEnv, Servers } from "../../bench/team/servers.mjs";
 import { CHATTERBOX } from "../../support/cluster.mjs";
 import { expect } from "../../support/expect.mjs";
 import { Person } from "../src/page.mjs";

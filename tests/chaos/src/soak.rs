@@ -1,4 +1,4 @@
-//! What `tests/soak` needs to add its own load and checks to a run.
+//! What `tests/chaos/soak` needs to add its own load and checks to a run.
 
 use std::io::stdin;
 use std::time::Duration;

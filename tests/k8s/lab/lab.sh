@@ -6,7 +6,7 @@ code=$(realpath "$(dirname "$0")")
 LAB=$(realpath --canonicalize-missing "${LAB:-/var/tmp/chatterbox-lab}")
 caller=$PWD
 cd "$code/../../.."
-. tests/tools.sh
+. tests/support/tools.sh
 . tests/k8s/lab/layout.sh
 . tests/k8s/lab/machine.sh
 # Before the machine's own programs, because kubectl must match the version of the server.

@@ -1,6 +1,6 @@
 # Continuous archiving: a wrong retention policy is undone, an encrypted backup is restored, and the
 # archiver leaves a lost node.
-# shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
+# shellcheck shell=sh disable=SC2154,SC2034 # tests/k8s/run.sh shares the variables.
 
 # new_key FILE: prints the public key.
 new_key() { "$program" backup keygen --output "$1" >&2 && "$program" backup keygen --confirm "$1"; }

@@ -1,5 +1,5 @@
 # The chart: an upgrade from a release's own chart, a drain of each node, and a replaced disk.
-# shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
+# shellcheck shell=sh disable=SC2154,SC2034 # tests/k8s/run.sh shares the variables.
 
 # install_chart CHART TAG OPTION…
 install_chart() {

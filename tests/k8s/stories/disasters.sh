@@ -1,5 +1,5 @@
 # A lost machine, and restores: refused ones, an interrupted one, and one from S3 into a new cluster.
-# shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
+# shellcheck shell=sh disable=SC2154,SC2034 # tests/k8s/run.sh shares the variables.
 
 BUCKET_PORT=19000
 FOLDER=s3://backups/chat

@@ -1,5 +1,5 @@
 # How the stories use a chat on Kubernetes, and see what happens to it.
-# shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
+# shellcheck shell=sh disable=SC2154,SC2034 # tests/k8s/run.sh shares the variables.
 
 # What the manual promises for upgrades and drains.
 PAUSE_MAX_MS=2000

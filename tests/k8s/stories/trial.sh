@@ -1,5 +1,5 @@
 # The overlays: a trial, more and fewer voters, and the way to production.
-# shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
+# shellcheck shell=sh disable=SC2154,SC2034 # tests/k8s/run.sh shares the variables.
 
 # use_tag TAG: as an operator who edits the overlay `prod`.
 use_tag() { sed -i "s/newTag: [^}]*}/newTag: $1}/" "$work/k8s/overlays/prod/kustomization.yaml"; }

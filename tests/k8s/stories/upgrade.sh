@@ -1,5 +1,5 @@
 # Upgrades by `kubectl apply` alone, beginning with the manifests and the program of the release.
-# shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
+# shellcheck shell=sh disable=SC2154,SC2034 # tests/k8s/run.sh shares the variables.
 
 install_the_release() {
     old_program=$(old_build "$KUSTOMIZE_RELEASE")/chatterbox

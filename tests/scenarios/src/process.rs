@@ -53,7 +53,7 @@ pub fn binary(name: &str) -> Result<PathBuf> {
     Ok(links.join(name))
 }
 
-/// The library of `tests/interpose`, for `LD_PRELOAD`.
+/// The library of `tests/support/interpose`, for `LD_PRELOAD`.
 pub fn interpose_library() -> Result<PathBuf> {
     Ok(testkit::preloadable(&built("libinterpose.so")?)?)
 }

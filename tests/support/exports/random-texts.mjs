@@ -1,6 +1,6 @@
 // Generates messages full of Markdown's signs, each with what its source would show.
 
-import { picker } from "../../team/pacing.mjs";
+import { picker } from "../../bench/team/pacing.mjs";
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {{text: string, styles: string[], url?: string}} Run */

@@ -1,4 +1,4 @@
-//! Finds the Git commit that the binary is built from. Tests: tests/commit.sh
+//! Finds the Git commit that the binary is built from. Tests: tests/install/commit.sh
 //!
 //! This is a macro so that a new commit recompiles only the calling crate. A build script would
 //! recompile every target of its package, including the large `quick` test.

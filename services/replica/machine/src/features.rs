@@ -8,7 +8,7 @@
 //! transaction and returns the slot of the state that it saw. Queries on behalf of a user return
 //! what `permissions.rs` allows.
 //!
-//! Features may use each other, but never in a cycle. `tests/tidy` enforces this.
+//! Features may use each other, but never in a cycle. `tests/lint/tidy` enforces this.
 //!
 //! To follow one command, read `messages/commands.rs`, then `shared/events.rs`, which numbers and
 //! stores its event.

@@ -1,7 +1,7 @@
 //! Assertions about the state of one node, checked after every step.
 //!
 //! Reads: the core. Emits: nothing; a violated assertion ends the process.
-//! Invariants: I16, I17 and I19, as far as one node can see them. Tests: tests/simulator
+//! Invariants: I16, I17 and I19, as far as one node can see them. Tests: tests/simulation/simulator
 
 use crate::core::{Core, Role};
 use crate::limits::{ACCEPT_AHEAD_SLOTS_MAX, HELD_MAX};

@@ -2,7 +2,7 @@
 //!
 //! Reads: every `Input`. Emits: what the other modules emit.
 //! Invariants: messages are validated and dropped if invalid; a halted core emits nothing.
-//! Tests: below and tests/simulator
+//! Tests: below and tests/simulation/simulator
 
 use alloc::vec::Vec;
 

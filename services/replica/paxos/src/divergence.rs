@@ -2,7 +2,7 @@
 //!
 //! Reads: the chains in `Pong`, `Rows` and `Accept`. Emits: `Halt`.
 //! Invariants: I9; a replica halts only when no majority can agree with it.
-//! Tests: below, tests/scripts (learning/divergence)
+//! Tests: below, tests/simulation/scripts (learning/divergence)
 //!
 //! When two replicas differ, neither can tell which of them is wrong. If each halted at the first
 //! difference, one bad machine would stop all good ones: r1 and r2 agree, r3 has a flipped bit, and

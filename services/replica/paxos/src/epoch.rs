@@ -2,7 +2,7 @@
 //!
 //! Reads: `Reconfigure`, `EpochEnded`, decided `Seal` entries. Emits: `Persist` (activation),
 //! `EpochBegan`, `EpochEnded`.
-//! Invariants: R2 to R5, D7, I12. Tests: below, tests/simulator, tests/model
+//! Invariants: R2 to R5, D7, I12. Tests: below, tests/simulation/simulator, tests/simulation/model
 //!
 //! As in *Stoppable Paxos* (Lamport, Malkhi, Zhou), a chosen stop command ends the log of one
 //! configuration. `docs/consensus.md` proves that nothing is chosen above it.

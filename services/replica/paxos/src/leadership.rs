@@ -2,7 +2,7 @@
 //!
 //! Heartbeats show whether the current leader works. If it does not, a node campaigns, and leads
 //! once a quorum has promised its ballot. The modules are in reading order, and
-//! `tests/scripts/election/cold-start.script` shows a first election as a trace.
+//! `tests/simulation/scripts/election/cold-start.script` shows a first election as a trace.
 
 // Whether this disk may vote. A disk that was restored from a copy has forgotten promises.
 pub(crate) mod admission;

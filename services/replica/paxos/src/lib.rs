@@ -22,7 +22,7 @@
 //! # Where to read on
 //!
 //! `docs/consensus.md` explains the protocol and defines the rules that comments cite (D1, R3, I5
-//! and others). The scripts in `tests/scripts` show each rule as a trace of messages and writes.
+//! and others). The scripts in `tests/simulation/scripts` show each rule as a trace of messages and writes.
 
 #![no_std]
 #![warn(missing_docs)]

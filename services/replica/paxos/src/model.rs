@@ -1,10 +1,10 @@
-//! Access for the exhaustive checker in `tests/model`. Compiled only with the feature `model`,
+//! Access for the exhaustive checker in `tests/simulation/model`. Compiled only with the feature `model`,
 //! never into a release.
 //!
 //! Reads: the core. Emits: the outputs of a campaign.
 //! Invariants: nothing here changes the behaviour of the core, except when it campaigns and what it
 //! remembers about time.
-//! Tests: tests/model
+//! Tests: tests/simulation/model
 
 use alloc::vec::Vec;
 

@@ -1,6 +1,6 @@
 //! Phase 2: how a slot is proposed, accepted, decided and applied, and how replicas catch up.
 //!
-//! The modules are in reading order. `tests/scripts/replication/life-of-a-slot.script` shows the
+//! The modules are in reading order. `tests/simulation/scripts/replication/life-of-a-slot.script` shows the
 //! same path as a trace.
 
 // The rows in memory, and how far each is: undecided, decided, durable, applied.

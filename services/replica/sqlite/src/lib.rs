@@ -3,7 +3,7 @@
 //!
 //! `libsqlite3-sys` takes options only from an environment variable, which a repository cannot set for
 //! `cargo install --git`. docs/adr/0014-sqlite-shares-nothing.md says why the options matter.
-//! Tests: storage/sqlite.rs of `machine`, and faults/sqlite.rs of `tests/storage`.
+//! Tests: storage/sqlite.rs of `machine`, and faults/sqlite.rs of `tests/simulation/storage`.
 
 // Puts this crate before that one on the linker's command line.
 use libsqlite3_sys as _;

@@ -2,7 +2,7 @@
 //!
 //! In: a page from the WAL or from log.db. Out: the number of the transaction that wrote it last.
 //! Since every transaction writes this page, the number shows which transaction a WAL frame belongs
-//! to. Must hold: no input causes a panic. Tests: below, and `tests/storage`.
+//! to. Must hold: no input causes a panic. Tests: below, and `tests/simulation/storage`.
 //!
 //! Format: <https://www.sqlite.org/fileformat.html#b_tree_pages>
 

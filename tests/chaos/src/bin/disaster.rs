@@ -1,4 +1,4 @@
-//! One round of `make disaster`. `tests/disaster.mjs` provides the bucket and reports the outcome.
+//! One round of `make disaster`. `tests/chaos/disaster.mjs` provides the bucket and reports the outcome.
 
 use anyhow::{Result, bail};
 use chaos::disaster::Disaster;

@@ -3,7 +3,7 @@
 // A name ends where readers see its end: at the end of a word, or anywhere in scripts without
 // spaces. The longest matching name wins, and `@Renee` means Renée if no other user has that name
 // without accents. Addresses contain no mentions. The state machine finds the people to notify by
-// the same rules (features/mentions/parse.rs); the cases in tests/cases/text.json hold for both.
+// the same rules (features/mentions/parse.rs); the cases in tests/support/cases/text.json hold for both.
 
 import type { RoomId, UserId } from "../../generated/api.ts";
 import { foldForSearch, foldName } from "../text/fold.ts";

@@ -1,5 +1,5 @@
 // When two texts are the same name, and when one is found by the other. The state machine has the
-// same rules (names.rs), and the cases in tests/cases/text.json hold for both.
+// same rules (names.rs), and the cases in tests/support/cases/text.json hold for both.
 
 /** Marks that people leave out when they type: accents, Hebrew and Arabic vowel signs, tatweel. */
 const ACCENTS =

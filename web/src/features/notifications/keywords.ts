@@ -1,6 +1,6 @@
 // Whether a message contains a keyword. A keyword matches as a phrase does in the search, and each
 // emoji in it counts as a word. The state machine has the same rules (search/keywords.rs), and the
-// cases in tests/cases/keywords.json hold for both.
+// cases in tests/support/cases/keywords.json hold for both.
 
 import { UNSPACED } from "../../core/text/separators.ts";
 import { foldForSearch } from "../../core/text/fold.ts";

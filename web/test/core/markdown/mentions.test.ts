@@ -11,7 +11,7 @@ import { mentionedIn } from "../../../src/features/mentions/mentioned.ts";
 import "../../fakes/seed.ts";
 
 const cases = JSON.parse(
-  readFileSync(new URL("../../../../tests/cases/text.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../../../../tests/support/cases/text.json", import.meta.url), "utf8"),
 ) as {
   people: string[];
   mentions: [string, string[]][];

@@ -10,7 +10,7 @@ import { foldForSearch, foldName } from "../../../src/core/text/fold.ts";
 
 type Pairs = readonly (readonly [string, string])[];
 const cases = JSON.parse(
-  readFileSync(new URL("../../../../tests/cases/text.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../../../../tests/support/cases/text.json", import.meta.url), "utf8"),
 ) as Record<"same_name" | "different_names" | "found_by" | "not_found_by", Pairs>;
 
 test("folds two ways to write a name to one form, and no others", () => {

@@ -7,7 +7,7 @@ import test from "node:test";
 import { hasKeyword } from "../../../src/features/notifications/keywords.ts";
 
 const cases: { keyword: string; text: string; matches: boolean }[] = JSON.parse(
-  readFileSync(new URL("../../../../tests/cases/keywords.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../../../../tests/support/cases/keywords.json", import.meta.url), "utf8"),
 );
 
 test("matches keywords as the state machine does", () => {

@@ -1,6 +1,6 @@
 //! When two texts are the same name, and when one is found by the other.
 //!
-//! The page has the same rules (web/src/core/text/fold.ts). The cases in tests/cases/text.json hold for
+//! The page has the same rules (web/src/core/text/fold.ts). The cases in tests/support/cases/text.json hold for
 //! both.
 //!
 //! Folding is part of the state machine, and its tables come from the toolchain and a crate. A test
@@ -164,7 +164,7 @@ pub(crate) const fn is_unspaced(c: char) -> bool {
 
 #[cfg(test)]
 pub(crate) fn cases() -> serde_json::Value {
-    serde_json::from_str(include_str!("../../../../../tests/cases/text.json")).unwrap()
+    serde_json::from_str(include_str!("../../../../../tests/support/cases/text.json")).unwrap()
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 //!
 //! A keyword matches as a phrase does in the search (words.rs), and each emoji in it counts as a
 //! word. The page has the same rules (web/src/features/notifications/keywords.ts), and the cases in
-//! tests/cases/keywords.json hold for both.
+//! tests/support/cases/keywords.json hold for both.
 
 use std::collections::BTreeSet;
 

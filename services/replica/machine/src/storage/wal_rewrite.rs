@@ -11,7 +11,7 @@
 //! everything into the file and syncing it, and copies all of it again after a restart.
 //!
 //! Must hold: what was committed when this returns survives a power loss. Tests:
-//! tests/storage/tests/faults/state.rs. `log.db` does the same: wal/src/recovery/preflight.rs.
+//! tests/simulation/storage/tests/faults/state.rs. `log.db` does the same: wal/src/recovery/preflight.rs.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek as _, Write as _};

@@ -4,7 +4,7 @@
 //! Reads: `Hello`, `HelloReply`, the transaction counts in votes. Emits: `Hello`, `HelloReply`,
 //! `Halt` if the disk was rolled back.
 //! Invariants: I13; no vote before a majority has answered; no promise while a row is damaged.
-//! Tests: below, tests/simulator
+//! Tests: below, tests/simulation/simulator
 //!
 //! A disk that was restored from a copy has forgotten votes. Every vote carries the disk's
 //! transaction count, and its receiver remembers the highest one. This detects only what an

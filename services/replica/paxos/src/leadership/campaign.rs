@@ -2,7 +2,7 @@
 //!
 //! Reads: the state of `election`. Emits: starts phase 1; steps down.
 //! Invariants: D1 (no ballot is used twice), I19; no campaign against a leader that works.
-//! Tests: below and tests/simulator
+//! Tests: below and tests/simulation/simulator
 
 use alloc::vec::Vec;
 

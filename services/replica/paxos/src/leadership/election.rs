@@ -4,7 +4,7 @@
 //! time between two rounds is in `sleep`.
 //! Invariants: only answers to the current round's `Ping` are evidence, one per sender; a follower
 //! is happy only because of its own leader.
-//! Tests: tests/simulator
+//! Tests: tests/simulation/simulator
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;

@@ -2,7 +2,7 @@
 //!
 //! Reads: `Prepare`, `Promise`, `Nack`. Emits: `Persist`, then `Prepare`, `Promise`; `CatchUp`.
 //! Invariants: D1, I3; for each slot the value of the highest ballot among a quorum of promises.
-//! Tests: below and tests/simulator
+//! Tests: below and tests/simulation/simulator
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;

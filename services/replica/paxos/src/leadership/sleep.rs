@@ -4,7 +4,7 @@
 //! Emits: `Ping` to sleeping learners.
 //! Invariants: a node sleeps only through a round that has confirmed the round before it; only a
 //! node's own observations make it alert, so two nodes never keep each other awake.
-//! Tests: below and tests/simulator
+//! Tests: below and tests/simulation/simulator
 //!
 //! To sleep is to postpone the end of a round whose answers have all arrived. A missing answer is
 //! therefore noticed as quickly as ever, and elections know nothing of sleep.

@@ -3,7 +3,7 @@
 //! Reads: `TransferLeadership`, `Space`, `CampaignNow`. Emits: `CampaignNow`.
 //! Invariants: the target has every row before it campaigns; the old leader resumes if the target
 //! does not take over.
-//! Tests: below, tests/simulator
+//! Tests: below, tests/simulation/simulator
 //!
 //! Ongaro's dissertation, section 3.10.
 

@@ -3,7 +3,7 @@
 //!
 //! Reads: the answers of the last heartbeat round. Emits: `Decided` and `Witness`.
 //! Invariants: D4; rows that a voter lacks do not stay the last write. Tests: below and
-//! tests/scripts/disk/lone-rows.script
+//! tests/simulation/scripts/disk/lone-rows.script
 //!
 //! A start cannot distinguish a damaged last transaction from a torn one, and drops it. Any later
 //! transaction, a *marker*, ends that risk, at the price of a sync. Suppose r1 and r2 have chosen a

@@ -3,7 +3,7 @@
 //! Reads: `Accept` (its commit index), `CatchUp`, `Rows`, `Applied`. Emits: `Apply`, `ServeRows`,
 //! `CatchUp`, `Rows`; `Halt` if logs differ.
 //! Invariants: I1, I9, I14, I16, and the rules of `docs/consensus.md`, "How a replica learns".
-//! Tests: tests/simulator
+//! Tests: tests/simulation/simulator
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;

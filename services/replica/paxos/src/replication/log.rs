@@ -2,7 +2,7 @@
 //!
 //! Reads: nothing. Emits: nothing. `accept`, `lead` and `learn` drive it.
 //! Invariants: applied ≤ applying ≤ durable ≤ decided; no decided slot is overwritten.
-//! Tests: below and tests/simulator
+//! Tests: below and tests/simulation/simulator
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;

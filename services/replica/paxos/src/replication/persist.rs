@@ -2,7 +2,7 @@
 //!
 //! Reads: `Persisted`. Emits: at most one `Persist` per step; once it is durable, the `Promise` and
 //! `Accepted` messages that depend on it.
-//! Invariants: D1, D2, D3, I6. Tests: below and tests/simulator
+//! Invariants: D1, D2, D3, I6. Tests: below and tests/simulation/simulator
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;

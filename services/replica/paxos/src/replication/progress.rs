@@ -3,7 +3,7 @@
 //! Reads: nothing. Emits: `Accept`, with rows or only with the commit index.
 //! Invariants: rows are sent from the base of the ballot on; I17 (the window bounds what is in
 //! flight).
-//! Tests: below and tests/simulator
+//! Tests: below and tests/simulation/simulator
 
 use alloc::vec::Vec;
 

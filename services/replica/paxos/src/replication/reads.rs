@@ -4,7 +4,7 @@
 //! `ReadRejected`.
 //! Invariants: I15; the voters are asked after the read has arrived; a leader that knows a `Seal`
 //! serves no read.
-//! Tests: below, tests/simulator, tests/model
+//! Tests: below, tests/simulation/simulator, tests/simulation/model
 //!
 //! Ongaro's dissertation, section 6.4 (*read index*), with one confirmation round for all pending
 //! reads.

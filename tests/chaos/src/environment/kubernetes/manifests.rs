@@ -157,7 +157,7 @@ mod tests {
     #[tokio::test]
     async fn renders_namespace_image_sizes_and_settings() -> Result<()> {
         if run("kubectl", &["version", "--client"], "").await.is_err() {
-            // `tests/k8s.sh` reports the missing kubectl.
+            // `tests/k8s/manifests.sh` reports the missing kubectl.
             return Ok(());
         }
         let folder = tempfile::tempdir()?;

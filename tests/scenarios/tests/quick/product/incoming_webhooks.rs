@@ -9,7 +9,7 @@ use super::support::user::{NO_BODY, User, assert_fields, column, secret, status_
 use super::support::wait::TIMEOUT;
 
 /// What Grafana, GitLab and other programs send, and the lines that each payload becomes.
-const CASES: &str = include_str!("../../../../cases/webhooks.json");
+const CASES: &str = include_str!("../../../../support/cases/webhooks.json");
 
 /// Creates a webhook, and returns the id of its bot and its address.
 async fn create(chat: &Chat, admin: &User, mut hook: Value) -> Result<(u64, String)> {

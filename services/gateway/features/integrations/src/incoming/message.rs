@@ -74,7 +74,7 @@ mod tests {
     /// The browser tests post the same payloads.
     #[test]
     fn shows_what_programs_send() {
-        let cases = include_str!("../../../../../../tests/cases/webhooks.json");
+        let cases = include_str!("../../../../../../tests/support/cases/webhooks.json");
         let cases: Value = serde_json::from_str(cases).expect("JSON");
         for case in cases.as_array().expect("a list") {
             let sender = text(case, "sender");

@@ -14,7 +14,7 @@
 //! `@all` away from the team. mentions/audience.rs turns `@here` and groups into accounts.
 //!
 //! The page has the same rules (web/src/core/markdown/mentions.ts), and the cases in
-//! tests/cases/text.json hold for both. A text without `@` costs nothing.
+//! tests/support/cases/text.json hold for both. A text without `@` costs nothing.
 
 use std::ops::Range;
 

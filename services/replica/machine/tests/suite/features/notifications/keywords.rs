@@ -19,7 +19,7 @@ pub(super) fn keyword(keyword: &str) -> Body {
 
 #[test]
 fn matches_keywords_as_the_page_does() {
-    let cases = include_str!("../../../../../../../tests/cases/keywords.json");
+    let cases = include_str!("../../../../../../../tests/support/cases/keywords.json");
     let cases: Vec<serde_json::Value> = serde_json::from_str(cases).unwrap();
     let mut fixture = people();
     for case in cases {

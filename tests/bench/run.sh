@@ -1,0 +1,31 @@
+#!/bin/sh
+# `make bench`: installs and builds what the selected series need, and measures them.
+# docs/benchmark-method.md lists the series and the variables.
+set -eu
+
+cd "$(dirname "$0")/../.."
+. tests/support/tools.sh
+
+docker/cluster.sh need node npm
+# Checks the variables before anything is built.
+series=$(node tests/bench/main.mjs list)
+
+if [ "$(id -u)" = 0 ] && have apt-get; then
+    tests/setup.sh bench || print "Continuing with the programs that are installed."
+fi
+npm_packages tests
+
+case $series in *chat* | *commit* | *failover*)
+    docker/cluster.sh need cargo cc
+    has_protoc || fail "etcd's client needs protoc: run 'make setup FOR=bench'"
+    # The generator's tests run here, where its dependencies are compiled anyway. $LOAD is several words.
+    # shellcheck disable=SC2086
+    {
+        cargo test --release --quiet --lib $LOAD
+        cargo build --release $LOAD
+    }
+    ;;
+esac
+[ -n "${PROGRAM:-}" ] || ${MAKE:-make} --no-print-directory dist
+
+exec node tests/bench/main.mjs measure

@@ -1,0 +1,36 @@
+#!/bin/sh
+# `make chaos`: builds the programs and runs tests/chaos. Empty settings have the defaults of `chaos
+# --help`.
+#
+# MODE=auto|local|compose|k8s   CHATTERBOX_IMAGE=name:tag
+# MINUTES=2 SEED=1 FAULTS=kill,replace REPLICAS=5 GATEWAYS=2 STANDBYS=1 CLIENTS=40
+# RATE=10 ROOMS=6 UPLOADERS=2 OUT=folder   PROFILE=dev|release
+set -eu
+
+cd "$(dirname "$0")/../.."
+. tests/support/tools.sh
+. tests/chaos/mode.sh
+
+choose_mode
+docker/cluster.sh need cargo cc || exit 1
+
+# The development build has debug assertions, and `make test` has already built most of it.
+PROFILE=${PROFILE:-dev}
+case $PROFILE in
+    dev) directory=debug ;;
+    *) directory=$PROFILE ;;
+esac
+# With the tests, whose features are those of `make test`, failpoints included.
+cargo build --locked --profile "$PROFILE" -p chatterbox -p chaos -p interpose --bins --tests
+
+set -- target/"$directory"/chaos
+for setting in "mode $MODE" "image ${CHATTERBOX_IMAGE:-}" "pull-secrets $pull_secrets" \
+    "minutes ${MINUTES:-}" "seed ${SEED:-}" "faults ${FAULTS:-}" \
+    "replicas ${REPLICAS:-}" "gateways ${GATEWAYS:-}" "standbys ${STANDBYS:-}" \
+    "clients ${CLIENTS:-}" "rate ${RATE:-}" "rooms ${ROOMS:-}" "uploaders ${UPLOADERS:-}" "out ${OUT:-}" \
+    "at-least-kinds ${AT_LEAST_KINDS:-}" "at-least-replaced ${AT_LEAST_REPLACED:-}"; do
+    value=${setting#* }
+    [ -n "$value" ] || continue
+    set -- "$@" "--${setting%% *}" "$value"
+done
+exec "$@"

@@ -1,0 +1,239 @@
+#!/bin/sh
+# `make test-containers`: builds docker/Dockerfile and checks the image. Then it starts a cluster with
+# `make up`, kills a replica, replaces the image, and restores a backup and an archive.
+#
+#   containers.sh [PROGRAM]     puts this program into the image instead of compiling one
+#
+# Needs a running Docker engine and the base images; where they cannot be pulled, tests/standins.sh makes
+# fake ones. With WHERE_POSSIBLE=1 it succeeds with a message if one is missing. The image is called
+# chatterbox:test, so that the one of `make up` stays as it is.
+set -eu
+
+cd "$(dirname "$0")/../.."
+. tests/support/tools.sh
+
+IMAGE=chatterbox:test
+export CHATTERBOX_IMAGE="$IMAGE"
+# Compressed, as registries store it and nodes pull it.
+SIZE_MAX_MB=40
+PROJECT=chatterbox-test
+RESTORED=chatterbox-test-restored
+PORT=${PORT:-1150}
+work=$(mktemp -d)
+
+cleanup() {
+    [ -n "${KEEP:-}" ] || {
+        compose "$PROJECT" --profile operator down --volumes >/dev/null 2>&1 || true
+        compose "$RESTORED" --profile operator down --volumes >/dev/null 2>&1 || true
+    }
+    # The archive belongs to the containers' user.
+    [ ! -d "$work/archive" ] || docker run --rm -v "$work:/mnt" --entrypoint rm \
+        "$(sed -n 's/^ARG NODE_IMAGE=//p' docker/Dockerfile)" -rf /mnt/archive || true
+    rm -rf "$work"
+}
+trap cleanup EXIT
+# Without this, a signal would end the script without its cleanup.
+trap 'exit 143' INT TERM
+
+# compose PROJECT ARGUMENT…
+compose() {
+    project=$1
+    shift
+    COMPOSE_PROJECT_NAME=$project docker/cluster.sh compose "$@"
+}
+
+# Prints the container of a service, whose name differs between compose v1 and v2.
+container() {
+    docker ps -aq --filter "label=com.docker.compose.project=$1" \
+        --filter "label=com.docker.compose.service=$2" --filter label=com.docker.compose.oneoff=False
+}
+
+require_engine() {
+    need docker
+    need curl
+    docker compose version >/dev/null 2>&1 || need docker-compose
+    docker version >/dev/null 2>&1 || impossible "no Docker engine answers (systemctl start docker)"
+}
+
+base_images() {
+    for name in $(sed -n -E 's/^ARG (NODE|RUST|RUNTIME)_IMAGE=//p' docker/Dockerfile); do
+        docker image inspect "$name" >/dev/null 2>&1 || timeout 300 docker pull --quiet "$name" ||
+            impossible "$name cannot be pulled (tests/standins.sh makes a fake one)"
+    done
+}
+
+# An engine in a chroot starts containers, but a second process sees the files of the machine. It
+# fails to enter a directory that only the container has.
+require_exec() {
+    image=$(sed -n 's/^ARG NODE_IMAGE=//p' docker/Dockerfile)
+    probe=$(docker run --detach --rm --workdir /only-in-the-container --entrypoint sleep "$image" 60)
+    can_exec=yes
+    docker exec "$probe" true || can_exec=
+    docker kill "$probe" >/dev/null
+    [ -n "$can_exec" ] || impossible "docker exec does not work on this machine"
+}
+
+# A program of this machine may need a newer C library than the image has. Then one is compiled.
+use_program() {
+    runtime=$(sed -n 's/^ARG RUNTIME_IMAGE=//p' docker/Dockerfile)
+    [ -x "$1" ] && cp "$1" "$work/chatterbox" &&
+        docker run --rm -v "$work/chatterbox:/chatterbox:ro" "$runtime" /chatterbox --version || return 0
+    export PROGRAM_IMAGE=chatterbox:program
+    tar -c -C "$work" chatterbox | docker import - "$PROGRAM_IMAGE"
+}
+
+# Checks size, labels, user, programs, and that there is no shell.
+check_image() {
+    docker save --output "$work/image.tar" "$IMAGE"
+    bytes=$(gzip <"$work/image.tar" | wc -c)
+    print "$IMAGE: $((bytes / 1000000)) MB compressed, limit $SIZE_MAX_MB MB"
+    [ "$bytes" -le $((SIZE_MAX_MB * 1000000)) ] || fail "the image is too large"
+    for label in title version revision created licenses; do
+        value=$(docker image inspect --format "{{index .Config.Labels \"org.opencontainers.image.$label\"}}" "$IMAGE")
+        [ -n "$value" ] || fail "the image has no label org.opencontainers.image.$label"
+    done
+    [ "$(docker image inspect --format '{{.Config.User}}' "$IMAGE")" = 65532:65532 ] ||
+        fail "the image does not run as 65532"
+    for program in chatterbox replica gateway membership chatterctl; do
+        # With any user, without a writable directory, a network or privileges.
+        docker run --rm --user 54321:54321 --read-only --network none --cap-drop ALL \
+            --security-opt no-new-privileges "$IMAGE" "/usr/local/bin/$program" --version
+    done
+    # A prebuilt binary keeps its own commit.
+    if [ -z "${PROGRAM_IMAGE:-}" ]; then
+        revision=$(docker image inspect --format '{{index .Config.Labels "org.opencontainers.image.revision"}}' "$IMAGE")
+        [ "$revision" = unknown ] ||
+            docker run --rm "$IMAGE" /usr/local/bin/chatterbox --version | grep -F "$(printf %.12s "$revision")" ||
+            fail "the binary does not name commit $revision"
+    fi
+    for shell in /bin/sh /bin/bash /busybox/sh; do
+        ! docker run --rm --entrypoint "$shell" "$IMAGE" -c true 2>/dev/null ||
+            fail "the image contains a shell: $shell"
+    done
+}
+
+up() {
+    MODE=compose PORT=$1 COMPOSE_PROJECT_NAME=$2 ${MAKE:-make} --no-print-directory up
+}
+
+# Checks that every container has the restrictions of compose.yaml, and that only the gateway
+# publishes a port.
+check_containers() {
+    for id in $(docker ps -q --filter "label=com.docker.compose.project=$PROJECT"); do
+        found=$(docker inspect --format \
+            '{{.HostConfig.ReadonlyRootfs}} {{.HostConfig.CapDrop}} {{.HostConfig.Privileged}} {{.HostConfig.SecurityOpt}}' "$id")
+        name=$(docker inspect --format '{{slice .Name 1}}' "$id")
+        [ "$found" = 'true [ALL] false [no-new-privileges:true]' ] || fail "$name: $found"
+        pid=$(docker inspect --format '{{.State.Pid}}' "$id")
+        owner=$(awk '/^Uid:/ { print $2 }' "/proc/$pid/status")
+        [ "$owner" = 65532 ] || fail "$name runs as $owner"
+    done
+    open=$(docker ps --filter "label=com.docker.compose.project=$PROJECT" --format '{{.Ports}}' |
+        tr ',' '\n' | sed -n 's/.*:\([0-9]*\)->\([0-9]*\)\/tcp/\1 \2/p' | sort -u)
+    [ "$open" = "$PORT 1050" ] || fail "published ports: $open"
+    print "$(docker ps -q --filter "label=com.docker.compose.project=$PROJECT" | wc -l) containers with one published port: $PORT"
+}
+
+# chat PROJECT NAME TEXT: sends the text to #general and prints the room as NAME sees it.
+chat() {
+    gateway=$(container "$1" gateway-1)
+    send_line "$3" timeout 30 docker exec -i -e XDG_STATE_HOME=/tmp "$gateway" \
+        /usr/local/bin/chatterbox chat --name "$2"
+}
+
+kill_one() {
+    holds "$(chat "$PROJECT" Ana 'before the crash')" 'Ana: before the crash'
+    docker kill --signal KILL "$(container "$PROJECT" replica-1)" >/dev/null
+    holds "$(chat "$PROJECT" Ben 'two of three')" 'Ana: before the crash' 'Ben: two of three'
+    # Docker does not restart a container after `docker kill`, so `make up` has to.
+    up "$PORT" "$PROJECT"
+    holds "$(chat "$PROJECT" Cem 'three again')" \
+        'Ana: before the crash' 'Ben: two of three' 'Cem: three again'
+}
+
+# An upgrade and a removal: only the volumes are left of the old cluster.
+replace_image() {
+    MODE=compose PORT=$PORT COMPOSE_PROJECT_NAME=$PROJECT ${MAKE:-make} --no-print-directory down
+    [ -z "$(container "$PROJECT" replica-1)" ] || fail "a container is left after make down"
+    # Refused while another cluster on this machine uses the image.
+    docker rmi "$IMAGE" >/dev/null || true
+    up "$PORT" "$PROJECT"
+    holds "$(chat "$PROJECT" Eve 'a new image')" 'Ana: before the crash' 'Cem: three again' 'Eve: a new image'
+}
+
+# Follows docs/operate/backup.md.
+backup_and_restore() {
+    compose "$PROJECT" run --name "$PROJECT-backup" operator backup /data/backup-1
+    docker cp "$PROJECT-backup:/data/backup-1" "$work/backup-1"
+    docker rm "$PROJECT-backup" >/dev/null
+    in_directory "$work/backup-1" sha256sum --quiet -c SHA256SUMS
+    # For the user of the containers. Unlike the manual's `chown`, this needs no root.
+    chmod -R a+rX "$work/backup-1"
+    CHATTERBOX_PUBLISH=$((PORT + 1)) compose "$RESTORED" up --no-start
+    docker run --rm -v "$work/backup-1:/backup:ro" -v "${RESTORED}_replica-1:/r1" \
+        -v "${RESTORED}_replica-2:/r2" -v "${RESTORED}_replica-3:/r3" "$IMAGE" \
+        /usr/local/bin/chatterbox restore /backup --cluster chatterbox \
+        --voter /r1=replica-1:1061 --voter /r2=replica-2:1061 --voter /r3=replica-3:1061
+    up $((PORT + 1)) "$RESTORED"
+    holds "$(chat "$RESTORED" Dora 'after the restore')" \
+        'Ana: before the crash' 'Ben: two of three' 'Cem: three again' 'Dora: after the restore'
+}
+
+# api PATH CURL_OPTION…
+api() {
+    route=$1
+    shift
+    curl -fsS -b "$work/cookies" -c "$work/cookies" -H "Origin: http://127.0.0.1:$PORT" "$@" \
+        "http://127.0.0.1:$PORT/api/v1/$route"
+}
+
+keygen() {
+    docker run --rm --user "$(id -u)" -v "$work:/mnt" "$IMAGE" /usr/local/bin/chatterbox backup keygen "$@"
+}
+
+# Follows docs/operate/archive-setup.md, and deletes all volumes before the restore.
+archive_and_restore() {
+    compose "$RESTORED" down --volumes
+    mkdir -m 777 "$work/archive"
+    keygen --output /mnt/key.txt
+    CHATTERBOX_BACKUP_RECIPIENTS=$(keygen --confirm /mnt/key.txt)
+    export CHATTERBOX_BACKUP_RECIPIENTS CHATTERBOX_ARCHIVE_TO="$work/archive" CHATTERBOX_PUBLISH="$PORT"
+    up "$PORT" "$PROJECT"
+    timeout 60 sh -c 'until docker logs "$0" 2>&1 | grep "stored a base backup"; do sleep 1; done' \
+        "$(container "$PROJECT" archiver)" || fail "the archiver made no base backup"
+    check_containers
+    api sign-up -H 'Content-Type: application/json' -d '{"cid":"019aaf3e-6b7c-7a00-8000-000000000001","name":"Fay"}'
+    head -c 1500000 /dev/urandom >"$work/upload"
+    file=$(api files/upload -T "$work/upload" | sed -n 's/.*"id":"\([0-9]*\)".*/\1/p')
+    holds "$(chat "$PROJECT" Gus 'after the base backup')" 'Gus: after the base backup'
+    compose "$PROJECT" --profile operator down --volumes
+    compose "$RESTORED" up --no-start
+    # The new project has no certificates yet.
+    compose "$RESTORED" run --rm --no-deps -T archiver /usr/local/bin/chatterbox \
+        archive check "$CHATTERBOX_ARCHIVE_TO" --identity /dev/stdin <"$work/key.txt"
+    compose "$RESTORED" run --rm --no-deps -T -v "${RESTORED}_replica-1:/r1" \
+        -v "${RESTORED}_replica-2:/r2" -v "${RESTORED}_replica-3:/r3" archiver /usr/local/bin/chatterbox \
+        restore "$CHATTERBOX_ARCHIVE_TO" --identity /dev/stdin --cluster chatterbox \
+        --voter /r1=replica-1:1061 --voter /r2=replica-2:1061 --voter /r3=replica-3:1061 <"$work/key.txt"
+    up "$PORT" "$RESTORED"
+    holds "$(chat "$RESTORED" Hal 'from the archive')" \
+        'Ana: before the crash' 'Gus: after the base backup' 'Hal: from the archive'
+    api "files/$file" | cmp - "$work/upload"
+    holds "$(COMPOSE_PROJECT_NAME=$RESTORED docker/cluster.sh status)" 'newest archived change'
+}
+
+step "engine" require_engine
+chmod 755 "$work"
+step "base images" base_images
+step "processes in containers" require_exec
+[ $# = 0 ] || step "image: the given program" use_program "$1"
+# With the profile of `make up`, which follows, the program is compiled once.
+step "image: build" env CARGO_PROFILE=quick docker/cluster.sh images
+step "image: check" check_image
+step "cluster: make up" up "$PORT" "$PROJECT"
+step "cluster: restrictions" check_containers
+step "cluster: kill a replica" kill_one
+step "cluster: replace the image" replace_image
+step "cluster: backup and restore" backup_and_restore
+step "cluster: archive and restore" archive_and_restore
+printf '\n%s\nThe image and the containers work.\n' "$TIMES"

@@ -1,0 +1,75 @@
+#!/bin/sh
+# `make test-kubernetes`: follows docs/operate/kubernetes*.md on three real nodes (tests/k8s/lab), with
+# network policies, names that are cached for 30 s, and people who chat meanwhile.
+#
+#   ONLY=trial,upgrade,chart,chaos,archive,disasters
+#                                              the stories to run; tests/k8s/stories has a file for each
+#   KEEP=1                                     uses a lab that runs, and leaves it as it is at the end
+#   CHATTERBOX_PROGRAM=FILE                    uses this binary instead of building the work tree
+set -eu
+
+cd "$(dirname "$0")/../.."
+. tests/support/tools.sh
+. tests/install/old-builds.sh
+. tests/k8s/stories/observe.sh
+. tests/k8s/stories/trial.sh
+. tests/k8s/stories/upgrade.sh
+. tests/k8s/stories/chart.sh
+. tests/k8s/stories/chaos.sh
+. tests/k8s/stories/disasters.sh
+. tests/k8s/stories/archive.sh
+
+# The releases that the stories `upgrade` and `chart` upgrade from.
+KUSTOMIZE_RELEASE=2925fb2b
+CHART_RELEASE=07c3d153
+IMAGE=registry.example.org/chatterbox
+STORIES=$(print "${ONLY:-trial,upgrade,chart,chaos,archive,disasters}" | tr , ' ')
+# The default of ten minutes for a pod would only hide a failure.
+export READY_SECONDS=240
+export SPACE=chatterbox
+
+lab() { tests/k8s/lab/lab.sh "$@"; }
+
+build_programs() {
+    [ -n "${CHATTERBOX_PROGRAM:-}" ] || docker/compile.sh quick
+    # The other stories need the load generator.
+    [ "$STORIES" = archive ] || cargo build --locked -p chatterbox -p chaos -p interpose --bins --tests
+    case " $STORIES " in *" upgrade "*) build_old "$KUSTOMIZE_RELEASE" ;; esac
+    case " $STORIES " in *" chart "*) build_old "$CHART_RELEASE" ;; esac
+}
+
+start_lab() {
+    lab up
+    eval "$(lab env)"
+    lab image "$program" chatterbox:local "$IMAGE:current" "$IMAGE:next"
+}
+
+cleanup() {
+    result=$?
+    [ "$result" = 0 ] || [ -z "${LAB_MACHINE:-}" ] || kubectl get pods --all-namespaces --output=wide || true
+    for process in $load $bucket; do kill -KILL "$process" 2>/dev/null || true; done
+    [ -n "${KEEP:-}" ] || lab down
+    if [ "$result" = 0 ]; then rm -rf "$work"; else print "The histories are in $work."; fi
+}
+
+for story in $STORIES; do
+    have "story_$story" || fail "there is no story '$story'; choose trial, upgrade, chart, chaos, archive or disasters"
+done
+[ "$(id -u)" = 0 ] || impossible "only root can start containers"
+need helm kubelet curl
+need_repository
+[ -n "${KEEP:-}" ] || ! lab env >/dev/null 2>&1 || fail "a lab runs already: KEEP=1 uses it, tests/k8s/lab/lab.sh down removes it"
+program=${CHATTERBOX_PROGRAM:-$PWD/target/quick/chatterbox}
+work=$(mktemp -d)
+load='' bucket=''
+trap cleanup EXIT
+trap 'exit 143' INT TERM
+# The stories fill in the placeholders of this copy.
+cp -r k8s "$work/"
+
+step "programs" build_programs
+step "lab" start_lab
+for story in $STORIES; do "story_$story"; done
+lab check
+report_steps
+[ ! -s "$work/pauses" ] || { echo; cat "$work/pauses"; }

@@ -1,0 +1,26 @@
+//! A library for `LD_PRELOAD` with which a replica can lose its power, and get a wrong wall clock.
+//!
+//! Killing a process loses no data: what it wrote is in the kernel's page cache, and the next
+//! process reads it. A power loss also removes the unsynced data. To simulate it, this library
+//! records every change of a file with the previous content, until an `fsync` of the file has
+//! returned. After the kill, the program `power-off` (`main.rs`) undoes the recorded changes, all
+//! or some of them, depending on a seed.
+//!
+//! | Variable | |
+//! |---|---|
+//! | `INTERPOSE_UNDO` | Directory for the undo records, one per node. Without it nothing is recorded. |
+//! | `INTERPOSE_CLOCK` | A file with the offset of the wall clock in milliseconds, a little-endian `i64`. It may change at run time. |
+//!
+//! The simulation covers data and length of files that are changed by `write`, `pwrite` and
+//! `ftruncate` and synced by `fsync` and `fdatasync`, as SQLite and the standard library do. It
+//! does not cover names (created, renamed and removed files need no sync of their directory) or
+//! garbage in torn sectors. `tests/simulation/storage` covers both, but only for the log.
+//!
+//! Linux only: on other systems these functions have other names, and this crate is empty.
+
+#![cfg(target_os = "linux")]
+
+mod calls;
+#[allow(dead_code, reason = "records are only written here")]
+mod format;
+mod undo;
