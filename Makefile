@@ -11,6 +11,9 @@ MODE ?= auto
 # The build that `make up` starts: quick or release. Not from the environment, in which
 # cross compilers use this name.
 BUILD := quick
+# PGO=1 makes `make package` and `make bench` use the binary of `make dist`.
+PGO ?=
+OPTIMISED = $(if $(filter-out 0,$(PGO)),dist,release)
 # The data directory of the local cluster.
 DATA ?= data
 # The Kubernetes overlay: dev or prod.
@@ -178,10 +181,10 @@ soak: ## Run a large team and its features under faults, and look for leaks: MIN
 		tests/chaos/soak/run.sh
 
 .PHONY: bench
-bench: ## Benchmark against ejabberd, etcd and NATS: SERIES=goals|team, QUICK=1, PROGRAM=FILE, PUBLISH=1
+bench: ## Benchmark against ejabberd, etcd and NATS: SERIES=goals|team, QUICK=1, PGO=1, PROGRAM=FILE, PUBLISH=1
 	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' MESSAGES='$(MESSAGES)' \
 		BASELINE='$(BASELINE)' PEOPLE='$(PEOPLE)' CONNECTED='$(CONNECTED)' STEPS='$(STEPS)' PATIENCE='$(PATIENCE)' CACHE='$(CACHE)' \
-		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' PUBLISH='$(PUBLISH)' tests/bench/run.sh
+		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' PUBLISH='$(PUBLISH)' OPTIMISED=$(OPTIMISED) tests/bench/run.sh
 
 .PHONY: verify
 verify: ## Run all static checks: formatting, lints, docs, dependencies, types
@@ -200,17 +203,17 @@ page: web/dist/index.html ## Build the web app into web/dist
 .PHONY: programs
 programs: web/dist/index.html ## Build target/release/chatterbox
 	@docker/cluster.sh need cargo cc
-	cargo build --release --locked -p chatterbox
+	@docker/compile.sh release
 	@for part in $(PARTS); do ln -sf chatterbox target/release/$$part; done
 
 .PHONY: dist
-dist: web/dist/index.html ## Build target/dist/chatterbox for packaging, with link-time and profile-guided optimisation
+dist: web/dist/index.html ## Build target/dist/chatterbox, with link-time and profile-guided optimisation
 	@docker/cluster.sh need cargo cc
 	services/chatterbox/package/optimise.sh
 
 .PHONY: package
-package: dist ## Build a .tar.gz and a .deb in target/package
-	@services/chatterbox/package/build.sh target/dist/chatterbox
+package: $(OPTIMISED:release=programs) ## Build a .tar.gz and a .deb in target/package: PGO=1 packages the binary of `make dist`
+	@services/chatterbox/package/build.sh target/$(OPTIMISED)/chatterbox
 
 .PHONY: images
 images: ## Build the container image chatterbox:local

@@ -1,15 +1,22 @@
 #!/bin/sh
 # Compiles target/BUILD/chatterbox, on this machine or inside the image. Build the web app first.
 #
-#   compile.sh BUILD     quick (see .cargo/quick.toml), or a Cargo profile such as release
+#   compile.sh BUILD     quick, or a Cargo profile such as release
 set -eu
 
 cd "$(dirname "$0")/.."
 
+# Measured on two slow cores: see "Build and test times" in docs/benchmarks.md.
+case $1 in
+    quick) minutes=8 ;;
+    release) minutes=30 ;;
+    *) minutes=40 ;;
+esac
+[ -e "target/$1/chatterbox" ] || echo "The first $1 build takes about $minutes minutes on two cores."
+
 [ "$1" = quick ] || exec cargo build --locked --profile "$1" -p chatterbox
 
-# As in a release, a panic stops the process. The flag applies only to the binary, because a profile's
-# setting would also apply to the dependencies, which the tests then could not use.
-cargo rustc --locked --config .cargo/quick.toml -p chatterbox --bin chatterbox --features shared-build \
-    -- -C panic=abort
-ln -f target/quick/debug/chatterbox target/quick/chatterbox
+# The tests run the same binary. A hard link keeps a running cluster on its version when they rebuild it.
+cargo build --locked -p chatterbox --features shared-build
+mkdir -p target/quick
+ln -f target/debug/chatterbox target/quick/chatterbox

@@ -41,7 +41,6 @@ chromium_with_fonts() {
 }
 
 needs_test() {
-    from_conda cargo-nextest cargo-nextest
     from_debian curl curl
     chromium_with_fonts
     sign_in_tools
@@ -138,7 +137,7 @@ is_installed() { dpkg-query --show --showformat '${Status}' "$1" 2>/dev/null | g
 needs_dist() { llvm_profdata >/dev/null || conda="$conda llvm-tools=$(llvm_version)"; }
 
 needs_bench() {
-    [ -n "${PROGRAM:-}" ] || needs_dist
+    [ "${OPTIMISED:-}" != dist ] || needs_dist
     chromium_with_fonts
     archive_tools
     protoc_with_imports

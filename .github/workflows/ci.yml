@@ -53,7 +53,7 @@ jobs:
           save-if: ${{ github.event_name == 'push' }}
       # The cache keeps the directories of the tools in target, but not their files.
       - run: rm -rf target/tools target/*-venv
-      # For actionlint, geckodriver and nextest, which Debian lacks.
+      # For actionlint and geckodriver, which Debian lacks.
       - uses: mamba-org/setup-micromamba@v2
       - run: make setup FOR="${TARGET#test-}"
       - run: make "$TARGET"

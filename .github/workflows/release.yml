@@ -33,7 +33,7 @@ jobs:
         with:
           node-version: 20
       - run: make setup FOR=test
-      - run: make test
+      - run: make test test-more
 
   packages:
     needs: test
@@ -57,7 +57,7 @@ jobs:
         with:
           node-version: 20
       - run: rustup component add llvm-tools
-      - run: VERSION="${GITHUB_REF_NAME#v}" make package
+      - run: VERSION="${GITHUB_REF_NAME#v}" make package PGO=1
       - if: matrix.architecture == 'amd64'
         run: |
           cargo install --locked cargo-cyclonedx

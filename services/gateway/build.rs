@@ -1,8 +1,5 @@
-//! Makes sure that web/dist exists, which the gateway embeds. The web build fills it, and it is not
-//! committed. `make programs` builds the page first; a release build without it, such as that of
-//! `cargo install`, builds it here.
-//!
-//! Test builds read the page at run time, so a new page does not compile the gateway again.
+//! Makes sure that web/dist exists, because the gateway embeds it. `make` builds the web app first.
+//! For `cargo install` and other plain Cargo commands, this script builds it.
 
 use std::path::Path;
 use std::process::Command;
@@ -10,22 +7,13 @@ use std::process::Command;
 fn main() {
     let web = Path::new("../../web");
     let dist = web.join("dist");
-    let is_embedded = std::env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_none();
-    let built = if is_embedded && !dist.join("index.html").exists() {
-        npm(web, &["ci", "--no-audit", "--no-fund"]).and_then(|()| npm(web, &["run", "build"]))
-    } else {
-        std::fs::create_dir_all(&dist)
-            .map_err(|error| format!("create {}: {error}", dist.display()))
-    };
-    if let Err(error) = built {
-        println!("cargo::error=the web page cannot be built: {error}");
+    if !dist.join("index.html").exists()
+        && let Err(error) =
+            npm(web, &["ci", "--no-audit", "--no-fund"]).and_then(|()| npm(web, &["run", "build"]))
+    {
+        println!("cargo::error=cannot build the web app: {error}");
     }
-    let watched = if is_embedded {
-        &dist
-    } else {
-        Path::new("build.rs")
-    };
-    println!("cargo::rerun-if-changed={}", watched.display());
+    println!("cargo::rerun-if-changed={}", dist.display());
 }
 
 fn npm(web: &Path, args: &[&str]) -> Result<(), String> {
@@ -35,7 +23,7 @@ fn npm(web: &Path, args: &[&str]) -> Result<(), String> {
         .current_dir(web)
         .output()
         .map_err(|error| {
-            format!("{command}: {error}. Install Node.js 20 or newer: https://nodejs.org")
+            format!("{command}: {error}. Install Node.js 20.19 or later: https://nodejs.org")
         })?;
     if output.status.success() {
         return Ok(());

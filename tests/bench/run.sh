@@ -26,6 +26,10 @@ case $series in *chat* | *commit* | *failover*)
     }
     ;;
 esac
-[ -n "${PROGRAM:-}" ] || ${MAKE:-make} --no-print-directory dist
+if [ -z "${PROGRAM:-}" ]; then
+    if [ "${OPTIMISED:=release}" = dist ]; then target=dist; else target=programs; fi
+    ${MAKE:-make} --no-print-directory "$target"
+    export PROGRAM="target/$OPTIMISED/chatterbox"
+fi
 
 exec node tests/bench/main.mjs measure

@@ -11,6 +11,9 @@ use std::process::ExitCode;
 use chatterctl::Services;
 
 fn main() -> ExitCode {
+    if cfg!(panic = "unwind") {
+        abort_on_panic();
+    }
     ops::version::set_commit(commit::hash!());
     let args: Vec<OsString> = std::env::args_os().collect();
     let called_as = args.first().and_then(|path| Path::new(path).file_name());
@@ -21,6 +24,16 @@ fn main() -> ExitCode {
         Some(service) => service(args[1..].to_vec()),
         None => chatterctl::main(args, Services::Included),
     }
+}
+
+/// Makes a panic stop the process, as in a release. The quick build unwinds because it shares its
+/// crates with the tests, and a service must not keep running without one of its tasks.
+fn abort_on_panic() {
+    let print = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |panic| {
+        print(panic);
+        std::process::abort();
+    }));
 }
 
 type Service = fn(Vec<OsString>) -> ExitCode;

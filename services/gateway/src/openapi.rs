@@ -3,9 +3,9 @@
 //! Must hold: `openapi.json` matches the routes and the types of their bodies. A test in the module
 //! `description` compares them, and writes the file with `UPDATE=1`.
 
-#[cfg(test)]
+#[cfg(all(test, feature = "openapi"))]
 mod description;
-#[cfg(test)]
+#[cfg(all(test, feature = "openapi"))]
 mod variants;
 
 use axum::http::header;

@@ -1,9 +1,9 @@
 //! Points at which a test can stop the process. They exist only in builds with the feature
-//! `failpoints`.
+//! `failpoints`, and do nothing unless the environment variable `FAILPOINTS` is set.
 //!
 //! The action `return` aborts the process at the point, like a power loss; `pause` holds the thread
-//! there. Set them at the start with the variable `FAILPOINTS` (`name=1*return;…`), or later with
-//! the gRPC service `chatterbox.v1.Failpoints`.
+//! there. Set them at the start in that variable (`name=1*return;…`). To set them later with the
+//! gRPC service `chatterbox.v1.Failpoints`, start with an empty value.
 
 /// A batch is ready and has not been passed to the core.
 pub(crate) const BEFORE_PROPOSE: &str = "before_propose";
@@ -35,6 +35,14 @@ pub(crate) const AFTER_STATE_SWAPPED: &str = "after_state_swapped";
 /// Both the state and the log are those of the snapshot.
 pub(crate) const AFTER_SNAPSHOT_INSTALLED: &str = "after_snapshot_installed";
 
+/// Whether a test has turned failpoints on. `make up` runs the same binary as the tests, and its
+/// replicas must not accept a request to crash.
+#[cfg(feature = "failpoints")]
+pub(crate) fn are_enabled() -> bool {
+    static ENABLED: std::sync::OnceLock<bool> = std::sync::OnceLock::new();
+    *ENABLED.get_or_init(|| std::env::var_os("FAILPOINTS").is_some())
+}
+
 /// Stops here if a test has set this failpoint.
 #[cfg(feature = "failpoints")]
 pub(crate) fn pass(name: &'static str) {
@@ -44,7 +52,7 @@ pub(crate) fn pass(name: &'static str) {
 /// Like [`pass`], but does something else before it aborts.
 #[cfg(feature = "failpoints")]
 pub(crate) fn pass_after(name: &'static str, first: impl FnOnce()) {
-    if !fail::list().iter().any(|(set, _)| set == name) {
+    if !are_enabled() || !fail::list().iter().any(|(set, _)| set == name) {
         return;
     }
     // While the driver is held here, its streams and the services have to go on.
@@ -62,6 +70,6 @@ fn abort(name: &str) {
     std::process::abort();
 }
 
-/// Does nothing in a normal build.
+/// Does nothing in a release build.
 #[cfg(not(feature = "failpoints"))]
 pub(crate) const fn pass(_name: &'static str) {}

@@ -129,7 +129,14 @@ pub(crate) fn convert(purpose: Purpose, content: &[u8]) -> Result<Picture, Image
 fn middle_square(picture: &DynamicImage) -> DynamicImage {
     let (width, height) = (picture.width(), picture.height());
     let side = width.min(height);
-    picture.crop_imm((width - side) / 2, (height - side) / 2, side, side)
+    let (x, y) = ((width - side) / 2, (height - side) / 2);
+    // Photos call the generic function: see `process::within`.
+    match picture.as_rgb8() {
+        Some(photo) => image::imageops::crop_imm(photo, x, y, side, side)
+            .to_image()
+            .into(),
+        None => picture.crop_imm(x, y, side, side),
+    }
 }
 
 #[cfg(test)]

@@ -13,6 +13,7 @@ use image::codecs::webp::WebPDecoder;
 use image::error::{LimitError, LimitErrorKind};
 use image::{
     DynamicImage, ImageDecoder, ImageEncoder, ImageError, ImageFormat, ImageReader, Limits,
+    imageops,
 };
 use rustix::process::{Resource, Rlimit, setrlimit};
 
@@ -157,9 +158,19 @@ pub(crate) fn decode(
 
 /// The picture with at most `side` pixels on each side.
 pub(crate) fn within(picture: DynamicImage, side: u32) -> DynamicImage {
-    match picture.width().max(picture.height()) > side {
-        true => picture.thumbnail(side, side),
-        false => picture,
+    let longest = picture.width().max(picture.height());
+    if longest <= side {
+        return picture;
+    }
+    let scale = f64::from(side) / f64::from(longest);
+    let [width, height] = [picture.width(), picture.height()]
+        .map(|length| ((f64::from(length) * scale).round() as u32).max(1));
+    // Photos and screenshots call the generic function, so that it is compiled with this crate. The
+    // quick build optimises this crate, but not `image`.
+    match picture {
+        DynamicImage::ImageRgb8(pixels) => imageops::thumbnail(&pixels, width, height).into(),
+        DynamicImage::ImageRgba8(pixels) => imageops::thumbnail(&pixels, width, height).into(),
+        other => other.thumbnail_exact(width, height),
     }
 }
 

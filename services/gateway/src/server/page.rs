@@ -1,11 +1,11 @@
-//! The web page, embedded in the binary. Debug builds read it from `web/dist` at run time.
+//! Serves the web app, which is embedded in the binary.
 //!
 //! In: `GET` of any path outside the API. Out: a file, or `index.html` for a path without a dot.
 
 use std::sync::LazyLock;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, header};
-use axum::response::{Html, IntoResponse, Response};
+use axum::response::{IntoResponse, Response};
 use quick_cache::sync::Cache;
 use rust_embed::{Embed, EmbeddedFile};
 
@@ -31,12 +31,6 @@ const GUESSED: [&str; 8] = [
     "health", "healthz", "live", "livez", "metrics", "ready", "readyz", "status",
 ];
 
-const NOT_BUILT: &str = "<!doctype html><html lang=\"en\"><meta \
-    charset=\"utf-8\"><title>Chatterbox</title><h1>The gateway is running, but the \
-    web app was not built</h1><p>Build it with <code>make page</code> (or <code>cd \
-    web &amp;&amp; npm ci &amp;&amp; npm run build</code>) and rebuild the \
-    gateway. The API and <code>/ws</code> work without the web app.</p>";
-
 /// Scripts and style sheets by the hash of their content.
 static COMPRESSED: LazyLock<Cache<[u8; 32], Gzipped>> =
     LazyLock::new(|| Cache::new(PAGE_FILES_CACHED_MAX));
@@ -50,7 +44,7 @@ pub(crate) async fn api_docs(headers: HeaderMap) -> Response {
     const PAGE: &str = "api/v1/docs.html";
     match Dist::get(PAGE) {
         Some(file) => answer(PAGE, file, &headers).await,
-        None => Html(NOT_BUILT).into_response(),
+        None => no_such_file(),
     }
 }
 
@@ -86,16 +80,14 @@ pub(crate) async fn serve(method: Method, uri: Uri, headers: HeaderMap) -> Respo
     }
     match Dist::get(INDEX) {
         Some(index) if is_route => answer(INDEX, index, &headers).await,
-        None if is_route || name == INDEX => {
-            (StatusCode::OK, [cache(REVALIDATE)], Html(NOT_BUILT)).into_response()
-        }
-        _ => {
-            // A file of another version of the page, for example. A gateway beside this one may
-            // have it, so no cache may keep this answer.
-            let error = Error::new(ErrorCode::NotFound, "there is no such file");
-            ([cache(NEVER)], error).into_response()
-        }
+        _ => no_such_file(),
     }
+}
+
+/// Must not be cached: during an upgrade, another gateway may have the file.
+fn no_such_file() -> Response {
+    let error = Error::new(ErrorCode::NotFound, "there is no such file");
+    ([cache(NEVER)], error).into_response()
 }
 
 async fn answer(path: &str, file: EmbeddedFile, headers: &HeaderMap) -> Response {

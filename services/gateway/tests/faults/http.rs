@@ -256,15 +256,7 @@ async fn recognises_the_tag_of_a_file() {
     let (_cluster, gateway) = start().await;
     let url = format!("{}/favicon.svg", gateway.base);
     let response = reqwest::get(&url).await.unwrap();
-    let Some(tag) = response.headers().get("etag") else {
-        assert_eq!(response.status(), 404);
-        testkit::not_run(
-            "http::recognises_the_tag_of_a_file",
-            "the page is not built",
-        );
-        return;
-    };
-    let tag = tag.to_str().unwrap();
+    let tag = response.headers()["etag"].to_str().unwrap();
     let strong = tag.strip_prefix("W/").expect("a weak tag");
     for (known, status) in [
         (tag.to_owned(), 304),

@@ -5,6 +5,7 @@
 //! [`Survivor::export_state`] leaves that step out. Tests: quick/bugs.rs in tests/scenarios.
 
 use std::fs;
+use std::io::Write as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -59,9 +60,9 @@ pub fn rehearse(directory: &Path, scratch: &Path) -> Result<(), Error> {
 pub fn recording_panics<T>(work: impl FnOnce() -> T) -> T {
     // A test plants a panic through the environment.
     let _failpoints = fail::has_failpoints().then(fail::FailScenario::setup);
-    let print = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |panic| {
-        print(panic);
+    // Does not call the previous hook, which may abort the process before the step is recorded.
+    std::panic::set_hook(Box::new(|panic| {
+        let _ = writeln!(std::io::stderr(), "{panic}");
         // Without the record, the parent reports the panic that was just printed.
         let _ = machine::note_panic(panic.payload_as_str().unwrap_or_default());
         // An abort could leave a core dump with the team's messages.

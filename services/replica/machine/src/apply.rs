@@ -363,7 +363,7 @@ impl Context<'_> {
             command::Body::EditMessage(command) => self.edit_message(author, command),
             command::Body::DeleteMessage(command) => self.delete_message(author, command),
             command::Body::AddReaction(command) => {
-                // Only in builds for tests, which plant a panic here.
+                // Tests plant a panic here. Release builds have no failpoints.
                 fail::fail_point!("before_reaction");
                 self.add_reaction(author, command)
             }

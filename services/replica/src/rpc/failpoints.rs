@@ -1,4 +1,4 @@
-//! Sets failpoints while the process runs. Only in builds for tests.
+//! Sets failpoints while the process runs. Served only if a test has enabled failpoints.
 
 use proto::v1::failpoints_server;
 use proto::v1::{SetFailpointRequest, SetFailpointResponse};

@@ -75,7 +75,9 @@ pub(crate) async fn serve(
             is_demo.then(|| DemoServer::new(FaultInjection(Arc::clone(&shared)))),
         );
     #[cfg(feature = "failpoints")]
-    let server = server.add_service(FailpointsServer::new(crate::rpc::Failpoints));
+    let server = server.add_optional_service(
+        crate::failpoints::are_enabled().then(|| FailpointsServer::new(crate::rpc::Failpoints)),
+    );
     let incoming = direct::take_from(shared.tls.incoming(listener), Arc::clone(&shared));
     server
         .serve_with_incoming_shutdown(incoming, shared.stopping.clone().cancelled_owned())
