@@ -94,8 +94,12 @@ k8s-roll: ## Restart all pods, one replica at a time
 ##@ Develop
 
 .PHONY: test
-test: ## Run the quick tests; installs nothing
+test: ## Test the main path of every part; needs only what `make up MODE=local` needs
 	@tests/run.sh quick
+
+.PHONY: test-more
+test-more: ## Run the other tests that every change must pass, including the browser walks
+	@tests/run.sh more
 
 .PHONY: lint
 lint: ## Check formatting, lints and types

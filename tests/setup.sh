@@ -2,7 +2,7 @@
 # `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. No tier changes
 # the machine itself; only `make bench` calls this script.
 #
-#   setup.sh [TIER…]     test, lint, api, browser, sso, cluster, install, kubernetes, verify, dist, bench or all (the default)
+#   setup.sh [TIER…]     test, more, lint, api, browser, sso, cluster, install, kubernetes, verify, dist, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
 # conda-forge into target/tools, if micromamba is installed.
@@ -45,6 +45,9 @@ needs_test() {
     chromium_with_fonts
     sign_in_tools
 }
+
+# `FOR=test` installs what both targets need.
+needs_more() { needs_test; }
 
 needs_api() {
     from_debian curl curl
@@ -200,7 +203,7 @@ install_from_conda() {
 
 [ $# -gt 0 ] || set -- all
 for tier in "$@"; do
-    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, api, browser, sso, cluster, install, kubernetes, verify, dist, bench or all"
+    have "needs_$tier" || fail "there is no tier '$tier'; choose test, more, lint, api, browser, sso, cluster, install, kubernetes, verify, dist, bench or all"
     "needs_$tier"
 done
 # The lists are several words.

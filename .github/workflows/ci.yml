@@ -28,7 +28,7 @@ jobs:
       matrix:
         target: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
-          && '["test", "lint"]' || '["test-browser", "test-sso", "test-cluster"]') }}
+          && '["test", "test-more", "lint"]' || '["test-browser", "test-sso", "test-cluster"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # Debian, whose packages `make setup` knows. Some tests mount a small disk to fill it.

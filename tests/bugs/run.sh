@@ -1,9 +1,9 @@
 #!/bin/sh
 # `make zoo`: plants known bugs into a copy of the sources, one at a time, and checks that the test
-# of `make test` that protects against each fails. ONLY=001,061 selects some; the copy is in target/zoo.
+# that protects against each fails. ONLY=001,061 selects some; the copy is in target/zoo.
 #
 # A patch begins with `# bug:` (what is wrong), `# run:` (the arguments of `cargo test` that select
-# a part of the quick tier) and `# expect:` (what may find it: invariants of the simulator or names of tests),
+# the test) and `# expect:` (what may find it: invariants of the simulator or names of tests),
 # and continues as `git diff` writes it. `# run: leaks` selects the leak test instead of a Rust test.
 set -eu
 
@@ -57,6 +57,10 @@ is_expected() {
 }
 
 copy_tracked "$COPY" . ':!web' ':!docs'
+# The gateway embeds the web app.
+${MAKE:-make} --no-print-directory page
+mkdir "$COPY/web"
+cp -R web/dist "$COPY/web/"
 
 print "Without a bug, every test has to pass:"
 for patch in tests/bugs/*.patch; do

@@ -16,7 +16,7 @@ need_repository
 [ -z "${FROM:-}" ] || git rev-parse --verify --quiet "$FROM^{commit}" >/dev/null ||
     fail "FROM=$FROM is not a revision of this repository; give a commit or a tag"
 
-step "work tree: build" build_tests -p chatterbox
+step "work tree: build" cargo test --locked --no-run -p chatterbox
 for revision in ${FROM:-$(ls tests/scenarios/fixtures/released)}; do
     step "$revision: build" build_old "$revision"
     step "$revision: rolling upgrade" env CHATTERBOX_OLD_PROGRAMS="$(old_build "$revision")" \

@@ -5,9 +5,6 @@
 # `make setup` puts the programs that Debian lacks here. Servers are in sbin, which users may not search.
 PATH=$PATH:$PWD/target/tools/bin:/usr/sbin
 
-# Builds what `cargo test` runs, and with it target/debug/chatterbox.
-build_tests() { cargo test --locked --no-run "$@"; }
-
 # The load generator is a workspace of its own (tests/bench/load/Cargo.toml). It shares the target
 # directory, to reuse compiled dependencies.
 # shellcheck disable=SC2034

@@ -2,14 +2,11 @@
 # compiler that takes the cores makes replicas miss their heartbeats.
 # shellcheck shell=sh
 
-# Most tests wait for processes and timers, so the cores serve twice as many.
-RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(getconf _NPROCESSORS_ONLN) * 2))}
-export RUST_TEST_THREADS
-
+# Builds the binary of `make up`, and the test programs of `make test`.
 build() {
     [ "$(uname)" = Linux ] || fail "the tests need Linux: they simulate disks and clocks by replacing calls of its C library"
     suite "page: build" "${MAKE:-make}" --no-print-directory page
-    suite "rust: build" build_tests
+    suite "rust: build" test_quick_packages --no-run
 }
 
 # api_suites PATH…: runs each of these folders or files in tests/api as a suite.
@@ -31,21 +28,23 @@ in_node() {
     in_directory tests npm run "$1"
 }
 
-rust_tests() {
-    if have cargo-nextest; then
-        cargo nextest run --locked --test-threads "$RUST_TEST_THREADS"
-        cargo test --locked --doc
-    else
-        cargo test --locked --no-fail-fast
-    fi
-}
-
-# `make test`: for every change.
+# `make test`: the main path of every part. It needs only what `make up` needs.
 tier_quick() {
-    has_chromium || print "Chromium is missing, so the walks in the browser will not run; 'make setup' installs it."
     build
     suite "page: unit tests" in_directory web npm test
-    suite "rust: services, protocol, storage and real clusters" rust_tests
+    suite "rust: Paxos, log, state machine and real clusters" quick_rust_tests
+    api_suites features
+}
+
+# `make test-more`: the other tests that every change must pass.
+tier_more() {
+    has_chromium || print "Chromium is missing, so the browser walks will not run; 'make setup' installs it."
+    build
+    suite "rust: build the other tests" test_other_packages --no-run
+    suite "rust: build the API description" api_description --no-run
+    suite "rust: slower scenarios and seeds" slow_rust_tests
+    suite "rust: services, storage and conventions" test_other_packages --no-fail-fast
+    suite "rust: API description" api_description
     api_suites leaks gateway
     suite "browser: walks" in_chromium walks
 }
@@ -55,7 +54,7 @@ tier_api() {
     build
     # Each path is a word.
     # shellcheck disable=SC2046
-    api_suites $(print "${ONLY:-leaks gateway sign-in import-export bots archive}" | tr , ' ')
+    api_suites $(print "${ONLY:-features leaks gateway jobs sign-in import-export bots archive}" | tr , ' ')
 }
 
 # `make test-browser`: after a change of the page or the gateway.
@@ -97,7 +96,7 @@ tier_cluster() {
     suite "chaos: restore after losing every server" env ROUNDS=2 CLIENTS=20 tests/chaos/disaster.sh
     suite "soak: the level-off rule" node --test tests/chaos/soak/levels.test.mjs
     suite "HTTP API: answers as described" tests/api/schema.sh
-    api_suites bots archive
+    api_suites jobs bots archive
 }
 
 # `make test-install`: after a change of packages, image, manifests or Cargo.lock.
@@ -120,6 +119,7 @@ tier_kubernetes() {
 # `make test-all`: before a release.
 tier_all() {
     tier_quick
+    tier_more
     tier_browser
     tier_sso
     tier_cluster

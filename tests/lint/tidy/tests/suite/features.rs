@@ -43,8 +43,8 @@ fn the_tests_reuse_the_dependencies_of_the_quick_build() -> Result<()> {
     let tests = dependencies(&[edges, "-p", "unify"])?;
     let different: Vec<&String> = quick.difference(&tests).collect();
     ensure!(
-        matches!(different[..], [only] if only.starts_with("fail ")),
-        "only `fail` must differ; update `shared-build` in services/chatterbox/Cargo.toml: {different:#?}"
+        different.is_empty(),
+        "update `shared-build` in services/chatterbox/Cargo.toml: {different:#?}"
     );
     Ok(())
 }

@@ -1,0 +1,32 @@
+# Divides the Rust tests between `make test` and `make test-more`. Each test runs in exactly one of them.
+# shellcheck shell=sh
+
+# `make test` runs the tests of these packages, except those whose names contain a word of SLOW_TESTS.
+QUICK_PACKAGES="paxos wal machine simulator life scripts chatterbox"
+SLOW_TESTS="
+"
+
+# Most tests wait for processes and timers, so the cores serve twice as many.
+RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(getconf _NPROCESSORS_ONLN) * 2))}
+export RUST_TEST_THREADS
+
+# The lists below are split into words on purpose.
+# shellcheck disable=SC2046,SC2086
+{
+    # test_quick_packages OPTION…
+    test_quick_packages() { cargo test --locked $(printf ' -p %s' $QUICK_PACKAGES) "$@"; }
+
+    # test_other_packages OPTION…: the other default members of the workspace.
+    test_other_packages() {
+        members=$(cargo tree --locked --depth 0 --prefix none)
+        others=$(print "$members" | awk 'NF { print $1 }' | grep -vxF "$(printf '%s\n' $QUICK_PACKAGES)")
+        cargo test --locked $(printf ' -p %s' $others) "$@"
+    }
+
+    quick_rust_tests() { test_quick_packages --no-fail-fast -- $(printf ' --skip %s' $SLOW_TESTS); }
+
+    slow_rust_tests() { test_quick_packages --no-fail-fast -- $SLOW_TESTS; }
+}
+
+# The generated descriptions of the HTTP API and the MCP tools. The feature `openapi` compiles the gateway again.
+api_description() { cargo test --locked -p gateway -p gateway-mcp --lib --features openapi "$@"; }
