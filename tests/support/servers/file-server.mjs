@@ -12,8 +12,12 @@ export class FileServer {
   /** @type {Map<string, Answer>} */
   #answers = new Map();
 
-  /** It is stopped after the test. @param {import("node:test").TestContext} t */
-  static async start(t) {
+  /**
+   * It is stopped after the test.
+   * @param {import("node:test").TestContext} t
+   * @param {string} [host] a loopback address
+   */
+  static async start(t, host = "127.0.0.1") {
     const files = new FileServer();
     const server = createServer((request, response) => {
       files.requests.push(request.url);
@@ -24,8 +28,8 @@ export class FileServer {
     server.on("connection", () => {
       files.connections += 1;
     });
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    files.url = `http://127.0.0.1:${server.address().port}`;
+    await once(server.listen(0, host), "listening");
+    files.url = `http://${host}:${server.address().port}`;
     t.after(() => server.close().closeAllConnections());
     return files;
   }

@@ -3,9 +3,40 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 
+import { Queue } from "./queue.mjs";
+
+export class Email {
+  /** @param {string} recipient of the envelope @param {string} sent the lines after `DATA` */
+  constructor(recipient, sent) {
+    // A sender doubles the dot at the start of a line, which a long link may be broken at (RFC 5321).
+    const mail = sent.replaceAll("\r\n..", "\r\n.");
+    const encoded = /^Content-Transfer-Encoding: quoted-printable/im.test(mail);
+    this.recipient = recipient;
+    /** Headers and body, decoded. */
+    this.text = (encoded ? unquote(mail) : mail).replaceAll("\r\n", "\n");
+    this.body = this.text.slice(this.text.indexOf("\n\n") + 2);
+    this.headers = mail.split("\r\n\r\n")[0].replaceAll("\r\n ", " ").split("\r\n");
+  }
+
+  /** @type {(name: string) => string | undefined} */
+  header(name) {
+    const line = this.headers.find((one) => one.startsWith(`${name}:`));
+    return line?.slice(name.length + 1).trim();
+  }
+
+  /** The last link in the body. */
+  get link() {
+    return this.body.split(/\s/).findLast((word) => word.startsWith("http"));
+  }
+}
+
 export class MailServer {
-  #mails = [];
-  #waiting = [];
+  /** @type {Queue<Email>} */
+  emails = new Queue();
+  /** Offer `AUTH PLAIN` without TLS, and reject every password with a reply that quotes it. */
+  rejectsPasswords = false;
+  /** @type {Map<string, Promise<unknown> | undefined>} */
+  #greylisted = new Map();
   /** While it is set, this is the reply to every recipient, such as `550 no such user`. */
   refusal;
   /** The reply to a complete email. `next` returns the email whatever this is. */
@@ -26,18 +57,30 @@ export class MailServer {
 
   /** The next mail: its lines, decoded. */
   async next() {
-    const sent = this.#mails.shift() ?? (await new Promise((resolve) => this.#waiting.push(resolve)));
-    // A sender doubles the dot at the start of a line, which a long link may be broken at (RFC 5321).
-    const mail = sent.replaceAll("\r\n..", "\r\n.");
-    const encoded = /^Content-Transfer-Encoding: quoted-printable/im.test(mail);
-    const text = encoded ? unquote(mail) : mail;
-    return text.replaceAll("\r\n", "\n");
+    return (await this.emails.shift()).text;
+  }
+
+  /**
+   * Rejects the next email to this recipient with 451. The test receives it all the same.
+   * @param {string} recipient
+   * @param {Promise<unknown>} [delay] the server is silent until this resolves
+   */
+  greylist(recipient, delay) {
+    this.#greylisted.set(recipient, delay);
+  }
+
+  async #replyTo(recipient) {
+    const delay = this.#greylisted.get(recipient);
+    if (!this.#greylisted.delete(recipient)) return this.reply;
+    await delay;
+    return "451 try again later";
   }
 
   #talk(socket) {
     const say = (line) => socket.write(`${line}\r\n`);
     let received = "";
     let is_mail = false;
+    let recipient;
     socket.on("error", () => {});
     socket.on("data", (data) => {
       received += data;
@@ -48,15 +91,18 @@ export class MailServer {
         received = received.slice(end + (is_mail ? 5 : 2));
         if (is_mail) {
           is_mail = false;
-          say(this.reply);
-          const waiting = this.#waiting.shift();
-          if (waiting === undefined) this.#mails.push(part);
-          else waiting(part);
+          this.#replyTo(recipient).then(say);
+          this.emails.push(new Email(recipient, part));
         } else if (part === "DATA") {
           is_mail = true;
           say("354 go on");
-        } else if (part.startsWith("RCPT") && this.refusal !== undefined) {
-          say(this.refusal);
+        } else if (part.startsWith("RCPT")) {
+          recipient = /<(.*)>/.exec(part)[1];
+          say(this.refusal ?? "250 fine");
+        } else if (part.startsWith("EHLO") && this.rejectsPasswords) {
+          say("250-test\r\n250 AUTH PLAIN");
+        } else if (part.startsWith("AUTH") && this.rejectsPasswords) {
+          say(`535 rejected: ${part}`);
         } else {
           say(part === "QUIT" ? "221 bye" : "250 fine");
         }

@@ -5,17 +5,27 @@ import { createDecipheriv, createECDH, createPublicKey, hkdfSync, randomBytes, v
 import { once } from "node:events";
 import { createServer } from "node:http";
 
+import { HeldRequest } from "./held-request.mjs";
+import { Queue } from "./queue.mjs";
+
 export class PushService {
   /** The decrypted notifications, the oldest first. */
   received = [];
   /** How the next requests are answered; then with 201. */
   answers = [];
+  /**
+   * With `manual`, the unanswered requests. Their `content` is `{ payload, key, subject }`, of which the
+   * last two are from the VAPID token.
+   * @type {Queue<HeldRequest>}
+   */
+  held = new Queue();
   #waiting = [];
   #keys = createECDH("prime256v1");
   #auth = randomBytes(16);
 
-  static async start() {
-    const service = new PushService();
+  /** `manual`: the test takes each request from `held` and responds. `now`: the cluster's clock. */
+  static async start({ manual = false, now = Date.now } = {}) {
+    const service = Object.assign(new PushService(), { manual, now });
     service.#keys.generateKeys();
     service.server = createServer((request, response) => service.#receive(request, response));
     service.server.listen(0, "127.0.0.1");
@@ -26,6 +36,7 @@ export class PushService {
 
   stop() {
     this.server.close();
+    if (this.manual) this.server.closeAllConnections();
   }
 
   /** As `PushSubscription.toJSON()` returns it. */
@@ -46,6 +57,10 @@ export class PushService {
   async #receive(request, response) {
     const parts = [];
     for await (const part of request) parts.push(part);
+    if (this.manual) {
+      const payload = JSON.parse(this.decrypt(Buffer.concat(parts)));
+      return this.held.push(new HeldRequest(response, { payload, ...this.#verify(request.headers) }));
+    }
     const answer = this.answers.shift() ?? { status: 201 };
     response.writeHead(answer.status, answer.headers).end();
     if (answer.status !== 201) return;
@@ -70,15 +85,18 @@ export class PushService {
     };
     const public_key = { key: createPublicKey({ key: jwk, format: "jwk" }), dsaEncoding: "ieee-p1363" };
     assert.ok(verify("sha256", `${head}.${claims}`, public_key, Buffer.from(signature, "base64url")));
+    assert.equal(JSON.parse(Buffer.from(head, "base64url")).alg, "ES256");
     const { aud, exp, sub } = JSON.parse(Buffer.from(claims, "base64url"));
     assert.equal(aud, this.origin);
-    assert.ok(exp > Date.now() / 1_000 && exp < Date.now() / 1_000 + 86_400);
+    assert.ok(exp > this.now() / 1_000 && exp < this.now() / 1_000 + 86_400);
     assert.match(sub, /^(mailto|https):/);
+    return { key, subject: sub };
   }
 
   /** The payload of a push request. */
   decrypt(body) {
     const salt = body.subarray(0, 16);
+    assert.equal(body[20], 65, "the length of the sender's key");
     const sender = body.subarray(21, 21 + body[20]);
     const derive = (key, with_salt, info, length) =>
       Buffer.from(hkdfSync("sha256", key, with_salt, info, length));
@@ -90,8 +108,9 @@ export class PushService {
     const decipher = createDecipheriv("aes-128-gcm", key, nonce);
     decipher.setAuthTag(encrypted.subarray(-16));
     const padded = Buffer.concat([decipher.update(encrypted.subarray(0, -16)), decipher.final()]);
-    // The padding begins with a 2.
-    return padded.subarray(0, padded.lastIndexOf(2));
+    const end = padded.findLastIndex((byte) => byte !== 0);
+    assert.equal(padded[end], 2, "the padding is a 2, followed by zeros");
+    return padded.subarray(0, end);
   }
 }
 
