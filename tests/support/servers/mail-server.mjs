@@ -37,6 +37,7 @@ export class MailServer {
   rejectsPasswords = false;
   /** @type {Map<string, Promise<unknown> | undefined>} */
   #greylisted = new Map();
+  #refusals = 0;
   /** While it is set, this is the reply to every recipient, such as `550 no such user`. */
   refusal;
   /** The reply to a complete email. `next` returns the email whatever this is. */
@@ -73,7 +74,8 @@ export class MailServer {
     const delay = this.#greylisted.get(recipient);
     if (!this.#greylisted.delete(recipient)) return this.reply;
     await delay;
-    return "451 try again later";
+    // A gateway logs the same error only once a minute.
+    return `451 try again later, refusal ${++this.#refusals}`;
   }
 
   #talk(socket) {

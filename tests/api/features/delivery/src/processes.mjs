@@ -10,6 +10,14 @@ import { soon } from "./checks.mjs";
 
 /** @typedef {import("../../../../support/cluster.mjs").Cluster} Cluster */
 
+/** The child of a paused supervisor stays a zombie. @param {number} pid */
+function waitForExit(pid) {
+  return soon(async () => {
+    const status = await readFile(`/proc/${pid}/status`, "utf8").catch(() => undefined);
+    assert.ok(status === undefined || /^State:\s+Z/m.test(status), `process ${pid} is still running`);
+  });
+}
+
 /** Stops all processes gracefully, and starts them with the current `cluster.env`. @param {Cluster} cluster */
 export async function restart(cluster) {
   await cluster.ctl("down");
@@ -20,9 +28,11 @@ export async function restart(cluster) {
 export async function crash(cluster) {
   await halt(cluster, ["gateway-1", ...cluster.replicas, "membership"]);
   // The supervisor handles this signal as soon as it resumes, and so restarts nothing.
-  process.kill((await cluster.state()).supervisor, "SIGTERM");
+  const { supervisor } = await cluster.state();
+  process.kill(supervisor, "SIGTERM");
   cluster.resumeRestarts();
-  await restart(cluster);
+  await waitForExit(supervisor);
+  await cluster.ctl("up");
 }
 
 /**
@@ -34,9 +44,7 @@ export async function halt(cluster, names, signal = "SIGKILL") {
   const { processes } = await cluster.state();
   const pids = names.map((name) => processes.find((one) => one.name === name).pid);
   for (const pid of pids) process.kill(pid, signal);
-  // The paused supervisor cannot reap its children.
-  for (const pid of pids)
-    await soon(async () => assert.match(await readFile(`/proc/${pid}/status`, "utf8"), /^State:\s+Z/m));
+  for (const pid of pids) await waitForExit(pid);
 }
 
 /** Lets the supervisor restart what `halt` has ended, and waits until each gateway is ready. @param {Cluster} cluster */
