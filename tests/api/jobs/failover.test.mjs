@@ -43,12 +43,11 @@ async function write(user, room, signal) {
     const frame = { t: "send", cid: newCid(), room: room.id, body: `${user.name} ${count}` };
     const deadline = Date.now() + COMMIT_TIMEOUT_MS;
     let reply;
-    while (reply === undefined && !signal.aborted) {
+    while (reply === undefined) {
       assert.ok(Date.now() < deadline, `"${frame.body}" was not acknowledged`);
       if (user.socket?.isClosed !== false) user.socket = await sleep(20).then(() => user.connect());
       reply = await user.socket.ask(frame, deadline);
     }
-    if (reply === undefined) break;
     assert.equal(reply.t, "ack", JSON.stringify(reply));
   }
   return count;

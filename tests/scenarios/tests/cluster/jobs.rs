@@ -8,8 +8,6 @@ mod product {
     pub(super) mod support;
 }
 
-mod handover;
-
 use std::collections::BTreeSet;
 
 use anyhow::{Context as _, Result, ensure};
