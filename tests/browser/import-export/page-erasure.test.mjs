@@ -5,7 +5,7 @@ import { before, test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
 import { managePerson, personRow } from "../src/administration.mjs";
-import { closeDialog, SIZES } from "../src/moving-page.mjs";
+import { closeDialog, SIZES } from "../src/import-export.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -9,7 +9,7 @@ import { expect } from "../../support/expect.mjs";
 import { pdf } from "../../support/exports/contents.mjs";
 import { slackSample } from "../../support/exports/samples.mjs";
 import { SlackExport, ts } from "../../support/exports/slack.mjs";
-import { importSlack, SIZES } from "../src/moving-page.mjs";
+import { importSlack, SIZES } from "../src/import-export.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -7,7 +7,7 @@ import { before, test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
 import { SlackExport, START, ts } from "../../support/exports/slack.mjs";
-import { closeDialog, importSlack, makeAdmin, SIZES } from "../src/moving-page.mjs";
+import { closeDialog, importSlack, makeAdmin, SIZES } from "../src/import-export.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -6,7 +6,7 @@ import { before, test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
 import { readZip } from "../../support/exports/archive.mjs";
-import { closeDialog, downloaded, makeAdmin, SIZES } from "../src/moving-page.mjs";
+import { closeDialog, downloaded, makeAdmin, SIZES } from "../src/import-export.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -12,7 +12,7 @@ import { MattermostExport } from "../../support/exports/mattermost.mjs";
 import { SLACK_COUNTS, slackSample } from "../../support/exports/samples.mjs";
 import { MailServer } from "../../support/servers/mail-server.mjs";
 import { personRow } from "../src/administration.mjs";
-import { closeDialog, downloaded, makeAdmin, SIZES } from "../src/moving-page.mjs";
+import { closeDialog, downloaded, makeAdmin, SIZES } from "../src/import-export.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";

@@ -1,4 +1,4 @@
-// An owner imports, exports and lets messages expire, on the page. The folder moving has the details.
+// An owner imports, exports and lets messages expire in the web app. ../import-export has the details.
 
 import assert from "node:assert/strict";
 import path from "node:path";
@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { expect } from "../../support/expect.mjs";
 import { readZip } from "../../support/exports/archive.mjs";
 import { SlackExport, START, ts } from "../../support/exports/slack.mjs";
-import { closeDialog, downloaded } from "../src/moving-page.mjs";
+import { closeDialog, downloaded } from "../src/import-export.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, signUp } = await setUp();
