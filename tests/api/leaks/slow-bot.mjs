@@ -1,10 +1,8 @@
 // A Socket Mode client that holds the gateway back without relying on time. The gateway stops when its window of
 // unconfirmed events is full, so the bot withholds the first acknowledgement of a backlog of that size.
 
-import { WebSocket } from "ws";
-
-import { Socket } from "../../support/socket.mjs";
 import { until } from "../../support/waiting.mjs";
+import { SlackSocket } from "../bots/src/slack-socket.mjs";
 import { gatewaySource } from "./surface.mjs";
 
 /** @typedef {import("./readers.mjs").Account} Account */
@@ -25,9 +23,9 @@ export async function createBacklog(team, bots) {
   for (const bot of bots) await team.socket.request({ t: "invite", room, user: bot.id });
   for (const bot of bots) {
     // A bot's events begin with its first socket.
-    const socket = new Socket(new WebSocket(await socketUrl(bot)));
+    const socket = new SlackSocket(await socketUrl(bot), { acknowledges: false });
     await socket.find((frame) => frame.type === "hello");
-    await socket.close();
+    await socket.terminate();
   }
   // A mention is two events.
   const body = bots.map((bot) => `@${bot.name}`).join(" ");
@@ -46,16 +44,19 @@ export class SlowBot {
   /** Connects, and returns when the gateway has to wait. */
   async stall() {
     let events = 0;
-    // A pong would confirm the events before it.
-    const raw = new WebSocket(await socketUrl(this.account), { autoPong: false });
-    this.socket = new Socket(raw, { onText: (text) => this.#receive(text, () => ++events > 1) });
+    this.socket = new SlackSocket(await socketUrl(this.account), {
+      onText: this.onText,
+      acknowledges: () => ++events > 1,
+      // A pong would confirm the events before it.
+      autoPong: false,
+    });
     await until("a full Socket Mode window", () => events >= WINDOW || this.socket.isClosed);
     this.spareUrl = await socketUrl(this.account);
   }
 
   resume() {
     this.socket.raw.on("ping", (data) => this.socket.raw.pong(data));
-    this.socket.send({ envelope_id: this.socket.frames[1].envelope_id });
+    this.socket.acknowledge(this.socket.envelopes[1]);
   }
 
   /**
@@ -67,16 +68,9 @@ export class SlowBot {
     const arrives = () => this.socket.find((frame) => frame.payload?.event.text === text);
     for (const nextUrl of [() => this.spareUrl, () => socketUrl(this.account)]) {
       const url = !(await arrives()) && (await nextUrl());
-      if (url)
-        this.socket = new Socket(new WebSocket(url), { onText: (frame) => this.#receive(frame, () => true) });
+      if (url) this.socket = new SlackSocket(url, { onText: this.onText });
     }
     await arrives();
-    await this.socket.close();
-  }
-
-  #receive(text, shouldAcknowledge) {
-    this.onText(text);
-    const { envelope_id } = JSON.parse(text);
-    if (envelope_id && shouldAcknowledge()) this.socket.send({ envelope_id });
+    await this.socket.terminate();
   }
 }

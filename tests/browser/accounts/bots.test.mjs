@@ -118,7 +118,7 @@ test("an admin grants a permission by keyboard, and the audit log names it", asy
   await activate(ann, 'button "Save"');
   await expect(ann.id("bot-granted")).toHaveText("Permissions: Manage rooms");
   await expect(ann.id("bot-permissions")).toBeFocused();
-  await bot.call("conversations.create", { name: "releases" });
+  await bot.ok("conversations.create", { name: "releases" });
   await ann.id("open-audit").click();
   const entry = ann.id("audit-entry").filter({ hasText: "ann changed the permissions of the bot Deploy" });
   await expect(entry).toContainText("Permissions: Manage rooms");
@@ -138,8 +138,8 @@ test("refuses a command that another bot has", async () => {
 });
 
 test("shows troubles and unknown methods with their remedy, until they are cleared", async () => {
-  assert.equal((await bot.attempt("canvases.create")).error, "unknown_method");
-  for (const text of numbered("echo", 55)) await bot.call("chat.postMessage", { channel: "#general", text });
+  await bot.fails("unknown_method", "canvases.create");
+  for (const text of numbered("echo", 55)) await bot.ok("chat.postMessage", { channel: "#general", text });
   const reports = row("Deploy").getByTestId("bot-reports");
   // The gateway records both after it has answered.
   await expect(async () => {
@@ -172,7 +172,7 @@ test("the addresses for bots and assistants include the path that the page is se
   const variables = variablesOf(await behind.id("bot-variables").inputValue());
   assert.equal(variables.SLACK_API_URL, `${proxy.url}slack/api/`);
   const pager = new SocketBot(variables.SLACK_API_URL, variables.SLACK_BOT_TOKEN);
-  assert.equal((await pager.call("auth.test")).user, "Pager");
+  assert.equal((await pager.ok("auth.test")).user, "Pager");
   await behind.id("new-token").click();
   await expect(behind.id("mcp-address")).toContainText(`${proxy.url}mcp`);
 });

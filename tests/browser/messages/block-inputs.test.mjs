@@ -62,10 +62,10 @@ const pick =
   };
 
 test("a modal with every element keeps its values through an update and submits them", async () => {
-  await bot.call("chat.postMessage", { channel, blocks: [actions(button("Book"))] });
+  await bot.ok("chat.postMessage", { channel, blocks: [actions(button("Book"))] });
   await press("Book");
   const { trigger_id, user } = await bot.next();
-  const { user_id: botUser } = await bot.call("auth.test");
+  const { user_id: botUser } = await bot.ok("auth.test");
   const rich_text_value = {
     type: "rich_text",
     elements: [{ type: "rich_text_section", elements: [{ type: "text", text: "Notes" }] }],
@@ -123,7 +123,7 @@ test("a modal with every element keeps its values through an update and submits 
     input("file_input", {}, { optional: true, hint: plain("Your ticket") }),
   ];
   const view = { type: "modal", title: plain("Trip"), submit: plain("Order"), blocks };
-  const opened = await bot.call("views.open", { trigger_id, view });
+  const opened = await bot.ok("views.open", { trigger_id, view });
 
   const mistakes = [
     ["plain_text_input", "ab", "Enter at least 3 characters."],
@@ -138,7 +138,7 @@ test("a modal with every element keeps its values through an update and submits 
   await checkScreen(page, "block-input-errors", SIZES);
 
   for (const [type, , enter] of elements) await enter(type);
-  await bot.call("views.update", {
+  await bot.ok("views.update", {
     view_id: opened.view.id,
     view: { ...view, blocks: [section("Updated"), ...blocks] },
   });
@@ -170,7 +170,7 @@ test("fields in a message send an action only for a finished, confirmed change",
       { type: "radio_buttons", options, confirm },
     ),
   ];
-  await bot.call("chat.postMessage", { channel, blocks });
+  await bot.ok("chat.postMessage", { channel, blocks });
   const next = async () => (await bot.next()).actions[0];
   await field("plain_text_input").pressSequentially("Hi there\n");
   assert.equal((await next()).value, "Hi there");

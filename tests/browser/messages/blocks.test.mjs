@@ -74,7 +74,7 @@ const distanceToEnd = (list) => list.evaluate((one) => one.scrollHeight - one.cl
 /** Returns the message's `ts`, and its row on the page of `person`. */
 async function post(title, blocks, person = ann, room = channel) {
   const all = [section(title), ...blocks];
-  const { ts } = await bot.call("chat.postMessage", { channel: room, text: `Text of ${title}`, blocks: all });
+  const { ts } = await bot.ok("chat.postMessage", { channel: room, text: `Text of ${title}`, blocks: all });
   await person.message(title).getByTestId("blocks").waitFor();
   const seq = await person.message(title).getAttribute("data-seq");
   return { ts, seq, row: person.page.locator(`[data-testid="message"][data-seq="${seq}"]`) };
@@ -116,7 +116,7 @@ test("shows every kind of block as text, in the room, the thread and the pins", 
   await expect.poll(() => columns(row.getByTestId("block-fields"))).toBe(1);
   await checkScreen(ann.page, "blocks");
 
-  await bot.call("pins.add", { channel, timestamp: ts });
+  await bot.ok("pins.add", { channel, timestamp: ts });
   await ann.act("is ready", "reply");
   await control(ann.id("thread"), "Ship").click();
   assert.equal((await bot.next()).actions[0].action_id, "Ship");
@@ -130,7 +130,7 @@ test("shows every kind of block as text, in the room, the thread and the pins", 
 
 test("follows edits and the deletion, also after a reload", async () => {
   const { ts, row } = await post("Vote", [actions(button("Yes"))]);
-  await bot.call("chat.update", {
+  await bot.ok("chat.update", {
     channel,
     ts,
     text: "x",
@@ -139,12 +139,12 @@ test("follows edits and the deletion, also after a reload", async () => {
   await expect(row.getByTestId("block-button")).toHaveText(["Undo"]);
   await ann.page.reload();
   await expect(row.getByTestId("block-button")).toHaveText(["Undo"]);
-  await bot.call("chat.update", { channel, ts, text: "Closed", blocks: [] });
+  await bot.ok("chat.update", { channel, ts, text: "Closed", blocks: [] });
   await expect(row).toContainText("Closed");
   await expect(row.getByTestId("blocks")).toHaveCount(0);
-  await bot.call("chat.update", { channel, ts, text: "x", blocks: [actions(button("Again"))] });
+  await bot.ok("chat.update", { channel, ts, text: "x", blocks: [actions(button("Again"))] });
   await control(row, "Again").waitFor();
-  await bot.call("chat.delete", { channel, ts });
+  await bot.ok("chat.delete", { channel, ts });
   await expect(row.getByTestId("blocks")).toHaveCount(0);
 });
 
@@ -278,7 +278,7 @@ test("says why a click has failed", async () => {
   await bot.take();
   await toast("Deploy didn't respond within 3 seconds").waitFor();
 
-  await bot.disconnect();
+  await bot.socket.close();
   await row.getByRole("combobox").selectOption("slow");
   await toast("Deploy can't be reached").waitFor();
   await expect(row.locator("option:checked")).toHaveText("Pace");
@@ -286,14 +286,14 @@ test("says why a click has failed", async () => {
 
   // The bot changes the button while the click is on its way.
   const overtake = async (route) => {
-    await bot.call("chat.update", { channel: room, ts, text: "x", blocks: [actions(button("Halt"))] });
+    await bot.ok("chat.update", { channel: room, ts, text: "x", blocks: [actions(button("Halt"))] });
     await route.continue();
   };
   await ann.context.route("**/actions", overtake, { times: 1 });
   await control(row, "Go").click();
   await toast("This message has changed").waitFor();
 
-  const { user_id } = await bot.call("auth.test");
+  const { user_id } = await bot.ok("auth.test");
   await request(ann, [{ t: "remove", room: "failures", user: Number(user_id.slice(1)) }]);
   await control(row, "Halt").click();
   await toast("Add it with /invite @Deploy").waitFor();
@@ -308,7 +308,7 @@ test("shows a message to one user alone, who can use and dismiss it", async () =
   const user = await idOf(ann);
   const note = ann.id("private-note");
   const blocks = [section("Your *secret* ballot"), image("ballot"), actions(button("For"))];
-  await bot.call("chat.postEphemeral", { channel, user, text: "Ballot", blocks });
+  await bot.ok("chat.postEphemeral", { channel, user, text: "Ballot", blocks });
   await expect(note).toContainText("Only you see this");
   await expect(note.getByRole("link")).toHaveText(`ballot (${site.host})`);
   await checkScreen(ann.page, "blocks-private");
@@ -325,7 +325,7 @@ test("shows a message to one user alone, who can use and dismiss it", async () =
   await expect(note).toHaveCount(0);
   await expect(ann.id("composer")).toBeFocused();
 
-  for (const text of numbered("hint", 12)) await bot.call("chat.postEphemeral", { channel, user, text });
+  for (const text of numbered("hint", 12)) await bot.ok("chat.postEphemeral", { channel, user, text });
   await expect(note.locator(".message-body")).toHaveText(numbered("hint", 10, { from: 3 }));
   await expect(note.last()).toBeInViewport();
   await expect(bob.id("private-note")).toHaveCount(0);
@@ -335,7 +335,7 @@ test("shows a message to one user alone, who can use and dismiss it", async () =
 
 test("shows a private reply in its thread, and leads there from the room", async () => {
   const { ts } = await post("Incident", []);
-  await bot.call("chat.postEphemeral", {
+  await bot.ok("chat.postEphemeral", {
     channel,
     user: await idOf(ann),
     thread_ts: ts,
@@ -353,17 +353,17 @@ test("shows a private reply in its thread, and leads there from the room", async
 test("a streamed answer grows in place without collapsing, and the reader stays at the end", async () => {
   const { ts: thread_ts } = await post("Question", []);
   await ann.act("Question", "reply");
-  const { ts } = await bot.call("chat.startStream", { channel, thread_ts, markdown_text: "Let me see." });
+  const { ts } = await bot.ok("chat.startStream", { channel, thread_ts, markdown_text: "Let me see." });
   const replies = ann.id("thread").getByTestId("panel-message");
   await expect(replies.last()).toContainText("Let me see.");
   for (const from of [1, 21, 41]) {
     const lines = numbered("step", 20, { from, end: "." });
-    await bot.call("chat.appendStream", { channel, ts, markdown_text: `\n${lines.join("\n")}` });
+    await bot.ok("chat.appendStream", { channel, ts, markdown_text: `\n${lines.join("\n")}` });
     await expect(replies.last()).toContainText(lines.at(-1));
     await expect.poll(() => distanceToEnd(ann.id("thread"))).toBeLessThan(2);
   }
   await expect(replies.last().locator(".message-folded")).toHaveCount(0);
-  await bot.call("chat.stopStream", { channel, ts, blocks: [actions(button("Helpful"))] });
+  await bot.ok("chat.stopStream", { channel, ts, blocks: [actions(button("Helpful"))] });
   await expect(control(replies.last(), "Helpful")).toBeInViewport();
   await expect(replies.last().locator(".message-folded")).toHaveCount(0);
   await expect(replies).toHaveCount(2);

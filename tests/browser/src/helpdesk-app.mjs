@@ -36,12 +36,12 @@ const LABEL_VIEW = {
 };
 
 /** `seen` records the created tickets, the ids of closed views, and a promise of the last opened id. */
-export function helpdeskApp({ base, token }) {
+export function helpdeskApp({ api, token }) {
   const app = new App({
     token,
     appToken: token,
     socketMode: true,
-    clientOptions: { slackApiUrl: base },
+    clientOptions: { slackApiUrl: api },
     logLevel: LogLevel.ERROR,
   });
   const seen = { tickets: [], closed: [], opened: undefined };

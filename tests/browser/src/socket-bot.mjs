@@ -1,11 +1,10 @@
-// A bot that speaks Slack's Web API and Socket Mode, step by step as a test tells it to.
+// The bot of the API tests, with the steps and blocks that browser tests need.
 
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 
-import { WebSocket } from "ws";
-
+import { slackId } from "../../api/bots/src/ids.mjs";
+import { respond, SlackClient } from "../../api/bots/src/slack-client.mjs";
+import { newSecret } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import { api } from "./http.mjs";
 
@@ -29,85 +28,52 @@ export const select = (label, options, more = {}) => ({
   ...more,
 });
 
-export class SocketBot {
+export class SocketBot extends SlackClient {
   /** The envelopes of clicks and commands that `next` has not returned yet. Events are only acknowledged. */
   waiting = [];
 
   /** `base`: the address that ends with `/slack/api/`. */
   constructor(base, token) {
-    this.base = base;
-    this.token = token;
+    super("", token);
+    this.api = base;
   }
 
   static async create(admin, cluster, name) {
-    const { token } = await api(admin, "POST", "/bots", {
-      name,
-      secret: randomBytes(36).toString("base64url"),
-    });
+    const { token } = await api(admin, "POST", "/bots", { name, secret: newSecret() });
     return new SocketBot(`${cluster.url}/slack/api/`, `xoxb-${token}`);
-  }
-
-  /** The answer, also if it is an error. */
-  async attempt(method, body = {}) {
-    const response = await fetch(this.base + method, {
-      method: "POST",
-      headers: { authorization: `Bearer ${this.token}`, "content-type": "application/json" },
-      body: JSON.stringify(body),
-    });
-    return response.json();
-  }
-
-  async call(method, body) {
-    const answer = await this.attempt(method, body);
-    assert.ok(answer.ok, `${method}: ${JSON.stringify(answer)}`);
-    return answer;
   }
 
   /** Has `person` add the bot to their open room. Returns the room's id at Slack's API. */
   async invitedBy(person) {
-    const { user } = await this.call("auth.test");
+    const { user } = await this.ok("auth.test");
     await person.send(`/invite @${user}`);
     const [, room] = /#\/rooms\/(\d+)/.exec(person.page.url());
-    const channel = `C${room.padStart(8, "0")}`;
+    const channel = slackId("C", room);
     // The room's notice may not name the bot, because it merges several joins.
-    await expect(() => this.call("conversations.info", { channel })).toPass({ timeout: 30_000 });
+    await expect(() => this.ok("conversations.info", { channel })).toPass({ timeout: 30_000 });
     return channel;
   }
 
-  async connect() {
-    const { url } = await this.call("apps.connections.open");
-    const socket = new WebSocket(url);
-    this.socket = socket;
-    socket.on("message", (data) => {
-      const envelope = JSON.parse(data);
-      if (envelope.type === "events_api") socket.send(JSON.stringify({ envelope_id: envelope.envelope_id }));
-      else if (envelope.envelope_id !== undefined) this.waiting.push(envelope);
-    });
-    const [hello] = await once(socket, "message");
-    assert.equal(JSON.parse(hello).type, "hello");
-  }
-
-  async disconnect() {
-    if (this.socket === undefined || this.socket.readyState === WebSocket.CLOSED) return;
-    this.socket.close();
-    await once(this.socket, "close");
+  /** Opens `socket`, until the end of the test `t` if there is one. */
+  async connect(t) {
+    const onText = (text) => {
+      const envelope = JSON.parse(text);
+      if (envelope.envelope_id !== undefined && envelope.type !== "events_api") this.waiting.push(envelope);
+    };
+    this.socket = await super.connect(t, { onText });
   }
 
   /** The payload of the next click or command, with `ack(answer)` and `respond(message)`. */
   async take() {
     const polling = { message: "a click or a command", intervals: [20] };
     await expect.poll(() => this.waiting.length, polling).toBeGreaterThan(0);
-    const { envelope_id, payload } = this.waiting.shift();
-    const ack = (answer) => this.socket.send(JSON.stringify({ envelope_id, payload: answer }));
-    const respond = async (message) => {
-      const response = await fetch(payload.response_url, {
-        method: "POST",
-        headers: { "content-type": "application/json" },
-        body: JSON.stringify(message),
-      });
-      assert.equal(response.status, 200, await response.text());
+    const envelope = this.waiting.shift();
+    const { payload } = envelope;
+    return {
+      ...payload,
+      ack: (answer) => this.socket.acknowledge(envelope, answer),
+      respond: async (message) => assert.deepEqual(await respond(payload.response_url, message), [200]),
     };
-    return { ...payload, ack, respond };
   }
 
   /** Takes the next click or command, and acknowledges it. */

@@ -13,10 +13,9 @@ test("clicks the button of a bot, which changes its message and answers privatel
   const ada = await signUp(t, "Ada");
   const bot = await SocketBot.create(ada, cluster, "Deploy");
   const channel = await bot.invitedBy(ada);
-  await bot.connect();
-  t.after(() => bot.socket.terminate());
+  await bot.connect(t);
   const blocks = [section("Ship *version 7*?"), actions(button("Approve", { style: "primary" }))];
-  await bot.call("chat.postMessage", { channel, text: "Ship?", blocks });
+  await bot.ok("chat.postMessage", { channel, text: "Ship?", blocks });
 
   await ada.message("version 7").getByRole("button", { name: "Approve" }).click();
   const click = await bot.next();

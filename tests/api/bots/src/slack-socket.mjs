@@ -4,44 +4,53 @@ import { once } from "node:events";
 
 import { WebSocket } from "ws";
 
+import { Socket } from "../../../support/socket.mjs";
 import { arrival } from "../../../support/waiting.mjs";
 import { parseWithoutNull } from "./values.mjs";
 
-export class SlackSocket {
-  envelopes = [];
+export class SlackSocket extends Socket {
+  envelopes = this.frames;
   /** The inner events of the envelopes. */
   events = [];
+  ws = this.raw;
+  /** Resolves with the close code. */
+  closed = new Promise((resolve) => this.ws.on("close", resolve));
 
   /**
-   * Returns after `hello`. Events are acknowledged unless `acknowledges` is false; commands and clicks are left to
-   * the test. The other options are those of the package `ws`.
+   * Events are acknowledged unless `acknowledges` is false, or a function that returns false. Commands and clicks
+   * are left to the test. `onText` sees every frame. The other options are those of the package `ws`.
    */
-  static async open(t, url, { acknowledges = true, ...options } = {}) {
-    const socket = new SlackSocket();
-    socket.ws = new WebSocket(url, options);
-    socket.closed = new Promise((resolve) => socket.ws.on("close", resolve));
-    socket.ws.on("message", (data) => {
+  constructor(url, { acknowledges = true, onText, ...options } = {}) {
+    super(new WebSocket(url, options), { onText });
+    this.ws.on("message", (data) => {
       const envelope = parseWithoutNull(data);
-      socket.envelopes.push(envelope);
       if (envelope.type !== "events_api") return;
-      socket.events.push(envelope.payload.event);
-      if (acknowledges) socket.acknowledge(envelope);
+      this.events.push(envelope.payload.event);
+      if (typeof acknowledges === "function" ? acknowledges() : acknowledges) this.acknowledge(envelope);
     });
+  }
+
+  /** Returns after `hello`. The socket ends with the test `t`, if there is one. */
+  static async open(t, url, options) {
+    const socket = new SlackSocket(url, options);
     await once(socket.ws, "open");
-    // A killed gateway resets the connection, which `closed` reports.
-    socket.ws.on("error", () => {});
-    t.after(() => socket.ws.terminate());
+    t?.after(() => socket.terminate());
     await socket.envelope("hello");
     return socket;
   }
 
   acknowledge({ envelope_id }, payload) {
-    this.ws.send(JSON.stringify({ envelope_id, payload }));
+    this.send({ envelope_id, payload });
   }
 
   close() {
     this.ws.close();
     return this.closed;
+  }
+
+  /** Drops the connection without a closing handshake. */
+  terminate() {
+    return super.close();
   }
 
   /** Waits for an envelope of this type that no earlier call has returned. */
