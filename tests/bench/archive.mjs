@@ -1,7 +1,7 @@
 // The series `archive` of `make bench`: what continuous archiving costs, and how fast a restore replays.
 // docs/benchmark-method.md describes the method. Linux only.
 //
-//   node --experimental-websocket tests/bench/archive.mjs PROGRAM RESULTS.json
+//   node tests/bench/archive.mjs PROGRAM RESULTS.json
 //
 // ROUNDS=5 sets the number of throughput rounds. QUICK=1 makes every measurement a tenth as long.
 
@@ -13,11 +13,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { lastSlot, newKey } from "../api/archive/objects.mjs";
 import { Command } from "../support/command.mjs";
-import { PORT, signUp, withCluster } from "../support/local-chat.mjs";
+import { Client } from "../support/client.mjs";
+import { withLoadCluster } from "../support/cluster.mjs";
 import { findProgram } from "../support/not-run.mjs";
 import { SeaweedFs } from "../support/servers/seaweedfs.mjs";
 import { until, upTo } from "../support/waiting.mjs";
 
+/** @typedef {import("../support/cluster.mjs").Cluster} Cluster */
 /** @typedef {Record<string, number>} Column */
 
 const [PROGRAM, FILE] = process.argv.slice(2);
@@ -48,10 +50,12 @@ class Load {
   slot = 0;
   #senders = [];
 
-  static async prepare() {
+  /** @param {string} url */
+  static async prepare(url) {
     const load = new Load();
     for (const number of upTo(USERS)) {
-      const user = await signUp(`Sender${number}`);
+      const user = await new Client(url).signUp(`Sender${number}`);
+      await user.connectForLoad();
       for (const nth of upTo(ROOMS_PER_USER)) {
         const { room } = await user.request({ t: "create", name: `room-${number}-${nth}` });
         load.#senders.push({ user, room });
@@ -66,10 +70,8 @@ class Load {
     const send = async ({ user, room }) => {
       while (goesOn()) {
         const frame = { t: "send", room, body: TEXT };
-        if (++this.sent % FILE_EVERY === 0) {
-          const reply = await user.http("/files/data.bin", { method: "PUT", body: randomBytes(FILE_BYTES) });
-          frame.files = [JSON.parse(reply).file.id];
-        }
+        if (++this.sent % FILE_EVERY === 0)
+          frame.files = [await user.upload("data.bin", randomBytes(FILE_BYTES))];
         const { slot } = await user.request(frame);
         this.slot = Math.max(this.slot, slot);
       }
@@ -102,9 +104,9 @@ async function withArchive(data, work) {
   }
 }
 
-/** `lag`: the seconds that the archive needs to catch up. @param {{reach: Function}} [archive] */
-async function measureThroughput(archive) {
-  const load = await Load.prepare();
+/** `lag`: the seconds that the archive needs to catch up. @param {string} url @param {{reach: Function}} [archive] */
+async function measureThroughput(url, archive) {
+  const load = await Load.prepare(url);
   await load.sendWhile(() => load.sent < WARM_UP_MESSAGES);
   const end = performance.now() + ROUND_MS;
   const rate = await load.sendWhile(() => performance.now() < end);
@@ -116,11 +118,11 @@ async function measureThroughput(archive) {
 async function compareThroughput(round) {
   const found = {};
   const ways = Object.entries({
-    off: () => measureThroughput(),
-    on: (data) => withArchive(data, measureThroughput),
+    off: ({ url }) => measureThroughput(url),
+    on: ({ data, url }) => withArchive(data, (archive) => measureThroughput(url, archive)),
   });
   for (const [name, measure] of round % 2 === 0 ? ways.toReversed() : ways)
-    found[name] = await withCluster(PROGRAM, measure);
+    found[name] = await withLoadCluster(PROGRAM, measure);
   return {
     "without archiving, messages per second": found.off.rate,
     "with archiving, messages per second": found.on.rate,
@@ -129,10 +131,10 @@ async function compareThroughput(round) {
   };
 }
 
-/** @type {(data: string) => Promise<{sizes: Record<string, Column>, idleRequests: string[]}>} */
-function measureGrowth(data) {
+/** @type {(cluster: Cluster) => Promise<{sizes: Record<string, Column>, idleRequests: string[]}>} */
+function measureGrowth({ data, url, port }) {
   return withArchive(data, async ({ archiver, reach, source }) => {
-    const load = await Load.prepare();
+    const load = await Load.prepare(url);
     const points = [];
     for (const messages of SIZES) {
       await load.sendWhile(() => load.sent < messages);
@@ -150,7 +152,7 @@ function measureGrowth(data) {
     await run("down", "--data", data).output();
     const sizes = {};
     for (const { sent, seconds, slot, baseMib, archiverMib } of points) {
-      const target = ["--data", path.join(data, `restored-${sent}`), "--port", String(PORT)];
+      const target = ["--data", path.join(data, `restored-${sent}`), "--port", String(port)];
       const start = performance.now();
       const restore = run("restore", ...source, "--to-slot", String(slot), ...target);
       await restore.output();
@@ -172,7 +174,7 @@ const bucket = await SeaweedFs.start();
 try {
   const rounds = [];
   for (const round of upTo(ROUNDS)) rounds.push(await compareThroughput(round));
-  writeFileSync(FILE, JSON.stringify({ rounds, ...(await withCluster(PROGRAM, measureGrowth)) }));
+  writeFileSync(FILE, JSON.stringify({ rounds, ...(await withLoadCluster(PROGRAM, measureGrowth)) }));
 } finally {
   await bucket.stop();
 }

@@ -1,7 +1,7 @@
 // The series `import` of `make bench`: how long an import takes, how much memory its command needs, and what
 // it does to the messages that people send meanwhile. Linux only.
 //
-//   MESSAGES=10000,100000 node --experimental-websocket tests/bench/import.mjs PROGRAM RESULTS.json
+//   MESSAGES=10000,100000 node tests/bench/import.mjs PROGRAM RESULTS.json
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -11,9 +11,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { writeZip } from "../support/exports/archive.mjs";
 import { Command } from "../support/command.mjs";
 import { largeSlack } from "../support/exports/large.mjs";
-import { GENERAL, signUp, withCluster } from "../support/local-chat.mjs";
-
-/** @typedef {Awaited<ReturnType<typeof signUp>>} User */
+import { Client, GENERAL } from "../support/client.mjs";
+import { withLoadCluster } from "../support/cluster.mjs";
 
 const SHAPE = { rooms: 20, people: 100, fileEvery: 1_000 };
 const WARM_UP_MESSAGES = 50;
@@ -21,7 +20,7 @@ const QUIET_MESSAGES = 300;
 const PAUSE_MS = 20;
 const TEXT = "Team chat that never loses, duplicates or reorders a message. ".repeat(2);
 
-/** The milliseconds until each message was acknowledged. @type {(user: User, goesOn: (sent: number) => boolean) => Promise<number[]>} */
+/** The milliseconds until each message was acknowledged. @type {(user: Client, goesOn: (sent: number) => boolean) => Promise<number[]>} */
 async function chat(user, goesOn) {
   const latencies = [];
   do {
@@ -39,13 +38,14 @@ const quantile = (values, share) => values.toSorted((a, b) => a - b)[Math.floor(
 /** @param {number} start */
 const secondsSince = (start) => (performance.now() - start) / 1_000;
 
-/** The cells of one column, by their row. @type {(program: string, data: string, messages: number) => Promise<Record<string, number>>} */
-async function measure(program, data, messages) {
+/** The cells of one column, by their row. @type {(cluster: import("../support/cluster.mjs").Cluster, messages: number) => Promise<Record<string, number>>} */
+async function measure({ program, data, url }, messages) {
   const { entries, counts } = largeSlack({ messages, ...SHAPE });
   const zip = await writeZip(path.join(data, "export.zip"), entries);
   const begin = (...flags) =>
     new Command(program, ["import", "slack", zip, "--data", data, "--json", ...flags]);
-  const user = await signUp("Sender");
+  const user = await new Client(url).signUp("Sender");
+  await user.connectForLoad();
   await chat(user, (sent) => sent < WARM_UP_MESSAGES);
   const before = await chat(user, (sent) => sent < QUIET_MESSAGES);
 
@@ -57,7 +57,7 @@ async function measure(program, data, messages) {
   ]);
   const { skipped, ...expected } = counts;
   assert.deepEqual((await command.report()).added, expected);
-  while (JSON.parse(await user.http("/search?q=unheard")).lags) await sleep(200);
+  while ((await user.ok("GET", "/search?q=unheard")).lags) await sleep(200);
   const searchable = secondsSince(start);
 
   const checkStart = performance.now();
@@ -91,6 +91,6 @@ assert.ok(
 const sizes = {};
 for (const count of counts) {
   console.log(`importing ${count} messages`);
-  sizes[count] = await withCluster(program, (data) => measure(program, data, count));
+  sizes[count] = await withLoadCluster(program, (cluster) => measure(cluster, count));
   writeFileSync(file, JSON.stringify({ sizes }));
 }

@@ -26,7 +26,7 @@ function commandOf(series, program, file) {
   if (series === "team")
     return ["node", "--max-semi-space-size=64", "tests/bench/team/bench.mjs", program, path.dirname(file)];
   if (series === "import" || series === "archive")
-    return ["node", "--experimental-websocket", `tests/bench/${series}.mjs`, program, file];
+    return ["node", `tests/bench/${series}.mjs`, program, file];
   const { QUICK, ...variables } = variablesOf(series, process.env);
   if (QUICK) variables.ROUNDS ??= "3";
   const flags = Object.entries(variables).map(([name, value]) => `--${name.toLowerCase()}=${value}`);

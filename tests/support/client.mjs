@@ -21,6 +21,9 @@ import { until } from "./waiting.mjs";
  * @property {boolean} complete false if the response was aborted
  */
 
+/** The id of #general. */
+export const GENERAL = 1;
+
 /** Routes that change nothing, and reject a `cid`. */
 const WITHOUT_CID = /^\/(providers\/test|sign-in\/providers\/)/;
 
@@ -52,9 +55,10 @@ export class Client {
    * @param {string} [options.token] a session or access token, which is sent instead of the cookies
    * @param {boolean} [options.retries] retry after status 503 and after transient errors on a WebSocket
    * @param {string[]} [options.received] collects the headers and body of each reply
+   * @param {http.RequestOptions} [options.connection] for every connection, such as `localAddress`
    */
-  constructor(url, { token, retries = false, received } = {}) {
-    Object.assign(this, { url, token, retries, received });
+  constructor(url, { token, retries = false, received, connection } = {}) {
+    Object.assign(this, { url, token, retries, received, connection });
   }
 
   /** A client that starts with the current credentials of this one. */
@@ -85,7 +89,9 @@ export class Client {
       ...(bytes && { "content-length": bytes.length }),
       ...options?.headers,
     };
-    const request = http.request(this.url + path, { ...options, method, headers }).end(bytes);
+    const request = http
+      .request(this.url + path, { ...this.connection, ...options, method, headers })
+      .end(bytes);
     return new Promise((resolve, reject) => request.on("response", resolve).on("error", reject));
   }
 
@@ -146,15 +152,21 @@ export class Client {
 
   // WebSocket
 
-  /**
-   * Opens a socket. Returns after the replay of all rooms, or when the gateway closes the socket.
-   * @param {{onText?: (text: string) => void, start?: Json, away?: boolean}} [options] `start`: fields of that frame
-   */
-  async connect({ onText, start, away = false } = {}) {
-    const raw = new WebSocket(`${this.url}/ws?cluster=changes`, "chatterbox.v1.json", {
+  /** Opens a socket, and sends nothing. @param {{onText?: (text: string) => void, query?: string}} [options] */
+  openSocket({ onText, query = "cluster=changes" } = {}) {
+    const raw = new WebSocket(`${this.url}/ws?${query}`, "chatterbox.v1.json", {
+      ...this.connection,
       headers: this.headers,
     });
-    const socket = new Socket(raw, { onText, retries: this.retries });
+    return new Socket(raw, { onText, retries: this.retries });
+  }
+
+  /**
+   * Opens a socket. Returns after the replay of all rooms, or when the gateway closes the socket.
+   * @param {Parameters<Client["openSocket"]>[0] & {start?: Json, away?: boolean}} [options] `start`: fields of that frame
+   */
+  async connect({ start, away = false, ...options } = {}) {
+    const socket = this.openSocket(options);
     await socket.find((frame) => frame.t === "hello");
     socket.send({ t: "start", useq: 0, min_slot: 0, rooms: {}, ...start });
     if (away) socket.send({ t: "away", away });
@@ -168,6 +180,13 @@ export class Client {
   async stayConnected() {
     this.socket = await this.connect();
     assert.ok(!this.socket.isClosed, "the gateway closed the socket");
+    return this;
+  }
+
+  /** Opens `socket` for a load generator: with the web app's deferred read markers, and without recording. */
+  async connectForLoad() {
+    this.socket = await this.connect({ query: "cluster=changes&markers=wait" });
+    this.socket.stopRecording();
     return this;
   }
 
@@ -186,7 +205,7 @@ export class Client {
   /** Like `ask`, but fails on an error. @param {Json} frame */
   async request(frame) {
     const answer = await this.ask(frame);
-    assert.notEqual(answer.t, "err", `${JSON.stringify(frame)}: ${answer.message}`);
+    if (answer.t === "err") assert.fail(`${JSON.stringify(frame)}: ${answer.message}`);
     return answer;
   }
 

@@ -1,4 +1,4 @@
-// A local cluster for one test file, controlled with `chatterbox`.
+// Starts and controls a local cluster of `chatterbox up`, for tests, benchmarks and scripts.
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -15,14 +15,16 @@ const root = path.resolve(import.meta.dirname, "../..");
 const profile = process.env.CHATTERBOX_PROFILE ?? "debug";
 export const CHATTERBOX = path.join(root, "target", profile, "chatterbox");
 
-const SETTINGS = {
-  // In a debug build a normal password hash takes a second.
-  CHATTERBOX_GATEWAY_ARGON2_MEMORY_KIB: "8",
-  CHATTERBOX_GATEWAY_ARGON2_PASSES: "1",
-  // Tests fill rooms faster than people do.
-  CHATTERBOX_GATEWAY_SENDS_PER_SECOND: "100000",
-  CHATTERBOX_GATEWAY_SENDS_BURST: "100000",
-};
+/** Settings of the gateway as environment variables. @param {Record<string, string | number>} settings */
+export const gatewayEnv = (settings) =>
+  Object.fromEntries(
+    Object.entries(settings).map(([name, value]) => [`CHATTERBOX_GATEWAY_${name.toUpperCase()}`, String(value)]),
+  );
+
+/** Tests and load generators fill rooms faster than people do. */
+const NO_SEND_LIMIT = gatewayEnv({ sends_per_second: 1_000_000, sends_burst: 1_000_000 });
+/** In a debug build a normal password hash takes a second. */
+const TEST_SETTINGS = { ...NO_SEND_LIMIT, ...gatewayEnv({ argon2_memory_kib: 8, argon2_passes: 1 }) };
 
 /** Listens on a port; undefined if another process does. */
 function listen(port) {
@@ -57,37 +59,52 @@ export async function reservePorts() {
 }
 
 export class Cluster {
-  /** The binary that `ctl` runs. `prepare` can replace it to start another version. */
-  program = CHATTERBOX;
-
   /**
-   * Three replicas are for tests that break one, or that look at the cluster. `deepCheck: false` is for
-   * tests that leave a disk damaged on purpose. `env` may be a function of the cluster, for its `url`.
-   * `prepare(cluster)` runs before the first start, for example to restore a backup.
+   * @param {object} [options]
+   * @param {number} [options.replicas] three are for tests that break one, or that look at the cluster
+   * @param {number} [options.gateways]
+   * @param {object | ((cluster: Cluster) => object)} [options.env] a function can use the cluster's `url`
+   * @param {boolean} [options.production] the product's default settings instead of `TEST_SETTINGS`, and time
+   *   limits that allow for a lot of data
+   * @param {boolean} [options.deepCheck] false for tests that leave a disk damaged on purpose
+   * @param {string} [options.program] the binary that `ctl` runs
+   * @param {string} [options.data] the data directory; by default a temporary one
+   * @param {number} [options.port] the first port; by default a free one
+   * @param {(cluster: Cluster) => unknown} [options.prepare] runs before the start, for example to restore a backup
    */
-  static async start({ replicas = 1, gateways = 1, env = {}, deepCheck = true, prepare } = {}) {
-    const cluster = new Cluster();
-    cluster.deepCheck = deepCheck;
-    cluster.data = await mkdtemp(path.join(tmpdir(), "chatterbox-browser-"));
-    cluster.port = await reservePorts();
+  static async start({
+    replicas = 1,
+    gateways = 1,
+    env = {},
+    production = false,
+    deepCheck = !production,
+    program = CHATTERBOX,
+    data,
+    port,
+    prepare,
+  } = {}) {
+    const cluster = Object.assign(new Cluster(), { production, deepCheck, program });
+    cluster.data = data ?? (await mkdtemp(path.join(tmpdir(), "chatterbox-cluster-")));
+    cluster.port = port ?? (await reservePorts());
     cluster.url = `http://localhost:${cluster.port}`;
     // `chatterbox up` gives the port after the first gateway to the membership service.
-    cluster.urls = Array.from({ length: gateways }, (_, index) =>
-      index === 0 ? cluster.url : `http://localhost:${cluster.port + index + 1}`,
-    );
+    cluster.ports = Array.from({ length: gateways }, (_, index) => cluster.port + (index && index + 1));
+    cluster.urls = cluster.ports.map((one) => `http://localhost:${one}`);
     cluster.env = typeof env === "function" ? env(cluster) : env;
     cluster.replicas = Array.from({ length: replicas }, (_, index) => `r${index + 1}`);
     const sizes = ["--replicas", String(replicas), "--gateways", String(gateways)];
+    const patience = production ? ["--timeout", "300"] : [];
     await prepare?.(cluster);
-    await cluster.ctl("up", ...sizes, "--port", String(cluster.port));
+    await cluster.ctl("up", ...sizes, "--port", String(cluster.port), ...patience);
     return cluster;
   }
 
   /** Runs a command of `chatterbox` on this cluster and returns its output. */
-  async ctl(command, ...args) {
-    const { stdout } = await run(this.program, [command, "--data", this.data, ...args], {
-      timeout: 60_000,
-      env: { ...process.env, ...SETTINGS, ...this.env },
+  async ctl(...words) {
+    const { stdout } = await run(this.program, [...words, "--data", this.data], {
+      timeout: this.production ? 3_600_000 : 60_000,
+      maxBuffer: 2 ** 28,
+      env: { ...process.env, ...(!this.production && TEST_SETTINGS), ...this.env },
     });
     return stdout;
   }
@@ -208,5 +225,23 @@ export class Cluster {
       const output = `${error.stdout}${error.message}`;
       throw new Error(`the deep check at the end of the cluster failed:\n${output}`, { cause: error });
     }
+  }
+}
+
+/**
+ * Calls `work` with a new cluster of three replicas, and removes it afterwards. Only the send limit differs from
+ * production. The variable PORT sets the first port.
+ * @type {<T>(program: string, work: (cluster: Cluster) => T) => Promise<Awaited<T>>}
+ */
+export async function withLoadCluster(program, work) {
+  const port = Number(process.env.PORT ?? 1450);
+  let cluster;
+  // Known before the start, so that a failed one leaves no process behind.
+  const prepare = (starting) => (cluster = starting);
+  try {
+    await Cluster.start({ program, port, replicas: 3, production: true, env: NO_SEND_LIMIT, prepare });
+    return await work(cluster);
+  } finally {
+    await cluster?.stop();
   }
 }

@@ -14,6 +14,8 @@ export class Socket {
   frames = [];
   isClosed = false;
   #pings = 0;
+  /** The calls of `find` that wait, once recording has stopped. @type {Set<{matches: Function, resolve: Function}> | undefined} */
+  #waiting;
 
   /**
    * @param {import("ws").WebSocket} raw
@@ -24,14 +26,31 @@ export class Socket {
     this.raw = raw;
     raw.on("message", (data) => {
       onText?.(String(data));
-      this.frames.push(JSON.parse(data));
+      this.#receive(JSON.parse(data));
     });
     // `close` follows every error.
     raw
       .on("error", () => {})
       .on("close", () => {
         this.isClosed = true;
+        for (const { resolve } of this.#waiting ?? []) resolve(undefined);
       });
+  }
+
+  /** For load generators: keeps no more frames, and `find` returns the next match the moment it arrives. */
+  stopRecording() {
+    this.frames = [];
+    this.#waiting = new Set();
+  }
+
+  /** @param {Json} frame */
+  #receive(frame) {
+    if (!this.#waiting) this.frames.push(frame);
+    for (const waiter of this.#waiting ?? []) {
+      if (!waiter.matches(frame)) continue;
+      this.#waiting.delete(waiter);
+      waiter.resolve(frame);
+    }
   }
 
   /** @param {Json} frame */
@@ -44,6 +63,8 @@ export class Socket {
    * @type {(matches: (frame: Json) => boolean) => Promise<Json | undefined>}
    */
   async find(matches) {
+    if (this.#waiting && !this.isClosed)
+      return new Promise((resolve) => this.#waiting.add({ matches, resolve }));
     await until(`the frame ${matches}`, () => this.frames.findLast(matches) || this.isClosed);
     return this.frames.findLast(matches);
   }
@@ -66,7 +87,7 @@ export class Socket {
   /** Fails on an error. @type {(frame: Json) => Promise<Json>} */
   async request(frame) {
     const reply = await this.ask({ cid: newCid(), ...frame });
-    assert.ok(reply?.slot, `${JSON.stringify(frame)}: ${JSON.stringify(reply)}`);
+    if (!reply?.slot) assert.fail(`${JSON.stringify(frame)}: ${JSON.stringify(reply)}`);
     return reply;
   }
 

@@ -1,11 +1,14 @@
 // The load from which `make dist` learns which code is hot: what a team does all day.
 //
-//   node --experimental-websocket train.mjs PROGRAM
+//   node train.mjs PROGRAM
+//
+// It needs the npm packages of tests/.
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { GENERAL, signUp, withCluster } from "../../../tests/support/local-chat.mjs";
+import { Client, GENERAL } from "../../../tests/support/client.mjs";
+import { withLoadCluster } from "../../../tests/support/cluster.mjs";
 
 const USERS = 10;
 /** Messages with pauses and without, since they take different paths through the same functions. */
@@ -32,7 +35,7 @@ async function converse(users) {
     const about = { room: GENERAL, seq };
     markers.push(reader.request({ t: "read", ...about }));
     if (number % 25 === 0) {
-      reader.tell({ t: "typing", room: GENERAL });
+      reader.socket.send({ t: "typing", room: GENERAL });
       await reader.request({ t: "react", ...about, emoji: "👍", on: true });
       await reader.request({ ...message(number + 1), reply_to: seq });
       await author.request({ t: "edit", ...about, body: message(number + 2).body });
@@ -51,16 +54,18 @@ async function sendAtOnce(users) {
 
 async function browse(user) {
   const routes = [`/rooms/${GENERAL}/events`, `/rooms/${GENERAL}/members`, "/search?q=release", "/unread"];
-  for (const route of [...routes, "/mentions", "/threads", "/people", "/rooms"]) await user.http(route);
-  const uploaded = await user.http("/files/notes.bin", { method: "PUT", body: randomBytes(2 << 20) });
-  const { id } = JSON.parse(uploaded).file;
+  for (const route of [...routes, "/mentions", "/threads", "/people", "/rooms"]) await user.bytes(route);
+  const id = await user.upload("notes.bin", randomBytes(2 << 20));
   await user.request({ ...message(1), files: [id] });
-  await user.http(`/files/${id}`);
+  await user.bytes(`/files/${id}`);
 }
 
-await withCluster(process.argv[2], async () => {
+await withLoadCluster(process.argv[2], async ({ url }) => {
   const users = [];
-  while (users.length < USERS) users.push(await signUp(`User${users.length}`, "correct horse battery"));
+  while (users.length < USERS) {
+    const user = await new Client(url).signUp(`User${users.length}`);
+    users.push(await user.connectForLoad());
+  }
   await converse(users);
   await sendAtOnce(users);
   for (const user of users) await browse(user);

@@ -7,8 +7,7 @@ import { CurrentApp, ReleasedApp } from "../../bench/team/apps.mjs";
 import { Client } from "../../bench/team/client.mjs";
 import { Ledger } from "../../bench/team/ledger.mjs";
 import { populate } from "../../bench/team/organisation.mjs";
-import { Servers } from "../../bench/team/servers.mjs";
-import { CHATTERBOX, Cluster } from "../../support/cluster.mjs";
+import { Cluster } from "../../support/cluster.mjs";
 import { expect } from "../../support/expect.mjs";
 
 const PEOPLE = 15;
@@ -26,7 +25,7 @@ test("all clients of an office reconnect at once, and receive every message once
     for (const user of users) user.close();
     return cluster.stop();
   });
-  const organisation = await populate(new Servers(CHATTERBOX, cluster.data, cluster.port), PEOPLE);
+  const organisation = await populate(cluster, PEOPLE);
   const ledger = new Ledger();
   for (let tab = 0; tab < TABS_EACH; tab += 1)
     for (const person of organisation.people) {

@@ -8,9 +8,10 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import path from "node:path";
 
+import { Cluster } from "../../support/cluster.mjs";
 import { populate, SET_UP } from "./organisation.mjs";
 import { secondsSince } from "./pacing.mjs";
-import { Servers } from "./servers.mjs";
+import { untilIdle } from "./processes.mjs";
 import { STEPS } from "./steps.mjs";
 import { Team } from "./team.mjs";
 
@@ -51,19 +52,32 @@ for (const event of ["SIGINT", "SIGTERM", "uncaughtException"])
     process.exit(1);
   });
 
+/** @type {(binary: string, folder: string) => Parameters<typeof Cluster.start>[0]} */
+const clusterOptions = (binary, folder) => ({
+  program: path.resolve(binary),
+  data: path.join(options.cache, folder),
+  port,
+  replicas: 3,
+  production: true,
+});
+
 /** The older binary writes the data, because only the newer one can read both formats. */
 async function fillCache() {
   const file = path.join(options.cache, "organisation.json");
   if (existsSync(file)) return;
   rmSync(options.cache, { recursive: true, force: true });
   mkdirSync(options.cache, { recursive: true });
-  const servers = new Servers(path.resolve(BASELINE || program), path.join(options.cache, "data"), port);
-  cleanUp = () => servers.ctl("down");
-  await servers.up(1, SET_UP);
-  const organisation = await populate(servers, people, {
+  const cluster = await Cluster.start({
+    ...clusterOptions(BASELINE || program, "data"),
+    env: SET_UP,
+    prepare(starting) {
+      cleanUp = () => starting.ctl("down");
+    },
+  });
+  const organisation = await populate(cluster, people, {
     progress: (done) => console.error(`${format(secondsSince(0))} s: ${done}`),
   });
-  await servers.untilIdle(600);
+  await untilIdle(cluster, 600);
   await cleanUp();
   writeFileSync(file, JSON.stringify(organisation));
 }
@@ -91,8 +105,8 @@ function table() {
 mkdirSync(out, { recursive: true });
 await fillCache();
 for (const [name, binary] of Object.entries(binaries)) {
-  const servers = new Servers(path.resolve(binary), path.join(options.cache, `run-${process.pid}`), port);
-  const team = new Team(servers, { ...options, logs: path.join(out, "team-logs", name) });
+  const logs = path.join(out, "team-logs", name);
+  const team = new Team(clusterOptions(binary, `run-${process.pid}`), { ...options, logs });
   cleanUp = () => team.shutDown();
   for (const step of steps) {
     const start = performance.now();

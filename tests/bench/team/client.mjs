@@ -3,7 +3,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { Browser, newCid } from "./http.mjs";
+import { newCid } from "../../support/credentials.mjs";
+import { Browser } from "./http.mjs";
 import { openWebSocket } from "./websocket.mjs";
 
 /**

@@ -1,8 +1,7 @@
 // The HTTP/1.1 connections of one browser: at most six, kept open. Bodies are unpacked only on demand.
+// Only measured traffic uses it, because `node:http` would cost the generator more than twice the CPU time.
 
-import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 
 import { dial, requestHead } from "./websocket.mjs";
@@ -17,12 +16,6 @@ const FILES_MAX = Number(readFileSync("/proc/self/limits", "utf8").match(/open f
 export const files = { used: 0, shortages: 0 };
 /** The idle connections of all browsers, oldest first. */
 const idle = new Set();
-
-/** A UUID of version 7. */
-export function newCid() {
-  const time = Date.now().toString(16).padStart(12, "0");
-  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
-}
 
 class Connection {
   /** @param {Browser} browser */
@@ -82,8 +75,6 @@ class Connection {
     if (job.parses && head.includes("application/json")) {
       const body = Buffer.concat(this.parts);
       response.json = JSON.parse(head.includes("content-encoding: gzip") ? gunzipSync(body) : body);
-      // A sign-up returns its session only as a cookie.
-      response.json.session = head.match(/chatterbox_session=([^;]+)/)?.[1];
     }
     this.job = undefined;
     job.end(response);
@@ -164,22 +155,5 @@ export class Browser {
     this.isClosed = true;
     files.used -= 1;
     for (const connection of this.connections) connection.close("cancelled");
-  }
-}
-
-/**
- * A request that prepares a measurement. It is retried on transient errors.
- * @type {(route: import("./websocket.mjs").Route, method: string, path: string, fields?: object) => Promise<any>}
- */
-export async function call(route, method, path, fields) {
-  const body = fields && { cid: newCid(), ...fields };
-  for (let attempt = 0; ; attempt += 1) {
-    const browser = new Browser(route);
-    const { status, json } = await browser.request(method, path, { body, parses: true });
-    browser.close();
-    if (status < 300) return json;
-    if (attempt === 20 || json?.error?.temporary === false)
-      throw new Error(`${method} ${path}: ${status} ${JSON.stringify(json)}`);
-    await sleep(500);
   }
 }

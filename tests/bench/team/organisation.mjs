@@ -2,23 +2,24 @@
 
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 
-import { call, newCid } from "./http.mjs";
+import { Client, GENERAL } from "../../support/client.mjs";
+import { gatewayEnv } from "../../support/cluster.mjs";
+import { newCid, PASSWORD } from "../../support/credentials.mjs";
 import { inParallel, picker } from "./pacing.mjs";
-import { openWebSocket } from "./websocket.mjs";
 
 /**
  * `authors` and `thread` describe a room's latest page, so that clients need not unpack it.
  * @typedef {{head: number, authors: number[], thread?: number}} RoomFacts
  * @typedef {{id: number, name: string, token: string, rooms: number[]}} Member
  * @typedef {{people: Member[], rooms: Record<number, RoomFacts>}} Organisation
- * @typedef {import("./servers.mjs").Servers} Cluster
+ * @typedef {Pick<import("../../support/cluster.mjs").Cluster, "port" | "data" | "ctl">} Cluster
  */
 
-export const GENERAL = 1;
-export const PASSWORD = "correct horse battery";
 /** Settings of the gateway that speed up `populate`. */
-export const SET_UP = { argon2_memory_kib: 8, argon2_passes: 1, sign_ups_per_second: 100_000 };
+export const SET_UP = gatewayEnv({ argon2_memory_kib: 8, argon2_passes: 1, sign_ups_per_second: 100_000 });
+const SESSION_COOKIE = "chatterbox_session";
 const ROOMS_EACH = 30;
 const IMPORTED_EACH = 10;
 
@@ -36,6 +37,29 @@ export const addressOf = (number) => `127.1.${Math.floor(number / 250)}.${1 + (n
 /** @type {(port: number, person: Member) => import("./websocket.mjs").Route} */
 export const routeOf = (port, { id, token }) => ({ port, token, address: addressOf(id) });
 
+/** A client that prepares a measurement, and leaves no idle connection behind. @type {(port: number, person: {id: number, token?: string}) => Client} */
+export function clientOf(port, { id, token }) {
+  const connection = { localAddress: addressOf(id), agent: false };
+  const client = new Client(`http://127.0.0.1:${port}`, { retries: true, connection });
+  if (token) client.cookies.set(SESSION_COOKIE, token);
+  return client;
+}
+
+/**
+ * Like `client.ok`, but also waits for rate limits and retries after a failed connection.
+ * @type {(client: Client, method: string, path: string, fields?: object) => Promise<any>}
+ */
+export async function call(client, method, url, fields) {
+  const body = fields && { cid: newCid(), ...fields };
+  for (let attempt = 0; ; attempt += 1) {
+    const reply = await client.send(method, url, body).catch((error) => ({ bytes: error }));
+    if (reply.status < 300) return reply.body;
+    if (attempt === 20 || reply.body?.error?.temporary === false)
+      throw new Error(`${method} ${url}: ${reply.status ?? "no response"} ${reply.bytes}`);
+    await sleep(500);
+  }
+}
+
 /** Sizes by Zipf's law. A bisection finds the exponent that gives the wanted number of memberships. @param {number} people */
 function roomSizes(people) {
   const length = Math.max(2, Math.round(people / 5));
@@ -49,34 +73,17 @@ function roomSizes(people) {
 
 /** Opens a direct room with each partner and writes two messages there. */
 async function writeTo(partners, person, port, rooms) {
-  const waiting = new Map();
-  const ask = (frame, key = frame.cid) =>
-    new Promise((resolve, reject) => {
-      waiting.set(key, { frame, resolve, reject });
-      if (frame) socket.send(frame);
-    });
-  const received = (text) => {
-    const answer = JSON.parse(text);
-    const request = waiting.get(answer.ref ?? answer.cid ?? answer.t);
-    if (!request || answer.t === "state") return;
-    if (answer.t !== "err") request.resolve(answer);
-    else if (answer.temporary) setTimeout(() => socket.send(request.frame), 200);
-    else request.reject(new Error(text));
-  };
-  const socket = openWebSocket(routeOf(port, person), "/ws?cluster=changes", received, (reason) => {
-    for (const { reject } of waiting.values()) reject(new Error(`the socket closed: ${reason}`));
-  });
-  await ask(undefined, "hello");
   const heads = Object.fromEntries([GENERAL, ...person.rooms].map((id) => [id, rooms[id].head]));
-  await ask({ t: "start", useq: 0, min_slot: 0, rooms: heads }, "ready");
+  const socket = await clientOf(port, person).connect({ start: { rooms: heads } });
+  socket.stopRecording();
   await inParallel(partners, partners.length, async (partner) => {
-    const { room } = await ask({ t: "direct", cid: newCid(), people: [partner.id] });
-    const post = () => ask({ t: "send", cid: newCid(), room, body: sentence() });
+    const { room } = await socket.request({ t: "direct", people: [partner.id] });
+    const post = () => socket.request({ t: "send", room, body: sentence() });
     const [, { seq }] = await Promise.all([post(), post()]);
     rooms[room] = { head: seq, authors: [person.id] };
     for (const member of [person, partner]) member.rooms.push(room);
   });
-  socket.close();
+  await socket.close();
 }
 
 /** An import is the fastest way to add members and history. Every fifth message is a reply. */
@@ -130,11 +137,12 @@ export async function populate(
   const people = Array.from({ length: size }, () => ({ name: `${word()} ${word()}`, rooms: [] }));
   await inParallel(people, 48, async (person, index) => {
     const fields = { name: person.name, password: PASSWORD, secret: newCid() };
-    const { user, session } = await call({ port, address: addressOf(index) }, "POST", "/sign-up", fields);
-    Object.assign(person, { id: user.id, token: session });
+    const client = clientOf(port, { id: index });
+    const { user } = await call(client, "POST", "/sign-up", fields);
+    Object.assign(person, { id: user.id, token: client.cookies.get(SESSION_COOKIE) });
   });
   people.sort((a, b) => a.id - b.id);
-  const get = (person, url) => call(routeOf(port, person), "GET", url);
+  const get = (person, url) => call(clientOf(port, person), "GET", url);
   progress("accounts");
 
   const rooms = { [GENERAL]: { head: size } };
@@ -158,10 +166,10 @@ export async function populate(
     // Imported messages are never unread.
     let head;
     for (const author of members.slice(0, 3))
-      head = (await call(routeOf(port, author), "POST", `/rooms/${id}/messages`, { body: sentence() })).seq;
+      head = (await call(clientOf(port, author), "POST", `/rooms/${id}/messages`, { body: sentence() })).seq;
     if (skipsGeneral && id === GENERAL) {
       const reply = { body: sentence(), reply_to: head };
-      head = (await call(routeOf(port, members[0]), "POST", `/rooms/${id}/messages`, reply)).seq;
+      head = (await call(clientOf(port, members[0]), "POST", `/rooms/${id}/messages`, reply)).seq;
     }
     const { events } = await get(members[0], `/rooms/${id}/events?before=${head + 1}&limit=50`);
     const authors = events.filter(({ kind }) => kind === "message").map(({ author }) => author.id);

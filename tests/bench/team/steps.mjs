@@ -8,9 +8,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { firstVisit } from "../../browser/src/first-visit.mjs";
 import { findChromium, launch } from "../../browser/src/page.mjs";
 import { ReleasedApp } from "./apps.mjs";
-import { Browser, call, newCid } from "./http.mjs";
+import { GENERAL } from "../../support/client.mjs";
+import { newCid, PASSWORD } from "../../support/credentials.mjs";
+import { Browser } from "./http.mjs";
+import { sendSignal, startStopwatch } from "./processes.mjs";
 import { SLOW_MS } from "./ledger.mjs";
-import { addressOf, GENERAL, PASSWORD, routeOf } from "./organisation.mjs";
+import { addressOf, call, clientOf } from "./organisation.mjs";
 import { inParallel, secondsSince, within } from "./pacing.mjs";
 
 /**
@@ -45,7 +48,7 @@ async function comeBack({ options: { patience }, users: all }, users = all) {
 async function restart(team, App) {
   await team.connect({ App });
   return team.measure(() => {
-    team.servers.stop("gateway-1", "SIGTERM");
+    sendSignal(team.cluster, "gateway-1", "SIGTERM");
     return comeBack(team);
   });
 }
@@ -54,8 +57,8 @@ async function restart(team, App) {
 const keepsUp = (team, figures) => team.isHealthy && !(figures["delivery: p99, ms"] >= SLOW_MS);
 
 /** The ballots that the replicas have promised. Every election raises one. @param {Team} team */
-async function ballots({ servers }) {
-  const { replicas } = JSON.parse(await servers.ctl("status", "--json"));
+async function ballots({ cluster }) {
+  const { replicas } = JSON.parse(await cluster.ctl("status", "--json"));
   return JSON.stringify(replicas.map((replica) => replica.ballot));
 }
 
@@ -65,7 +68,7 @@ export const STEPS = {
     await team.connect({ count: 0 });
     const chromium = findChromium();
     if (!chromium) return { "not run": "Chromium is missing" };
-    const url = `http://127.0.0.1:${team.servers.port}/#/rooms/${GENERAL}`;
+    const url = `http://127.0.0.1:${team.cluster.port}/#/rooms/${GENERAL}`;
     const cookies = [
       { name: "chatterbox_session", value: team.organisation.people.at(-1).token, url: new URL(url).origin },
     ];
@@ -97,7 +100,7 @@ export const STEPS = {
       ["start", (user) => user.start()],
       ["reconnect", (user) => user.connect()],
     ]) {
-      const [{ bytes }, stopwatch] = [team.ledger.period, team.servers.stopwatch()];
+      const [{ bytes }, stopwatch] = [team.ledger.period, startStopwatch(team.cluster)];
       await inParallel(users, users.length / 4, async (user) => {
         act(user);
         if (!(await within(30, () => user.isSettled, 20))) throw new Error(`a ${name} did not finish`);
@@ -120,7 +123,7 @@ export const STEPS = {
     await team.connect();
     const signUp = async (_, index) => {
       await sleep(100 * index);
-      const browser = new Browser({ port: team.servers.port, address: addressOf(50_000 + index) });
+      const browser = new Browser({ port: team.cluster.port, address: addressOf(50_000 + index) });
       const body = {
         cid: newCid(),
         name: `New ${newCid().slice(-12)}`,
@@ -215,10 +218,10 @@ export const STEPS = {
     };
     try {
       // The first such request creates the key that browsers subscribe with.
-      await call(routeOf(team.servers.port, absent[0]), "GET", "/me/notifications");
+      await call(clientOf(team.cluster.port, absent[0]), "GET", "/me/notifications");
       await inParallel(absent, 48, (person) => {
         const endpoint = `http://127.0.0.1:${service.address().port}/${person.id}`;
-        return call(routeOf(team.servers.port, person), "PUT", "/me/push", { endpoint, keys });
+        return call(clientOf(team.cluster.port, person), "PUT", "/me/push", { endpoint, keys });
       });
       notified.clear();
       return await team.measure(async () => {
@@ -238,7 +241,7 @@ export const STEPS = {
 
   async failover(team) {
     await team.connect({ gateways: 2 });
-    const [survivor, victim] = team.servers.ports;
+    const [survivor, victim] = team.cluster.ports;
     const displaced = team.users.filter((user) => user.route.port === victim);
     for (const user of displaced) {
       user.isTimed = false;
@@ -246,7 +249,7 @@ export const STEPS = {
       user.route.port = survivor;
     }
     return team.measure(async () => {
-      team.servers.stop("gateway-2", "SIGKILL");
+      sendSignal(team.cluster, "gateway-2", "SIGKILL");
       const [figures] = await Promise.all([comeBack(team, displaced), sleep(PROBE_MS)]);
       return figures;
     });

@@ -1,15 +1,16 @@
 // A running copy of the organisation with its connected users, and the measurement that all steps share.
 
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 
+import { Cluster, gatewayEnv } from "../../support/cluster.mjs";
 import { CurrentApp, ReleasedApp } from "./apps.mjs";
 import { files } from "./http.mjs";
 import { Ledger, Period } from "./ledger.mjs";
-import { routeOf } from "./organisation.mjs";
+import { clientOf, routeOf } from "./organisation.mjs";
 import { inParallel, picker, secondsSince, within } from "./pacing.mjs";
-import { openWebSocket } from "./websocket.mjs";
+import { startStopwatch, untilIdle } from "./processes.mjs";
 import { work } from "./workload.mjs";
 
 /** @typedef {Record<string, number | string | object | undefined>} Figures */
@@ -19,55 +20,58 @@ const DRAIN_SECONDS = 10;
 export class Team {
   /** @type {import("./user.mjs").User[]} */
   users = [];
+  /** @type {Cluster | undefined} */
+  cluster;
 
   /**
-   * @param {import("./servers.mjs").Servers} servers
+   * @param {Parameters<typeof Cluster.start>[0]} clusterOptions
    * @param {{cache: string, logs: string, connected: number, seconds: number, patience: number}} options
    */
-  constructor(servers, options) {
-    this.servers = servers;
+  constructor(clusterOptions, options) {
+    this.clusterOptions = clusterOptions;
     this.options = options;
   }
 
   /** Keeps the cluster of the previous step if that has recovered. */
   async boot(gateways = 1) {
-    const { servers, options } = this;
-    if (this.isHealthy && servers.ports.length === gateways) return;
+    const { clusterOptions, options } = this;
+    if (this.isHealthy && this.cluster.ports.length === gateways) return;
     await this.shutDown();
-    execFileSync("cp", ["-a", path.join(options.cache, "data"), servers.data]);
-    execFileSync("sync", ["-f", servers.data]);
     this.organisation = JSON.parse(readFileSync(path.join(options.cache, "organisation.json"), "utf8"));
     this.ledger = new Ledger();
     this.periods = 0;
-    // The only setting that differs from its default: the push service is on this machine.
-    await servers.up(gateways, { outgoing_networks: "127.0.0.1/32" });
-    await servers.untilIdle(30);
-    const hello = await new Promise((resolve, reject) => {
-      const socket = openWebSocket(
-        routeOf(servers.port, this.organisation.people[0]),
-        "/ws",
-        (text) => {
-          socket.close();
-          resolve(JSON.parse(text));
-        },
-        reject,
-      );
+    await Cluster.start({
+      ...clusterOptions,
+      gateways,
+      // The only setting that differs from its default: the push service is on this machine.
+      env: gatewayEnv({ outgoing_networks: "127.0.0.1/32" }),
+      prepare: (cluster) => {
+        // Assigned before the start, so that `shutDown` also cleans up after a failed one.
+        this.cluster = cluster;
+        execFileSync("cp", ["-a", path.join(options.cache, "data"), cluster.data]);
+        execFileSync("sync", ["-f", cluster.data]);
+      },
     });
+    await untilIdle(this.cluster, 30);
+    const socket = clientOf(this.cluster.port, this.organisation.people[0]).openSocket();
+    const hello = await socket.find(({ t }) => t === "hello");
+    await socket.close();
     /** The web app that this binary serves. */
     this.App = hello.minor ? CurrentApp : ReleasedApp;
     this.isHealthy = true;
   }
 
   async shutDown() {
-    const { data } = this.servers;
+    const { cluster } = this;
     this.disconnect();
     this.isHealthy = false;
-    if (!existsSync(data)) return;
-    await this.servers.ctl("down");
-    cpSync(path.join(data, "logs"), path.join(this.options.logs, new Date().toISOString()), {
+    if (!cluster) return;
+    this.cluster = undefined;
+    await cluster.ctl("down");
+    cpSync(path.join(cluster.data, "logs"), path.join(this.options.logs, new Date().toISOString()), {
       recursive: true,
     });
-    rmSync(data, { recursive: true });
+    rmSync(cluster.data, { recursive: true });
   }
 
   disconnect(keep = 0) {
@@ -79,7 +83,7 @@ export class Team {
     const {
       organisation,
       users,
-      servers: { ports },
+      cluster: { ports },
     } = this;
     const before = users.length;
     for (let index = before; index < count; index += 1) {
@@ -124,7 +128,7 @@ export class Team {
     const period = new Period();
     ledger.period = period;
     files.shortages = 0;
-    const [start, stopwatch] = [performance.now(), this.servers.stopwatch()];
+    const [start, stopwatch] = [performance.now(), startStopwatch(this.cluster)];
     this.setPace(pace);
     const figures = await act().finally(() => this.setPace(0));
     const [seconds, cpu] = [secondsSince(start), stopwatch()];

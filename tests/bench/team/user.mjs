@@ -1,7 +1,8 @@
 // What a person does in the web app, as requests and frames.
 
 import { Client } from "./client.mjs";
-import { GENERAL, sentence } from "./organisation.mjs";
+import { GENERAL } from "../../support/client.mjs";
+import { sentence } from "./organisation.mjs";
 
 /** @typedef {import("./client.mjs").Room} Room */
 

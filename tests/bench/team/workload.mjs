@@ -1,6 +1,7 @@
 // The working day: what the connected people do, and how often.
 
-import { GENERAL, WORDS } from "./organisation.mjs";
+import { GENERAL } from "../../support/client.mjs";
+import { WORDS } from "./organisation.mjs";
 import { picker } from "./pacing.mjs";
 
 /** @typedef {import("./user.mjs").User} User */

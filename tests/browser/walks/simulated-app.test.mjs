@@ -5,12 +5,10 @@ import { test } from "node:test";
 
 import { CurrentApp } from "../../bench/team/apps.mjs";
 import { SOCKET_PATH } from "../../bench/team/client.mjs";
-import { call } from "../../bench/team/http.mjs";
 import { Ledger } from "../../bench/team/ledger.mjs";
-import { GENERAL, populate, routeOf, SET_UP } from "../../bench/team/organisation.mjs";
+import { call, clientOf, populate, routeOf, SET_UP } from "../../bench/team/organisation.mjs";
 import { inParallel } from "../../bench/team/pacing.mjs";
-import { gatewayEnv, Servers } from "../../bench/team/servers.mjs";
-import { CHATTERBOX } from "../../support/cluster.mjs";
+import { Client, GENERAL } from "../../support/client.mjs";
 import { expect } from "../../support/expect.mjs";
 import { Person } from "../src/page.mjs";
 import { numbered } from "../src/requests.mjs";
@@ -22,7 +20,7 @@ const BATCHED = /^GET \/people\?ids/;
 /** Longer than the web app's delay for a batch. */
 const QUIET_MS = 400;
 
-const { browser, cluster, users } = await setUp({ cluster: { env: gatewayEnv(SET_UP) } });
+const { browser, cluster, users } = await setUp({ cluster: { env: SET_UP } });
 
 /** Requests and frames without ids and positions, but with page sizes and flags. */
 class Traffic {
@@ -97,8 +95,10 @@ class RecordedApp extends CurrentApp {
 test("the benchmark's client sends the requests and frames of the web app", async (t) => {
   const { port } = cluster;
   // They fill the first page of people, so the web app behaves as in a large team.
-  await inParallel(numbered("Colleague", 200), 32, (name) => call({ port }, "POST", "/sign-up", { name }));
-  const organisation = await populate(new Servers(CHATTERBOX, cluster.data, port), 7, { history: 160 });
+  await inParallel(numbered("Colleague", 200), 32, (name) =>
+    call(new Client(cluster.url), "POST", "/sign-up", { name }),
+  );
+  const organisation = await populate(cluster, 7, { history: 160 });
   const [ann, twin, other] = organisation.people;
   const second = ann.rooms.find((id) => id !== GENERAL && organisation.rooms[id].thread);
   const app = new RecordedApp(new Ledger(), routeOf(port, twin), organisation, twin);
@@ -124,7 +124,7 @@ test("the benchmark's client sends the requests and frames of the web app", asyn
       await inSimulation?.();
       await expect(async () => {
         // Commits the waiting read markers.
-        for (const member of [ann, twin]) await call(routeOf(port, member), "GET", "/unread");
+        for (const member of [ann, twin]) await call(clientOf(port, member), "GET", "/unread");
         expect(simulated.summary).toEqual(real.summary);
         expect(real.lines).not.toEqual([]);
         expect(app.isSettled && app.requests.size === 0 && Date.now() - real.lastAt > QUIET_MS).toBe(true);
@@ -145,7 +145,7 @@ test("the benchmark's client sends the requests and frames of the web app", asyn
   );
   await compare("reconnect", reconnect, () => app.connect());
   await compare("receive", () =>
-    call(routeOf(port, other), "POST", `/rooms/${GENERAL}/messages`, { body: "Hello" }),
+    call(clientOf(port, other), "POST", `/rooms/${GENERAL}/messages`, { body: "Hello" }),
   );
   await compare(
     "open a room",

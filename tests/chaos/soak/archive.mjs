@@ -3,7 +3,7 @@
 import path from "node:path";
 
 import { lastSlot, newKey } from "../../api/archive/objects.mjs";
-import { reservePorts } from "../../support/cluster.mjs";
+import { Cluster } from "../../support/cluster.mjs";
 import { Api, waitFor } from "./api.mjs";
 import { filesIn } from "./resources.mjs";
 
@@ -45,17 +45,24 @@ export class Archive {
 
   /** Starts a new cluster from the archive, and runs its integrity check. */
   async restore() {
-    const port = String(await reservePorts());
-    const run = (...words) => this.processes.run(...words, "--data", this.data);
-    await run("restore", this.folder, "--identity", this.key.identity, "--replicas", "1", "--port", port);
-    this.isRestored = true;
-    await run("up", "--plain", "--timeout", "300");
-    await run("verify", "--deep");
-    return new Api([`http://127.0.0.1:${port}`]);
+    const cluster = await Cluster.start({
+      program: this.processes.program,
+      data: this.data,
+      env: this.processes.env,
+      production: true,
+      prepare: async (empty) => {
+        const target = ["--replicas", "1", "--port", String(empty.port)];
+        await empty.ctl("restore", this.folder, "--identity", this.key.identity, ...target);
+        this.restored = empty;
+      },
+    });
+    await cluster.ctl("verify", "--deep");
+    return new Api(cluster.urls);
   }
 
+  /** Keeps the data, which helps to examine a failure. */
   async stopRestored() {
-    if (this.isRestored) await this.processes.run("down", "--data", this.data);
-    this.isRestored = false;
+    await this.restored?.ctl("down");
+    this.restored = undefined;
   }
 }

@@ -8,7 +8,6 @@ import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 
 import { SET_UP } from "../../bench/team/organisation.mjs";
-import { gatewayEnv } from "../../bench/team/servers.mjs";
 
 /** Emits each `line` for the log, and the name of any other program that has `died`. */
 export class Processes extends EventEmitter {
@@ -28,7 +27,7 @@ export class Processes extends EventEmitter {
       cpSync(path.join(tools, name), path.join(folder, "bin", name));
     this.env = {
       ...process.env,
-      ...gatewayEnv(SET_UP),
+      ...SET_UP,
       TMPDIR: path.join(folder, "tmp"),
       // The log reaches this limit during the warm-up.
       CHATTERBOX_REPLICA_KEEP_LOG_MIB: "8",
@@ -83,18 +82,11 @@ export class Processes extends EventEmitter {
     await this.chaosEnded;
   }
 
-  /** Runs a command of `chatterbox`. @param {string[]} words */
-  run(...words) {
-    return promisify(execFile)(this.program, words, {
-      env: this.env,
-      maxBuffer: 2 ** 28,
-      timeout: 3_600_000,
-    });
-  }
-
   /** Runs a command on the cluster under test. @param {string[]} words */
   ctl(...words) {
-    return this.run(...words, "--membership", this.membership).catch((error) => {
+    const options = { env: this.env, maxBuffer: 2 ** 28, timeout: 3_600_000 };
+    const args = [...words, "--membership", this.membership];
+    return promisify(execFile)(this.program, args, options).catch((error) => {
       this.emit("line", error.message.trim());
       throw error;
     });
