@@ -1,4 +1,5 @@
 // A WebSocket client for thousands of connections in one process. It uses no streams and copies no complete frame.
+// Only measured traffic uses it: with the package `ws`, the generator needs a quarter to a third more CPU time.
 
 import net from "node:net";
 
