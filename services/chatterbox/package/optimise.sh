@@ -13,6 +13,9 @@ work=$PWD/target/optimise
 profdata=$(llvm_profdata) ||
     fail "llvm-profdata $(llvm_version) is missing: run 'rustup component add llvm-tools' or 'make setup FOR=dist'"
 
+print "This build compiles twice and takes about 80 minutes on two cores."
+npm_packages tests
+
 # build STAGE FLAG: with a target, the flag does not reach build scripts. A directory for each stage keeps
 # both builds for the next time.
 build() {
@@ -29,7 +32,7 @@ counting=$work/counting/$host/dist/chatterbox
 profile=$work/$(cat "$counting" services/chatterbox/package/train.mjs | cksum | cut -d ' ' -f 1).profdata
 if [ ! -f "$profile" ]; then
     rm -rf "$work/counts" "$work/final" "$work"/*.profdata
-    node --experimental-websocket services/chatterbox/package/train.mjs "$counting"
+    node services/chatterbox/package/train.mjs "$counting"
     # Without --sparse, functions that the load never calls would be optimised for size.
     "$profdata" merge --sparse --output "$profile" "$work/counts"
 fi
