@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use gateway_chat::Chat;
+use gateway_config::smtp::Smtp;
 use gateway_core::app::App;
-use gateway_core::jobs::Jobs;
-use gateway_core::smtp::Smtp;
 use gateway_core::state::BaseState;
 use gateway_integrations::Integrations;
 use gateway_notifications::Notifications;
+use gateway_shared::credentials::passwords::Passwords;
 use gateway_shared::files::Files;
+use gateway_shared::jobs::Jobs;
 use gateway_shared::mailer::Mailer;
 use gateway_shared::outgoing;
 use gateway_shared::outgoing::Senders;
@@ -57,14 +58,18 @@ impl Features {
             outgoing: outgoing.clone(),
         };
         let files = Files::new(replicas.clone(), options.clone());
-        let sign_in = SignIn::new(auth, options, &senders);
+        let passwords = Arc::new(Passwords::new(
+            options.argon2_memory_kib,
+            options.argon2_passes,
+        ));
+        let sign_in = SignIn::new(auth, &passwords, options, &senders);
         let jobs = crate::jobs::start(options, replicas, &files, presence, &senders, &sign_in);
         let shutdown = (app.stopping.clone(), app.sockets.clone());
         let slack = Slack::start(auth, options, &files, presence, outgoing.clone(), shutdown);
         let bots = Arc::new(slack.clone());
         Arc::new(Self {
             base: BaseState(auth.clone()),
-            chat: Chat::new(auth, &files, &senders),
+            chat: Chat::new(auth, &passwords, &files, &senders),
             integrations: Integrations::new(auth, options.clone(), outgoing, bots),
             notifications: Notifications::new(auth, senders),
             sign_in,

@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use gateway_chat::reminders::job::ReminderJob;
 use gateway_chat::retention::job::RetentionJob;
-use gateway_core::config::Options;
-use gateway_core::jobs::Jobs;
+use gateway_config::Options;
 use gateway_core::presence::PresenceService;
 use gateway_core::replicas::Replicas;
 use gateway_integrations::programs::delivery::WebhookJob;
@@ -13,6 +12,7 @@ use gateway_notifications::job::PushJob;
 use gateway_notifications::mail::MailJob;
 use gateway_previews::job::LinkPreviewJob;
 use gateway_shared::files::Files;
+use gateway_shared::jobs::Jobs;
 use gateway_shared::outgoing::{Senders, for_link_previews};
 use gateway_sign_in::SignIn;
 use gateway_sign_in::expiry::ExpiryJob;

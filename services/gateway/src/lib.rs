@@ -10,11 +10,12 @@
 
 mod features;
 mod jobs;
+mod limits;
 mod openapi;
 mod server;
 mod service;
 
-pub use gateway_core::config;
+pub use gateway_config as config;
 pub use service::{Error, main, run};
 
 #[cfg(test)]

@@ -12,8 +12,8 @@ use axum::http::header;
 use axum::response::{IntoResponse as _, Response};
 
 use crate::server::page;
-use gateway_core::routes::{Routes, api_routes};
 use gateway_core::state::BaseState;
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub(crate) fn routes() -> Routes<BaseState> {
     api_routes! {

@@ -12,8 +12,8 @@ use tokio::time::timeout;
 
 use crate::features::Features;
 use crate::server::routes;
+use gateway_config::Options;
 use gateway_core::app::App;
-use gateway_core::config::Options;
 use gateway_core::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
 use gateway_core::port::Port;
 use gateway_core::telemetry::metrics;
@@ -70,7 +70,7 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
     let background = Background::start().map_err(Error::Background)?;
     let app = App::start(options, tls, background);
     let features = Features::start(&app);
-    app.follow_cluster(features.jobs.clone(), features.slack.wakeups());
+    app.follow_cluster(Box::new(features.jobs.clone()), features.slack.wakeups());
     let served = Stop::new();
     let measured = Arc::clone(&app);
     let (mut registry, refresh) = metrics::registry(move || snapshot(&measured));

@@ -8,8 +8,6 @@ use ops::shutdown::Token as Stop;
 use tokio_util::task::TaskTracker;
 
 use crate::auth::Auth;
-use crate::config::Options;
-use crate::jobs::Jobs;
 use crate::port::connection_limiter::ConnectionLimiter;
 use crate::presence::PresenceService;
 use crate::replicas::Replicas;
@@ -18,7 +16,7 @@ use crate::replicas::cluster::Cluster;
 use crate::replicas::reads::Reads;
 use crate::replicas::router::Router;
 use crate::replicas::seen::SeenSlot;
-use crate::replicas::tail::{LogConsumer as _, Tail};
+use crate::replicas::tail::{JobListener, LogConsumer as _, Tail};
 use crate::replicas::team_changes::TeamFeed;
 use crate::replicas::wakeups::Wakeups;
 use crate::scheduler::Scheduler;
@@ -26,6 +24,7 @@ use crate::socket::admission::Admission;
 use crate::socket::cluster_updates;
 use crate::socket::hub::Hub;
 use crate::state::{Config, SharedState};
+use gateway_config::Options;
 
 /// The gateway's shared state. There is one per process; every request and every socket holds a
 /// reference to it.
@@ -89,7 +88,7 @@ impl App {
     }
 
     /// Starts following the log and the cluster's status, and reporting the use of tokens.
-    pub fn follow_cluster(self: &Arc<Self>, jobs: Jobs, wakeups: Arc<Wakeups>) {
+    pub fn follow_cluster(self: &Arc<Self>, jobs: Box<dyn JobListener>, wakeups: Arc<Wakeups>) {
         let (hub, team) = (Arc::clone(&self.hub), Arc::clone(&self.team));
         let name = self.options.name.clone();
         tokio::spawn(Tail::new(&self.replicas, hub, jobs, team, wakeups, name).run());

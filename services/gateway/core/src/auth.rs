@@ -1,4 +1,4 @@
-//! Authentication: session tokens, passwords and the origin of requests.
+//! Authentication: session tokens, rate limits and the origin of requests.
 //!
 //! In: the headers of a request. Out: its session token, if any.
 //! Must hold: a token travels only in the cookie or the `Authorization` header, and the replicas
@@ -8,12 +8,9 @@
 mod callers;
 pub mod cookies;
 pub mod origin;
-pub mod passwords;
 pub mod rate_limiter;
 pub(crate) mod session_cache;
-mod tickets;
 pub(crate) mod token_uses;
-pub mod tokens;
 
 use axum::http::{HeaderMap, header};
 use base64::Engine as _;
@@ -21,9 +18,6 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use rand::Rng as _;
 use sha2::{Digest as _, Sha256};
 
-use crate::errors::Error;
-use crate::limits::DEVICE_BYTES_MAX;
-use crate::validate;
 use frames::ids::Cid;
 
 pub use callers::{Auth, Identity};
@@ -83,17 +77,6 @@ impl Token {
     }
 }
 
-/// What the replicas store of the secret at the end of an address. `purpose`: so that no address serves as
-/// another.
-pub fn secret_hash(purpose: &str, secret: &str) -> Result<Vec<u8>, Error> {
-    validate::secret(secret)?;
-    let digest = Sha256::new()
-        .chain_update(format!("chatterbox {purpose} v1\0"))
-        .chain_update(secret.as_bytes())
-        .finalize();
-    Ok(digest.to_vec())
-}
-
 /// How a request authenticates.
 pub enum Credentials {
     /// The browser's cookies. Browsers attach them whichever website caused the request.
@@ -131,42 +114,6 @@ impl Credentials {
             Self::Bearer(token) => std::slice::from_ref(token),
             Self::None => &[],
         }
-    }
-}
-
-/// The name of a session in the user's list: browser and system, as far as the header tells.
-pub fn device_name(headers: &HeaderMap) -> String {
-    let agent = headers.get(header::USER_AGENT);
-    let agent = agent.and_then(|value| value.to_str().ok()).unwrap_or("");
-    // The order matters: most browsers also claim to be the ones below them.
-    let browser = [
-        ("Edg", "Edge"),
-        ("OPR/", "Opera"),
-        ("Firefox/", "Firefox"),
-        ("Chrome/", "Chrome"),
-        ("Safari/", "Safari"),
-    ];
-    let system = [
-        ("Android", "Android"),
-        ("iPhone", "iOS"),
-        ("iPad", "iPadOS"),
-        ("Windows", "Windows"),
-        ("Mac OS X", "macOS"),
-        ("CrOS", "ChromeOS"),
-        ("Linux", "Linux"),
-    ];
-    let find = |known: &[(&str, &'static str)]| {
-        let found = known.iter().find(|(mark, _)| agent.contains(mark));
-        found.map(|(_, name)| *name)
-    };
-    match (find(&browser), find(&system)) {
-        (Some(browser), Some(system)) => format!("{browser}, {system}"),
-        (Some(name), None) | (None, Some(name)) => name.to_owned(),
-        (None, None) => agent
-            .chars()
-            .take_while(|c| c.is_ascii_alphanumeric() || "-_. ".contains(*c))
-            .take(DEVICE_BYTES_MAX)
-            .collect(),
     }
 }
 
@@ -223,22 +170,6 @@ mod tests {
             headers(&[("authorization", "Basic abc")]),
         ] {
             assert!(find(invalid).1.is_empty());
-        }
-    }
-
-    #[test]
-    fn names_sessions_after_browser_and_system() {
-        let firefox = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
-        let edge = "Mozilla/5.0 (Windows NT 10.0) AppleWebKit/537.36 (KHTML, like Gecko) \
-                    Chrome/140.0 Safari/537.36 Edg/140.0";
-        for (agent, wanted) in [
-            (firefox, "Firefox, Linux"),
-            (edge, "Edge, Windows"),
-            ("chatterctl/0.1", "chatterctl"),
-            ("", ""),
-            (&*"x".repeat(500), &*"x".repeat(DEVICE_BYTES_MAX)),
-        ] {
-            assert_eq!(device_name(&headers(&[("user-agent", agent)])), wanted);
         }
     }
 }

@@ -2,15 +2,13 @@
 
 use proto::v1;
 
-use crate::blocks::Layout;
 use crate::errors::Error;
 use frames::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot, UserId, UserSeq};
 use frames::{
-    About, AccountRole, ClusterEvent, Edit, Event, EventKind, EventsAnswer, File, InvitationEntry,
-    Joined, LastReply, Me, MentionsAnswer, MessagesAnswer, NotificationLevel, NotificationSettings,
-    Person, Reaction, RoomKind, RoomSummary, SearchAnswer, SearchHit, SettingsAnswer, SignUpMode,
-    SnippetPiece, Thread, ThreadsAnswer,
+    About, ClusterEvent, Edit, Event, EventKind, EventsAnswer, File, Joined, Me, NotificationLevel,
+    NotificationSettings, Person, Reaction, RoomKind, RoomSummary,
 };
+use gateway_blocks::Layout;
 
 pub fn event(event: v1::RoomEvent) -> Result<Event, Error> {
     let (room, seq) = (event.room, event.seq);
@@ -195,90 +193,7 @@ pub(crate) fn events(page: v1::GetHistoryResponse) -> Result<EventsAnswer, Error
     Ok(EventsAnswer { events, head, slot })
 }
 
-pub fn messages(found: v1::ListMessagesResponse) -> Result<MessagesAnswer, Error> {
-    let events = found.events.into_iter().map(event);
-    Ok(MessagesAnswer {
-        events: events.collect::<Result<_, _>>()?,
-        more: found.more,
-        thread: found.thread.map(thread_state),
-    })
-}
-
-pub fn search(found: v1::SearchResponse, unknown_filters: Vec<String>) -> SearchAnswer {
-    SearchAnswer {
-        unknown_filters,
-        lags: found.indexed < found.applied,
-        next: cursor(found.next),
-        hits: found.hits.into_iter().map(hit).collect(),
-    }
-}
-
-pub fn mentions(found: v1::ListMentionsResponse) -> MentionsAnswer {
-    MentionsAnswer {
-        hits: found.hits.into_iter().map(hit).collect(),
-        next: cursor(found.next),
-    }
-}
-
-pub fn threads(found: v1::ListThreadsResponse) -> Result<ThreadsAnswer, Error> {
-    Ok(ThreadsAnswer {
-        threads: found
-            .threads
-            .into_iter()
-            .map(thread)
-            .collect::<Result<_, _>>()?,
-        next: cursor(found.next),
-    })
-}
-
-fn cursor(next: u64) -> Option<u64> {
-    (next > 0).then_some(next)
-}
-
-fn hit(hit: v1::SearchHit) -> SearchHit {
-    let piece = |piece: v1::SnippetPiece| SnippetPiece {
-        text: piece.text,
-        hit: piece.hit,
-    };
-    SearchHit {
-        room: RoomId(hit.room),
-        room_name: hit.room_name,
-        seq: Seq(hit.seq),
-        ts: hit.timestamp_ms,
-        author: person(hit.author, hit.author_name),
-        snippet: hit.snippet.into_iter().map(piece).collect(),
-        reply_to: (hit.reply_to > 0).then_some(Seq(hit.reply_to)),
-        thread_only: hit.thread_only,
-        unread: hit.unread,
-        message: hit.message.and_then(|message| event(message).ok()),
-    }
-}
-
-fn thread(thread: v1::Thread) -> Result<Thread, Error> {
-    let message = thread
-        .message
-        .ok_or_else(|| Error::internal("the thread's first message is missing"))?;
-    let room = RoomId(message.room);
-    let message = event(message)?;
-    let replies = match &message.kind {
-        EventKind::Message { replies, .. } => *replies,
-        _ => 0,
-    };
-    Ok(Thread {
-        room,
-        room_name: thread.room_name,
-        message,
-        replies,
-        state: thread.state.map(thread_state),
-        last: LastReply {
-            seq: Seq(thread.last_seq),
-            ts: thread.last_ms,
-            author: person(thread.last_author, thread.last_author_name),
-        },
-    })
-}
-
-pub(crate) fn thread_state(state: v1::ThreadState) -> frames::ThreadState {
+pub fn thread_state(state: v1::ThreadState) -> frames::ThreadState {
     frames::ThreadState {
         room: RoomId(state.room),
         thread: Seq(state.thread),
@@ -401,35 +316,4 @@ pub fn user_state(state: v1::GetUserStateResponse) -> UserState {
 
 fn team(name: String) -> Option<String> {
     (!name.is_empty()).then_some(name)
-}
-
-/// Modes that a later version has added are treated as the strictest one.
-pub fn settings(settings: v1::GetSettingsResponse) -> SettingsAnswer {
-    SettingsAnswer {
-        sign_up: match settings.sign_up() {
-            v1::SignUpMode::Open => SignUpMode::Open,
-            v1::SignUpMode::Invitation => SignUpMode::Invitation,
-            v1::SignUpMode::Closed | v1::SignUpMode::Unspecified => SignUpMode::Closed,
-        },
-        logo: settings
-            .settings
-            .as_ref()
-            .and_then(|stored| (stored.logo > 0).then_some(FileId(stored.logo))),
-        has_accounts: settings.has_accounts,
-        team: team(settings.team),
-    }
-}
-
-pub fn invitation(invitation: v1::InvitationInfo) -> InvitationEntry {
-    InvitationEntry {
-        id: invitation.invitation,
-        role: AccountRole::from_wire(invitation.role()),
-        created_by: invitation.created_by,
-        created_ms: invitation.created_ms,
-        uses_left: invitation.uses_left,
-        unlimited: invitation.unlimited,
-        until_ms: invitation.until_ms,
-        room: (invitation.room > 0).then_some(RoomId(invitation.room)),
-        email: Some(invitation.address).filter(|address| !address.is_empty()),
-    }
 }

@@ -318,6 +318,12 @@ impl IntoResponse for Error {
     }
 }
 
+/// A route describes its errors by their codes, not by this type.
+#[cfg(feature = "openapi")]
+impl aide::OperationOutput for Error {
+    type Inner = Self;
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,5 +1,5 @@
-//! The gateway's core: the public port, WebSockets, fan-out, routing to replicas, authentication and
-//! settings.
+//! The path of a message: the public port, WebSockets, routing to replicas, the tail and fan-out, with
+//! the authentication and limits that they need.
 //!
 //! `make up` optimises this crate but not the features. Code that runs for every message belongs here,
 //! and so does the `tokio::spawn` of its task: generic and `async` functions are compiled in the crate
@@ -7,24 +7,15 @@
 
 pub mod app;
 pub mod auth;
-pub mod blocks;
-pub mod cluster_key;
-pub mod config;
 pub mod convert;
-#[cfg(feature = "openapi")]
-pub mod describe;
 pub mod errors;
-pub mod extract;
-pub mod jobs;
 pub mod limits;
 pub mod port;
 pub mod presence;
 pub mod proxies;
 pub mod read_queue;
 pub mod replicas;
-pub mod routes;
 mod scheduler;
-pub mod smtp;
 pub mod socket;
 pub mod state;
 pub mod task_group;

@@ -29,14 +29,17 @@ use tokio_util::task::TaskTracker;
 use tower::Service as _;
 
 use crate::app::App;
-use crate::config::Options;
-use crate::extract::Encrypted;
 use crate::limits::ACCEPT_PAUSE;
 use crate::proxies::TrustedProxies;
 use crate::task_group::TaskGroup;
 use crate::telemetry::metrics::{METRICS, Rejection};
 use connection_limiter::{ConnectionLimiter, Permit};
+use gateway_config::Options;
 use timeouts::{ConnectionPhase, RequestGuard, TimedStream, Timeouts};
+
+/// Marks a request that arrived over the gateway's own TLS, and not through a proxy.
+#[derive(Clone, Copy, Debug)]
+pub struct Encrypted;
 
 /// What all connections share.
 pub struct Port {

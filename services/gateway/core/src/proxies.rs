@@ -5,14 +5,15 @@
 
 pub mod forwarded;
 
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
+use axum::extract::ConnectInfo;
 use axum::http::header::FORWARDED;
-use axum::http::{HeaderMap, HeaderName};
+use axum::http::{Extensions, HeaderMap, HeaderName};
 use ipnet::IpNet;
 
-use crate::config::{Options, parse_header, parse_network};
 use crate::limits::SHARED_ADDRESS_FACTOR;
+use gateway_config::{Options, parse_header, parse_network};
 
 /// The proxies that may name their clients, and how they do it.
 #[derive(Clone, Debug)]
@@ -111,6 +112,14 @@ impl TrustedProxies {
             false => entry,
         })
     }
+}
+
+/// The other end of the TCP connection. The public port adds it to every request.
+pub fn peer(extensions: &Extensions) -> IpAddr {
+    let peer = extensions.get::<ConnectInfo<SocketAddr>>();
+    peer.map_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED), |ConnectInfo(peer)| {
+        peer.ip()
+    })
 }
 
 #[cfg(test)]

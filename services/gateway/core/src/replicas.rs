@@ -15,7 +15,7 @@ pub mod reads;
 pub(crate) mod seen;
 
 // The log, which brings all events.
-pub(crate) mod tail;
+pub mod tail;
 pub(crate) mod team_changes;
 pub mod wakeups;
 

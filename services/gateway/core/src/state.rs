@@ -1,13 +1,16 @@
 //! What every handler can take from the state of its router, without knowing what else is in it.
 
+use std::convert::Infallible;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use axum::extract::FromRef;
+use axum::extract::{FromRef, FromRequestParts};
+use axum::http::request::Parts;
 
 use crate::auth::Auth;
-use crate::config::Options;
+use crate::proxies::{ClientAddress, peer};
 use crate::replicas::Replicas;
+use gateway_config::Options;
 
 /// A state from which handlers can take `State<Replicas>`, `State<Auth>` and `State<Config>`. Each
 /// feature's state implements it.
@@ -58,3 +61,16 @@ impl<S: SharedState> FromRef<S> for Config {
         state.config().clone()
     }
 }
+
+/// The address of the client, which a trusted proxy may forward. The limits per address count it.
+impl<S: SharedState> FromRequestParts<S> for ClientAddress {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Infallible> {
+        let peer = peer(&parts.extensions);
+        Ok(state.auth().trusted_proxies.client(peer, &parts.headers))
+    }
+}
+
+#[cfg(feature = "openapi")]
+impl aide::OperationInput for ClientAddress {}

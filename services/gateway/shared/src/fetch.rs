@@ -8,8 +8,8 @@ use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderName, LOCATION};
 use reqwest::{Response, Url};
 use tokio::time::{Instant, timeout_at};
 
+use crate::limits::{LINK_REDIRECTS_MAX, LINK_TIMEOUT};
 use crate::outgoing::Outgoing;
-use gateway_core::limits::{LINK_REDIRECTS_MAX, LINK_TIMEOUT};
 use gateway_images::limits::LINK_RESPONSE_BYTES_MAX;
 
 /// Only formats that the process of previews decodes, because some servers choose by this.

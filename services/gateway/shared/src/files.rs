@@ -30,15 +30,15 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 
 use crate::files::preview::Previews;
-use frames::ErrorCode;
-use frames::ids::FileId;
-use gateway_core::errors::Error;
-use gateway_core::limits::shares::Shares;
-use gateway_core::limits::{
+use crate::limits::{
     DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX, FILE_CHUNK_TIMEOUT, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
     FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX,
     UPLOADS_MAX, UPLOADS_PER_USER_MAX,
 };
+use frames::ErrorCode;
+use frames::ids::FileId;
+use gateway_core::errors::Error;
+use gateway_core::limits::shares::Shares;
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::cluster::{SHARD, View};
 use gateway_core::state::Config;

@@ -11,10 +11,10 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 use crate::cooldown::Cooldown;
+use crate::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT};
 use frames::ids::UserId;
+use gateway_config::smtp::Smtp;
 use gateway_core::errors::Error;
-use gateway_core::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT};
-use gateway_core::smtp::Smtp;
 
 /// Sends mails of this installation.
 #[derive(Clone, Debug)]
@@ -170,7 +170,7 @@ mod tests {
     use tokio::net::TcpListener;
 
     use super::*;
-    use gateway_core::limits::MAIL_SEND_TIMEOUT;
+    use crate::limits::MAIL_SEND_TIMEOUT;
 
     #[tokio::test]
     async fn stops_waiting_for_a_server_that_connects_and_stays_silent() {

@@ -5,7 +5,7 @@ pub use outgoing::{Outgoing, Refused};
 use rustls::ClientConfig;
 
 use crate::mailer::Mailer;
-use gateway_core::config::Options;
+use gateway_config::Options;
 
 pub fn guard(options: &Options) -> Result<Outgoing, reqwest::Error> {
     Outgoing::new(&options.outgoing_networks, options.proxy())

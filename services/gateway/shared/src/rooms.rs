@@ -2,12 +2,12 @@
 
 use proto::v1::ListRoomsRequest;
 
+use crate::api::extract::path_id;
 use frames::ErrorCode::{NotMember, RoomArchived};
 use frames::RoomSummary;
 use frames::ids::{RoomId, Slot, UserId};
 use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::extract::path_id;
 use gateway_core::replicas::Replicas;
 
 pub fn room_id(room: &str) -> Result<RoomId, Error> {

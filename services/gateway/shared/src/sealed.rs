@@ -15,7 +15,7 @@ use ring::{hkdf, hmac};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use gateway_core::cluster_key;
+use crate::cluster_key;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 

@@ -15,11 +15,11 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use proto::v1::{SearchFilter, SearchRequest};
 
+use crate::api::validate;
+use crate::limits::SEARCH_CHARS_MAX;
 use frames::ErrorCode;
 use frames::ids::UserId;
 use gateway_core::errors::Error;
-use gateway_core::limits::SEARCH_CHARS_MAX;
-use gateway_core::validate;
 
 /// A parsed query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use super::variants::{merge_texts, name_kinds};
 use crate::server::routes::{file_routes, json_routes};
 use frames::ids::NUMBER_MAX;
 use frames::{ClientFrame, ErrorAnswer, ServerFrame};
-use gateway_core::describe::{ERRORS, TOKEN_SCOPE, request_schema};
+use gateway_shared::api::describe::{ERRORS, TOKEN_SCOPE, request_schema};
 
 const BASE: &str = "/api/v1";
 

@@ -13,10 +13,9 @@ use frames::ids::UserId;
 use gateway_core::app::App;
 use gateway_core::auth::{Credentials, Token};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Proxied, peer};
 use gateway_core::limits::quota;
-use gateway_core::port::connection_limiter::{Client, Permit};
-use gateway_core::proxies::ClientAddress;
+use gateway_core::port::connection_limiter::{Client, Permit, Proxied};
+use gateway_core::proxies::{ClientAddress, peer};
 use gateway_core::telemetry::metrics::METRICS;
 
 /// The hashes of a request's session tokens.

@@ -9,9 +9,9 @@ use axum::response::{IntoResponse, Response};
 use quick_cache::sync::Cache;
 use rust_embed::{Embed, EmbeddedFile};
 
+use crate::limits::PAGE_FILES_CACHED_MAX;
 use frames::ErrorCode;
 use gateway_core::errors::Error;
-use gateway_core::limits::PAGE_FILES_CACHED_MAX;
 use gateway_shared::gzip::Gzipped;
 
 const INDEX: &str = "index.html";

@@ -17,22 +17,22 @@ use futures_util::StreamExt as _;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::{Instant, timeout};
 
+use crate::limits::{
+    FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX,
+    HTTP_LARGE_BODIES_MAX, SOCKET_UPGRADES_MAX,
+};
 use frames::ErrorCode;
 use gateway_core::errors::Error;
 use gateway_core::limits::overload::{
     READS_PER_ACCOUNT_MAX, REQUEST_WAIT, RETRY_DELAY_MAX, RETRY_SPACING,
 };
 use gateway_core::limits::shares::{Permit, Shares};
-use gateway_core::limits::{
-    FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HOOK_BODY_BYTES_MAX, HOOK_REQUEST_TIMEOUT,
-    HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX, HTTP_LARGE_BODIES_MAX, HTTP_TIMEOUT,
-    SOCKET_UPGRADES_MAX,
-};
 use gateway_core::port::connection_limiter::Client;
 use gateway_core::read_queue::ReadQueue;
 use gateway_core::telemetry::metrics::{METRICS, Rejection};
 use gateway_core::telemetry::overload::Queue;
 use gateway_integrations::http as hooks;
+use gateway_shared::limits::{HOOK_BODY_BYTES_MAX, HOOK_REQUEST_TIMEOUT, HTTP_TIMEOUT};
 use gateway_slack::limits::REQUEST_TIMEOUT;
 
 /// Routes that share their limits. Each group counts its own requests, so a flood of webhooks leaves

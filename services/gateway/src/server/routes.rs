@@ -25,12 +25,12 @@ use crate::server::{health, page};
 use gateway_chat::tus;
 use gateway_core::app::App;
 use gateway_core::errors::Error;
-use gateway_core::extract::Encrypted;
 use gateway_core::limits::overload::COMPRESSED_BYTES_MIN;
+use gateway_core::port::Encrypted;
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::router::for_client;
-use gateway_core::routes::Routes;
 use gateway_core::socket::upgrade;
+use gateway_shared::api::routes::Routes;
 
 /// Everything that the public port serves. A route belongs into one of the groups, which gives it
 /// its limits. The last layer is the outermost.

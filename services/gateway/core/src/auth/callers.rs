@@ -8,7 +8,6 @@ use axum::http::{HeaderMap, header};
 use super::Credentials;
 use super::cookies::SessionCookies;
 use super::origin::check_origin;
-use super::passwords::Passwords;
 use super::rate_limiter::RateLimiter;
 use super::session_cache::SessionCache;
 use super::token_uses::TokenUses;
@@ -53,8 +52,6 @@ pub struct Auth {
     pub token_uses: Arc<TokenUses>,
     /// Limits sockets and requests per user. Each socket holds a permit and returns it on drop.
     pub user_limiter: Arc<UserLimiter>,
-    /// Hashes and verifies passwords on a bounded number of threads.
-    pub passwords: Arc<Passwords>,
     /// Counts password attempts and HTTP requests per account and per address.
     pub rate_limiter: Arc<RateLimiter>,
     /// Finds the address of a client behind a proxy, for the limits per address.
@@ -71,10 +68,6 @@ impl Auth {
             sessions: Arc::default(),
             token_uses: Arc::default(),
             user_limiter: Arc::new(UserLimiter::new(&config, connections)),
-            passwords: Arc::new(Passwords::new(
-                config.argon2_memory_kib,
-                config.argon2_passes,
-            )),
             rate_limiter: Arc::new(RateLimiter::new(&config)),
             trusted_proxies: Arc::new(TrustedProxies::new(&config)),
             proxy_warnings: Arc::new(ProxyWarnings::new()),

@@ -51,16 +51,6 @@ pub fn check_origin(
     }
 }
 
-/// Whether a value of `public_origins` is valid: `https://chat.example.org`, with a port if it is
-/// not the default one, or `https://*.example.org` for all hosts below a domain.
-pub(crate) fn is_valid_setting(configured: &str) -> bool {
-    let Some(("http" | "https", authority)) = configured.split_once("://") else {
-        return false;
-    };
-    let host = authority.strip_prefix("*.").unwrap_or(authority);
-    !host.is_empty() && !host.contains(['/', '*'])
-}
-
 /// Compares scheme, host and port, where the setting may name the default port.
 fn matches_setting(configured: &str, origin: &str) -> bool {
     let configured = without_default_port(configured).to_ascii_lowercase();
@@ -145,6 +135,7 @@ mod tests {
     use super::*;
     use crate::auth::Token;
     use crate::auth::tests::headers;
+    use gateway_config::is_valid_origin;
 
     fn is_accepted(pairs: &[(&'static str, &str)], public_origins: &[&str]) -> bool {
         let credentials = Credentials::Cookies(vec![Token::random()]);
@@ -272,7 +263,7 @@ mod tests {
                 true,
             ),
         ] {
-            assert!(is_valid_setting(configured), "{configured}");
+            assert!(is_valid_origin(configured), "{configured}");
             let found = is_accepted(&[("host", "x"), ("origin", origin)], &[configured]);
             assert_eq!(found, wanted, "{configured} {origin}");
         }
@@ -283,7 +274,7 @@ mod tests {
             "chat.example.org",
             "https://x/",
         ] {
-            assert!(!is_valid_setting(invalid), "{invalid}");
+            assert!(!is_valid_origin(invalid), "{invalid}");
         }
     }
 

@@ -10,7 +10,6 @@ use std::sync::{Mutex, PoisonError};
 
 use tokio::time::Instant;
 
-use crate::config::Options;
 use crate::errors::Error;
 use crate::limits::RATE_LIMITER_KEYS_MAX;
 use crate::limits::token_bucket::{Rate, TokenBucket};
@@ -19,6 +18,7 @@ use crate::telemetry::logs::{LogThrottle, over_limit};
 use crate::telemetry::metrics::{METRICS, Rejection};
 use crate::telemetry::overload::limit_reached;
 use frames::ids::UserId;
+use gateway_config::Options;
 
 /// What an attempt or a request counts for.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -6,11 +6,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::time::Instant;
 
-use crate::config::Options;
 use crate::errors::Error;
 use crate::limits::token_bucket::{Rate, TokenBucket};
 use crate::telemetry::overload::limit_reached;
 use frames::ids::UserId;
+use gateway_config::Options;
 
 #[derive(Debug)]
 struct UserUsage {

@@ -10,12 +10,12 @@ use std::time::Instant;
 
 use tokio::sync::Notify;
 
-use crate::config::Options;
 use crate::proxies::{ClientAddress, TrustedProxies};
 use crate::telemetry::logs::{LogThrottle, over_limit};
 use crate::telemetry::metrics::Rejection;
 use crate::telemetry::overload::limit_reached;
 use frames::ids::UserId;
+use gateway_config::Options;
 
 /// The account or IP address whose limits apply to a connection or request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -229,6 +229,18 @@ impl Permit {
 impl Drop for Permit {
     fn drop(&mut self) {
         self.limiter.lock().remove(self.id);
+    }
+}
+
+/// What a request through a proxy holds of the limit on connections, until the last clone is dropped.
+#[derive(Clone)]
+pub struct Proxied {
+    _permit: Arc<dyn Send + Sync>,
+}
+
+impl Proxied {
+    pub fn new(permit: Arc<impl Send + Sync + 'static>) -> Self {
+        Self { _permit: permit }
     }
 }
 

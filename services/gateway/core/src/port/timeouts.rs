@@ -13,10 +13,10 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep, sleep_until};
 
-use crate::config::Options;
 use crate::limits::LINGER_TIMEOUT;
 use crate::port::connection_limiter::Permit;
 use crate::telemetry::metrics::{METRICS, Rejection};
+use gateway_config::Options;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {

@@ -22,9 +22,9 @@ pub(crate) use pace::SlotsWanted;
 pub use view::Node;
 pub use view::View;
 
-use crate::config::Options;
 use crate::limits::{CLUSTER_UPDATES_MAX, POLL_INTERVAL, POLL_TIMEOUT};
 use crate::replicas::channels::Channels;
+use gateway_config::Options;
 
 /// There is only one shard. Requests name it, so that more need no new protocol.
 pub const SHARD: u32 = 0;

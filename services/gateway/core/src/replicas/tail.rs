@@ -13,7 +13,6 @@ use proto::v1::{TailRequest, TailResponse, effect};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status, Streaming};
 
-use crate::jobs::Jobs;
 use crate::limits::{
     CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
     TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
@@ -45,11 +44,19 @@ pub(crate) trait LogConsumer {
     fn terms_changed(&self);
 }
 
+/// How the tail tells the job runner that there may be work.
+pub trait JobListener: Send + Sync {
+    /// Runs for every response of the tail, so it must be cheap.
+    fn announce(&self, response: &TailResponse);
+    /// Any job may have work, because the tail has just started or has missed a part of the log.
+    fn announce_everything(&self);
+}
+
 pub(crate) struct Tail<C> {
     cluster: Cluster,
     channels: Arc<Channels>,
     consumer: Arc<C>,
-    jobs: Jobs,
+    jobs: Box<dyn JobListener>,
     team: Arc<TeamFeed>,
     wakeups: Arc<Wakeups>,
     /// The name of this gateway, for traces.
@@ -64,7 +71,7 @@ impl<C: LogConsumer> Tail<C> {
     pub(crate) fn new(
         replicas: &Replicas,
         consumer: Arc<C>,
-        jobs: Jobs,
+        jobs: Box<dyn JobListener>,
         team: Arc<TeamFeed>,
         wakeups: Arc<Wakeups>,
         gateway: String,

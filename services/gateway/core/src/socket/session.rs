@@ -19,7 +19,6 @@ use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
 
 use crate::app::App;
 use crate::auth::Identity;
-use crate::config::Options;
 use crate::errors::Error;
 use crate::limits::token_bucket::{Rate, TokenBucket};
 use crate::limits::{
@@ -36,6 +35,7 @@ use frames::ids::{Cid, RoomId, Seq, UserSeq};
 use frames::{
     ByeReason, ClientFrame, Joined, Me, NotificationSettings, ReadMarker, RoomSeqs, ServerFrame,
 };
+use gateway_config::Options;
 
 use super::connection::{Connection, SessionEvent};
 use super::presence::PresenceState;

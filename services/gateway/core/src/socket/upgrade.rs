@@ -17,11 +17,11 @@ use super::{CloseReason, session, writer};
 use crate::app::App;
 use crate::auth::{Credentials, Identity, Token};
 use crate::errors::Error;
-use crate::extract::Proxied;
 use crate::limits::user_limiter::SocketPermit;
 use crate::limits::{
     CLOSE_TIMEOUT, FLUSH_BYTES_MAX, FRAME_BYTES_MAX, OUTBOX_BYTES_MAX, SOCKET_READ_BUFFER_BYTES,
 };
+use crate::port::connection_limiter::Proxied;
 use crate::proxies::ClientAddress;
 use crate::replicas::router::for_client;
 use frames::{ErrorCode, TokenScope};

@@ -68,7 +68,7 @@ impl Rejection {
 }
 
 /// The name of a kind of jobs in metrics and in the log.
-pub(crate) fn job_name(kind: JobKind) -> &'static str {
+pub fn job_name(kind: JobKind) -> &'static str {
     match kind {
         JobKind::Unspecified => "unknown",
         JobKind::Push => "push",
@@ -140,12 +140,12 @@ impl Metrics {
     }
 
     /// `result`: `done`, `retried` or `given_up`.
-    pub(crate) fn job_attempted(&self, kind: JobKind, result: &'static str) {
+    pub fn job_attempted(&self, kind: JobKind, result: &'static str) {
         let labels = [("kind", job_name(kind)), ("result", result)];
         self.job_attempts.get_or_create(&labels).inc();
     }
 
-    pub(crate) fn set_waiting_jobs(&self, kind: JobKind, keys: usize) {
+    pub fn set_waiting_jobs(&self, kind: JobKind, keys: usize) {
         let waiting = self.waiting_jobs.get_or_create(&[("kind", job_name(kind))]);
         waiting.set(gauge(keys as u64));
     }

@@ -10,12 +10,14 @@ use crate::Chat;
 use frames::ids::{Slot, number};
 use frames::{FollowThread, MarkThreadRead, MentionsAnswer, ThreadsAnswer};
 use gateway_core::auth::Auth;
-use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id};
-use gateway_core::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::answers;
+use gateway_shared::api::extract::{
+    Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
+};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
@@ -58,7 +60,7 @@ async fn mentions(
     };
     replicas.router.markers.settle(caller.user.id).await;
     let answer = replicas.reads.query_at(params.min_slot, request).await?;
-    Ok(Json(convert::mentions(answer)))
+    Ok(Json(answers::mentions(answer)))
 }
 
 async fn threads(
@@ -74,7 +76,7 @@ async fn threads(
     };
     replicas.router.markers.settle(caller.user.id).await;
     let answer = replicas.reads.query_at(params.min_slot, request).await?;
-    Ok(Json(convert::threads(answer)?))
+    Ok(Json(answers::threads(answer)?))
 }
 
 async fn mark_read(

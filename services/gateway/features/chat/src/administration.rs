@@ -16,12 +16,12 @@ use frames::{
 };
 use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Params};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, Params};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 #[cfg(feature = "openapi")]
-use gateway_core::limits::{LIST_PAGE_MAX, SEARCH_CHARS_MAX};
+use {crate::limits::LIST_PAGE_MAX, gateway_shared::limits::SEARCH_CHARS_MAX};
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {

@@ -14,14 +14,15 @@ use proto::v1::ListAuditRequest;
 use serde::Deserialize;
 
 use crate::Chat;
+use crate::limits::{AUDIT_READ, AUDIT_READS_MAX};
 use frames::ids::UserId;
 use frames::{AuditAction, AuditAnswer, AuditEntry};
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Limit, Params};
-use gateway_core::limits::{AUDIT_READ, AUDIT_READS_MAX, HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, Limit, Params};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {

@@ -9,8 +9,8 @@ use axum::extract::State;
 use crate::Chat;
 use frames::Cluster;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
 use gateway_core::state::Config;
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {

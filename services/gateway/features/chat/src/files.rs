@@ -15,21 +15,21 @@ use frames::{ErrorCode, FileAnswer};
 use gateway_core::auth::{Auth, Identity};
 use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
-use gateway_core::limits::{
-    FILE_CHUNK_BYTES, FILE_READ_TIMEOUT, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT,
-};
 use gateway_core::replicas::with_retries;
-use gateway_core::routes::{Created, Routes, api_routes};
+use gateway_shared::api::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::files::metadata::Metadata;
 use gateway_shared::files::records::{create, delete, find, received};
 use gateway_shared::files::upload::{Position, receive};
 use gateway_shared::files::{Files, no_such_file};
+use gateway_shared::limits::{
+    FILE_CHUNK_BYTES, FILE_READ_TIMEOUT, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT,
+};
 
 #[cfg(feature = "openapi")]
 use {
     aide::transform::TransformOperation,
-    gateway_core::describe::{Describe as _, LONG_ID},
+    gateway_shared::api::describe::{Describe as _, LONG_ID},
 };
 
 pub(crate) fn routes() -> Routes<Chat> {

@@ -7,9 +7,9 @@ use proto::v1::{self, GetJobsRequest};
 use crate::Chat;
 use frames::{JobEntry, JobKind, JobsAnswer};
 use gateway_core::errors::Error;
-use gateway_core::extract::Admin;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::Admin;
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::outgoing::Senders;
 use gateway_shared::team::has_link_previews;
 

@@ -13,9 +13,9 @@ use crate::Chat;
 use frames::LaterAnswer;
 use frames::ids::{Slot, UserId};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, Params, READ, TrustedOrigin, WRITE, path_id};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Caller, Params, READ, TrustedOrigin, WRITE, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::later;
 
 pub(crate) fn routes() -> Routes<Chat> {

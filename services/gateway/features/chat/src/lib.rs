@@ -7,6 +7,7 @@ mod cluster;
 mod files;
 mod jobs;
 mod later;
+mod limits;
 mod pictures;
 pub mod reminders;
 pub mod retention;
@@ -20,12 +21,15 @@ mod team;
 mod tokens;
 pub mod tus;
 
+use std::sync::Arc;
+
 use axum::extract::FromRef;
 
 use crate::team::people::PeopleCache;
 use gateway_core::auth::Auth;
-use gateway_core::routes::Routes;
 use gateway_core::state::SharedState;
+use gateway_shared::api::routes::Routes;
+use gateway_shared::credentials::passwords::Passwords;
 use gateway_shared::files::Files;
 use gateway_shared::outgoing::Senders;
 
@@ -33,15 +37,17 @@ use gateway_shared::outgoing::Senders;
 #[derive(Clone, Debug)]
 pub struct Chat {
     auth: Auth,
+    passwords: Arc<Passwords>,
     files: Files,
     senders: Senders,
     people: PeopleCache,
 }
 
 impl Chat {
-    pub fn new(auth: &Auth, files: &Files, senders: &Senders) -> Self {
+    pub fn new(auth: &Auth, passwords: &Arc<Passwords>, files: &Files, senders: &Senders) -> Self {
         Self {
             auth: auth.clone(),
+            passwords: Arc::clone(passwords),
             files: files.clone(),
             senders: senders.clone(),
             people: PeopleCache::default(),

@@ -20,19 +20,19 @@ use frames::limits::{EMOJI_NAME_BYTES_MAX, is_emoji_name};
 use frames::{AccountRole, EmojiAnswer, EmojiEntry, Me, TokenScope};
 use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
-use gateway_core::extract::{
+use gateway_core::replicas::Replicas;
+use gateway_images::conversion::Purpose;
+use gateway_shared::api::extract::{
     Admin, Caller, Freshness, Params, READ, TrustedOrigin, WRITE, path_id,
 };
-use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
-use gateway_images::conversion::Purpose;
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::files::Files;
 
 #[cfg(feature = "openapi")]
 use {
     aide::transform::TransformOperation,
     frames::ErrorCode::{NotFound, Overloaded, TooLarge},
-    gateway_core::describe::Describe as _,
+    gateway_shared::api::describe::Describe as _,
 };
 
 /// For the description of the API, as [`is_emoji_name`] checks it.

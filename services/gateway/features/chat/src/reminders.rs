@@ -10,9 +10,9 @@ use proto::v1::{self, DeleteReminder, ListRemindersRequest, command};
 use crate::Chat;
 use frames::{AddReminder, MoveReminder, RemindOfMessage, ReminderEntry, RemindersAnswer};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub fn routes() -> Routes<Chat> {
     api_routes! {

@@ -16,9 +16,9 @@ use frames::ids::{Cid, RoomId, UserId};
 use frames::{EraseAccount, RetentionAnswer, RoomRetention, SetRetention, SetRoomRetention};
 use gateway_core::auth::{Auth, Identity};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Caller, JsonBody, Params, TrustedOrigin, path_id};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, Caller, JsonBody, Params, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub fn routes() -> Routes<Chat> {
     api_routes! {

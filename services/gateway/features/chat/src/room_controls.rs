@@ -8,9 +8,9 @@ use crate::Chat;
 use frames::{ChangeRoomControls, DeleteRoom, MakeRoomPrivate};
 use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Caller, JsonBody, TrustedOrigin};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, Caller, JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::rooms::room_id;
 
 pub(crate) fn routes() -> Routes<Chat> {

@@ -15,13 +15,16 @@ use frames::{
 use gateway_core::auth::{Auth, Identity};
 use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id};
-use gateway_core::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::reads::Page;
 use gateway_core::replicas::router::accepted;
-use gateway_core::routes::{Created, Routes, api_routes};
 use gateway_core::validate::post_command;
+use gateway_shared::api::answers;
+use gateway_shared::api::extract::{
+    Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
+};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use gateway_shared::rooms::room_id;
 
 pub(crate) fn routes() -> Routes<Chat> {
@@ -245,5 +248,5 @@ async fn related(
         ..Default::default()
     };
     let found = replicas.reads.query_at(query.min_slot, request).await?;
-    Ok(Json(convert::messages(found)?))
+    Ok(Json(answers::messages(found)?))
 }

@@ -8,16 +8,16 @@ use serde::Deserialize;
 use crate::Chat;
 use frames::SearchAnswer;
 use frames::ids::{Slot, number};
-use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, Limit, Params, READ};
-use gateway_core::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::answers;
+use gateway_shared::api::extract::{Caller, Limit, Params, READ};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use gateway_shared::search::request;
 
 #[cfg(feature = "openapi")]
-use gateway_core::limits::SEARCH_CHARS_MAX;
+use gateway_shared::limits::SEARCH_CHARS_MAX;
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
@@ -61,5 +61,5 @@ async fn search(
         ..parsed
     };
     let found = replicas.reads.query_at(params.min_slot, request).await?;
-    Ok(Json(convert::search(found, unknown_filters)))
+    Ok(Json(answers::search(found, unknown_filters)))
 }

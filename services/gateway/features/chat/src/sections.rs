@@ -8,9 +8,9 @@ use proto::v1::{self, command};
 use crate::Chat;
 use frames::{SectionsAnswer, SetSections};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, TrustedOrigin};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {

@@ -3,9 +3,10 @@
 use proto::v1::Selection;
 use serde::Deserialize;
 
+use crate::limits::{LIST_IDS_MAX, LIST_PAGE_MAX};
 use frames::ids::Slot;
 use gateway_core::errors::Error;
-use gateway_core::limits::{LIST_IDS_MAX, LIST_PAGE_MAX, SEARCH_CHARS_MAX};
+use gateway_shared::limits::SEARCH_CHARS_MAX;
 
 #[derive(Debug, Default, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]

@@ -8,10 +8,10 @@ use crate::Chat;
 use frames::ids::UserId;
 use frames::{AccountStorage, StorageAnswer};
 use gateway_core::errors::Error;
-use gateway_core::extract::Admin;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
 use gateway_core::state::Config;
+use gateway_shared::api::extract::Admin;
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {

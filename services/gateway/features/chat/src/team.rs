@@ -13,14 +13,15 @@ use reqwest::Url;
 use crate::Chat;
 use frames::ids::{RoomId, UserId};
 use frames::{ChangeSettings, ChangeTeam, ResetPassword, SettingsAnswer, SignUpMode, TeamAnswer};
-use gateway_core::auth::{Auth, passwords};
-use gateway_core::convert;
+use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
-use gateway_core::extract::{
+use gateway_core::replicas::Replicas;
+use gateway_shared::api::answers;
+use gateway_shared::api::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, path_id,
 };
-use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::credentials::passwords;
 
 pub(crate) fn routes() -> Routes<Chat> {
     let own = api_routes! {
@@ -41,6 +42,7 @@ pub(crate) fn routes() -> Routes<Chat> {
 async fn reset_password(
     State(replicas): State<Replicas>,
     State(auth): State<Auth>,
+    State(chat): State<Chat>,
     _: TrustedOrigin,
     Admin(admin): Admin,
     Path(id): Path<String>,
@@ -49,7 +51,7 @@ async fn reset_password(
     let user = path_id(&id, "person")?;
     passwords::require_strong(&request.password)?;
     auth.require_confirmed_if_protected(&admin).await?;
-    let password = auth.passwords.hash(request.password).await?;
+    let password = chat.passwords.hash(request.password).await?;
     auth.require_session(&admin).await?;
     let body = command::Body::ResetPassword(v1::ResetPassword { user, password });
     replicas.submit(admin.user.id, request.cid, body).await?;
@@ -60,7 +62,7 @@ async fn reset_password(
 /// It needs no session, because the sign-in screen shows it.
 async fn settings(State(replicas): State<Replicas>) -> Result<Json<SettingsAnswer>, Error> {
     let answer = replicas.reads.query(GetSettingsRequest::default()).await?;
-    Ok(Json(convert::settings(answer)))
+    Ok(Json(answers::settings(answer)))
 }
 
 async fn change_settings(

@@ -5,13 +5,13 @@ use proto::v1::{self, command};
 
 use crate::Chat;
 use frames::{CreateToken, TokenAnswer};
-use gateway_core::auth::tokens::{end_of_new_token, parent_hash};
 use gateway_core::auth::{Auth, Token};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, TrustedOrigin};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Created, Routes, api_routes};
-use gateway_core::validate;
+use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::api::validate;
+use gateway_shared::credentials::tokens::{end_of_new_token, parent_hash};
 
 pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {

@@ -18,13 +18,13 @@ use tower_http::set_header::SetResponseHeaderLayer;
 
 use crate::Chat;
 use crate::files::file_id;
+use crate::limits::UPLOAD_KEPT_FOR;
 use frames::ErrorCode::TooLarge;
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, READ, TrustedOrigin, WRITE};
-use gateway_core::limits::UPLOAD_KEPT_FOR;
-use gateway_core::routes::{Routes, api_routes};
 use gateway_core::state::{Config, SharedState};
+use gateway_shared::api::extract::{Caller, READ, TrustedOrigin, WRITE};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::files::metadata::{format_metadata, parse_metadata};
 use gateway_shared::files::records::{create, delete, find, received};
 use gateway_shared::files::upload::{Position, receive};
@@ -39,7 +39,7 @@ use {
     aide::{OperationInput, OperationOutput},
     frames::ErrorCode::BadRequest,
     frames::ids::NUMBER_MAX,
-    gateway_core::describe::{Describe as _, LONG_ID, add_required},
+    gateway_shared::api::describe::{Describe as _, LONG_ID, add_required},
     serde_json::json,
 };
 

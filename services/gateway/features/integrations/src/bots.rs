@@ -8,21 +8,21 @@ use ops::clock::now_ms;
 use proto::v1::{self, BotInfo, BotState, command};
 
 use crate::Integrations;
+use crate::limits::BOT_READS_MAX;
 use crate::programs::slash_commands;
 use frames::ErrorCode::NameTaken;
 use frames::{
     AccountRole, BotEntry, BotEventKind, BotPermission, BotTrouble, BotsAnswer, CommandEntry,
     ConfigureBot, CreateBot, PersonEntry, SetBotPermissions, ShortcutEntry, TokenAnswer,
 };
-use gateway_core::auth::tokens::parent_hash;
 use gateway_core::auth::{Auth, Token};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
-use gateway_core::limits::BOT_READS_MAX;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Created, Routes, api_routes};
-use gateway_core::validate;
+use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::api::validate;
 use gateway_shared::bots::{commands, list};
+use gateway_shared::credentials::tokens::parent_hash;
 
 pub(crate) fn routes() -> Routes<Integrations> {
     api_routes! {

@@ -20,16 +20,17 @@ use uuid::Uuid;
 
 use crate::Integrations;
 use crate::incoming::{Dialect, body, read};
+use crate::limits::HOOK_PARSERS_MAX;
 use frames::ids::{Cid, RoomId, UserId};
 use frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
-use gateway_core::auth::secret_hash;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
-use gateway_core::limits::{HOOK_PARSERS_MAX, HOOK_WAIT_MAX};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::router::accepted;
-use gateway_core::routes::{Created, Routes, api_routes};
-use gateway_core::validate;
+use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::api::validate;
+use gateway_shared::credentials::secret_hash;
+use gateway_shared::limits::HOOK_WAIT_MAX;
 
 pub fn routes() -> Routes<Integrations> {
     let routes = api_routes! {

@@ -9,10 +9,10 @@ use frames::ids::UserId;
 use frames::{CreateBotToken, ImportedBot, ImportedBotsAnswer, TokenAnswer};
 use gateway_core::auth::{Auth, Token};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Created, Routes, api_routes};
-use gateway_core::validate;
+use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::api::validate;
 
 pub(crate) fn routes() -> Routes<Integrations> {
     api_routes! {

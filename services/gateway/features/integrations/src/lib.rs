@@ -5,6 +5,7 @@ mod bots;
 pub mod fuzzing;
 pub mod http;
 mod imported_bots;
+mod limits;
 
 mod incoming;
 pub mod programs;
@@ -13,11 +14,11 @@ use std::sync::Arc;
 
 use tokio::sync::Semaphore;
 
+use crate::limits::SLASH_COMMANDS_RUNNING_MAX;
 use gateway_core::auth::Auth;
-use gateway_core::limits::SLASH_COMMANDS_RUNNING_MAX;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::Routes;
 use gateway_core::state::{Config, SharedState};
+use gateway_shared::api::routes::Routes;
 use gateway_shared::bots::BotCommands;
 use gateway_shared::outgoing::Outgoing;
 

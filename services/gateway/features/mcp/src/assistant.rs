@@ -14,11 +14,11 @@ use frames::{ErrorCode, TokenScope};
 use gateway_core::auth::origin::check_origin;
 use gateway_core::auth::{Auth, Credentials};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, READ};
 use gateway_core::limits::COMMAND_RETRY_PAUSE;
 use gateway_core::replicas::router::accepted;
 use gateway_core::replicas::{Replicas, with_retries};
 use gateway_core::state::SharedState;
+use gateway_shared::api::extract::{Caller, READ};
 
 /// A program with an access token, for the time of one request.
 pub(super) struct Assistant {

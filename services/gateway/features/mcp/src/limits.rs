@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use gateway_core::limits::HTTP_TIMEOUT;
+use gateway_shared::limits::HTTP_TIMEOUT;
 
 /// A call ends before its request does, so that the model learns what has become of it.
 pub(super) const CALL_TIMEOUT: Duration = HTTP_TIMEOUT.saturating_sub(Duration::from_secs(1));

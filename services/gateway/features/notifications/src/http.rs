@@ -16,14 +16,14 @@ use frames::{
     TestMailAnswer,
 };
 use gateway_core::auth::Auth;
-use gateway_core::auth::tokens::require_no_end;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Caller, JsonBody, TrustedOrigin};
-use gateway_core::limits::MAIL_QUESTION_PAUSE;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
-use gateway_core::validate;
+use gateway_shared::api::extract::{Admin, Caller, JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::api::validate;
+use gateway_shared::credentials::tokens::require_no_end;
 use gateway_shared::i18n::Language;
+use gateway_shared::limits::MAIL_QUESTION_PAUSE;
 use gateway_shared::mailer::mail_address;
 use gateway_shared::outgoing::Senders;
 

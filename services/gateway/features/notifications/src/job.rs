@@ -13,18 +13,17 @@ use ops::clock::now_ms;
 use proto::v1::{DelayedPush, JobKind, Notification, SubscribePush, TailResponse, command};
 use uuid::Uuid;
 
+use crate::limits::{PUSH_DEFERRED_FOR, PUSH_DEFERRED_PAUSE, PUSH_PACE, PUSH_RETRIED_FOR};
 use frames::ids::{Cid, Slot, UserId};
-use gateway_core::config::Options;
+use gateway_config::Options;
 use gateway_core::errors::Error;
-use gateway_core::jobs::{
-    Attempt, Found, Freshness, Kind, Pace, Progress, Subscriber, has_message,
-};
-use gateway_core::limits::{
-    JOB_RENEWAL_INTERVAL, PUSH_DEFERRED_FOR, PUSH_DEFERRED_PAUSE, PUSH_PACE, PUSH_RETRIED_FOR,
-};
 use gateway_core::presence::PresenceService;
 use gateway_core::replicas::Replicas;
 use gateway_core::telemetry::metrics::METRICS;
+use gateway_shared::jobs::{
+    Attempt, Found, Freshness, Kind, Pace, Progress, Subscriber, has_message,
+};
+use gateway_shared::limits::JOB_RENEWAL_INTERVAL;
 use gateway_shared::outgoing::Outgoing;
 
 use super::due;

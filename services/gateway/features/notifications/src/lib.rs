@@ -5,6 +5,7 @@ pub mod http;
 mod app_url;
 mod due;
 pub mod job;
+mod limits;
 pub mod mail;
 mod outbox;
 mod payload;

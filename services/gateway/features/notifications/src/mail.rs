@@ -18,14 +18,15 @@ use proto::v1::{
     MailProgress, NotificationPreferences, TailResponse, effect, room_event, user_event,
 };
 
+use crate::limits::{MAIL_PACE, MAIL_RECHECK_MS};
 use crate::schedule;
 use frames::ids::UserId;
-use gateway_core::config::Options;
+use gateway_config::Options;
 use gateway_core::errors::Error;
-use gateway_core::jobs::{Attempt, Found, Kind, Pace, Progress, Subscriber};
-use gateway_core::limits::{MAIL_PACE, MAIL_RECHECK_MS, MAIL_SEND_TIMEOUT};
 use gateway_core::presence::PresenceService;
 use gateway_core::replicas::Replicas;
+use gateway_shared::jobs::{Attempt, Found, Kind, Pace, Progress, Subscriber};
+use gateway_shared::limits::MAIL_SEND_TIMEOUT;
 
 use gateway_shared::i18n::Language;
 use gateway_shared::mailer::{Mail, Mailer};

@@ -15,13 +15,13 @@ use tokio::time::Instant;
 use super::payload::{self, Payload};
 use super::push::{Answer, Push};
 use super::{app_url, due};
+use crate::limits::{
+    PUSH_DELAYED_MAX, PUSH_EVENTS_MAX, PUSH_FRESH_FOR, PUSH_HOLDS_PROGRESS_FOR, PUSH_ROOMS_MAX,
+};
 use frames::ids::UserId;
 use gateway_core::errors::Error;
-use gateway_core::limits::{
-    PUSH_DELAYED_MAX, PUSH_EVENTS_MAX, PUSH_FRESH_FOR, PUSH_HOLDS_PROGRESS_FOR, PUSH_ROOMS_MAX,
-    PUSH_WAITING_MAX,
-};
 use gateway_core::replicas::reads::Reads;
+use gateway_shared::limits::PUSH_WAITING_MAX;
 
 /// The hash of the token of the browser's session.
 pub(super) type BrowserId = Vec<u8>;

@@ -4,9 +4,9 @@ use proto::v1::{self, GetNotificationPreferencesRequest};
 
 use frames::ids::{Slot, UserId};
 use gateway_core::auth::Identity;
-use gateway_core::cluster_key;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
+use gateway_shared::cluster_key;
 
 /// Also creates the cluster's key if there is none.
 pub(crate) async fn read_with_key(

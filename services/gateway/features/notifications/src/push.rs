@@ -17,8 +17,8 @@ use web_push_native::p256::ecdsa::signature::Signer as _;
 use web_push_native::p256::ecdsa::{Signature, SigningKey};
 use web_push_native::{Auth, encrypt, p256};
 
-use gateway_core::config::Options;
-use gateway_core::limits::{PUSH_ORIGINS_MAX, PUSH_TOKEN_VALIDITY, PUSH_TTL};
+use crate::limits::{PUSH_ORIGINS_MAX, PUSH_TOKEN_VALIDITY, PUSH_TTL};
+use gateway_config::Options;
 use gateway_shared::outgoing::Outgoing;
 
 /// What to do after an attempt. The texts are for admins, and omit the path of the browser's
@@ -205,7 +205,7 @@ fn meaning(host: &str, status: StatusCode, headers: &HeaderMap) -> Answer {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use gateway_core::cluster_key::new_key;
+    use gateway_shared::cluster_key::new_key;
 
     #[test]
     fn understands_answers() {

@@ -5,14 +5,14 @@ use axum::extract::State;
 use ops::clock::now_ms;
 use tokio::time::timeout;
 
+use crate::limits::{PUSH_TEST_PAUSE, PUSH_TEST_TIMEOUT};
 use crate::preferences::{read_with_key, subscription_of};
 use crate::push::{self, Answer, Push};
 use crate::{Notifications, app_url, payload, schedule};
 use frames::{TestPushAnswer, TestPushResult};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Caller, TrustedOrigin};
-use gateway_core::limits::{PUSH_TEST_PAUSE, PUSH_TEST_TIMEOUT};
 use gateway_core::state::SharedState as _;
+use gateway_shared::api::extract::{Admin, Caller, TrustedOrigin};
 use gateway_shared::i18n::Language;
 
 pub(super) async fn send(

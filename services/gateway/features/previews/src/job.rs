@@ -14,16 +14,17 @@ use tokio::time::Instant;
 
 use super::links;
 use super::page::{self, Summary};
+use crate::limits::LINK_PREVIEW_PACE;
 use frames::ids::UserId;
 use frames::limits::LINK_SITE_CHARS_MAX;
-use gateway_core::config::Options;
+use gateway_config::Options;
 use gateway_core::errors::Error;
-use gateway_core::jobs::{Attempt, Found, Kind, Pace, Subscriber};
-use gateway_core::limits::{LINK_PREVIEW_PACE, LINK_TIMEOUT};
 use gateway_core::replicas::Replicas;
 use gateway_images::conversion::{Picture, Purpose};
 use gateway_shared::fetch::{Content, Failure, fetch};
 use gateway_shared::files::Files;
+use gateway_shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
+use gateway_shared::limits::LINK_TIMEOUT;
 use gateway_shared::outgoing::Outgoing;
 
 pub struct LinkPreviewJob {

@@ -1,6 +1,7 @@
 //! Previews of links to other sites: the team's setting, and the previews of a message.
 
 pub mod job;
+mod limits;
 mod links;
 mod page;
 
@@ -14,12 +15,12 @@ use frames::{
     RemoveLinkPreview,
 };
 use gateway_core::errors::Error;
-use gateway_core::extract::{
+use gateway_core::replicas::Replicas;
+use gateway_core::state::BaseState;
+use gateway_shared::api::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, WRITE, path_id,
 };
-use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
-use gateway_core::state::BaseState;
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::team::has_link_previews;
 
 pub fn routes() -> Routes<BaseState> {

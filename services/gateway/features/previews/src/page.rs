@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
 use html5gum::{DefaultEmitter, StartTag, Token, Tokenizer};
 
+use crate::limits::LINK_PICTURES_TRIED_MAX;
 use frames::limits::{LINK_DESCRIPTION_CHARS_MAX, LINK_SITE_CHARS_MAX, LINK_TITLE_CHARS_MAX};
-use gateway_core::limits::LINK_PICTURES_TRIED_MAX;
 
 /// The names of the `meta` elements for each part of a preview, the best first.
 const SITE: &[&str] = &["og:site_name"];

@@ -18,6 +18,7 @@ use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
 use crate::SignIn;
+use crate::devices::device_name;
 use crate::limits::{FIRST_SIGN_UP_RETRY, FIRST_SIGN_UP_WAIT};
 use crate::password::credentials_of;
 use frames::ids::{Cid, Slot, UserId};
@@ -27,12 +28,13 @@ use frames::{
 };
 use gateway_core::auth::cookies::{WithCookies, with_cookies};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
-use gateway_core::auth::tokens::require_no_end;
-use gateway_core::auth::{Auth, Identity, Token, device_name, passwords, secret_hash};
+use gateway_core::auth::{Auth, Identity, Token};
 use gateway_core::errors::Error;
-use gateway_core::extract::{ALL, Caller, ENROLLING, JsonBody, READ, TrustedOrigin};
-use gateway_core::routes::{Created, Routes, api_routes};
-use gateway_core::validate;
+use gateway_shared::api::extract::{ALL, Caller, ENROLLING, JsonBody, READ, TrustedOrigin};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::api::validate;
+use gateway_shared::credentials::tokens::require_no_end;
+use gateway_shared::credentials::{passwords, secret_hash};
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
@@ -58,6 +60,7 @@ const NO_USER: UserId = UserId(0);
 
 async fn sign_up(
     State(auth): State<Auth>,
+    State(sign_in): State<SignIn>,
     _: TrustedOrigin,
     headers: HeaderMap,
     JsonBody(request): JsonBody<SignUp>,
@@ -76,7 +79,7 @@ async fn sign_up(
     auth.user_limiter.count_sign_up()?;
     let token = Token::for_request(request.cid, request.secret.as_deref());
     let password = match request.password {
-        Some(password) => auth.passwords.hash(password).await?,
+        Some(password) => sign_in.passwords.hash(password).await?,
         None => String::new(),
     };
     let team = auth
@@ -164,7 +167,7 @@ async fn reauthenticate(
     auth.rate_limiter
         .attempt_on(AttemptedAccount::Known(caller.user.id))?;
     let entered = entered.unwrap_or(Password(String::new()));
-    match auth.passwords.verify(entered, found.password).await? {
+    match sign_in.passwords.verify(entered, found.password).await? {
         true => Ok(found.password_slot),
         false => Err(sign_in.wrong_password(caller.user.id).await),
     }
@@ -222,7 +225,7 @@ async fn change_password(
         // No password was entered, so the token alone would turn into a sign-in.
         require_no_end(&caller.user, "set a first password")?;
     }
-    let password = auth.passwords.hash(request.password).await?;
+    let password = sign_in.passwords.hash(request.password).await?;
     auth.require_session(&caller).await?;
     let body = command::Body::SetPassword(SetPassword {
         password,

@@ -10,15 +10,16 @@ use proto::v1::{
 };
 
 use super::{SignIn, password_links};
+use crate::limits::CLAIM_LINKS_PARALLEL;
 use frames::ids::UserId;
 use frames::{
     CLAIM_LINKS_MAX, ClaimLink, ClaimLinksAnswer, MakeClaimLinks, UnclaimedAnswer, UnclaimedPerson,
 };
-use gateway_core::auth::{Identity, Token, secret_hash};
+use gateway_core::auth::{Identity, Token};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, JsonBody, TrustedOrigin};
-use gateway_core::limits::CLAIM_LINKS_PARALLEL;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::credentials::secret_hash;
 use gateway_shared::i18n::Language;
 
 pub(crate) fn routes() -> Routes<SignIn> {

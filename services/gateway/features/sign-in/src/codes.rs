@@ -13,7 +13,7 @@ use frames::ids::Cid;
 use frames::limits::RECOVERY_CODES;
 use frames::{Password, TotpOffer};
 use gateway_core::errors::Error;
-use gateway_core::validate;
+use gateway_shared::api::validate;
 
 /// As long as the output of SHA-1, which RFC 4226 recommends.
 pub(super) type TotpKey = [u8; 20];

@@ -14,10 +14,10 @@ use frames::ids::UserId;
 use frames::{ConfirmSession, PasskeyPurpose, Password};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Device, JsonBody, TrustedOrigin};
 use gateway_core::proxies::ClientAddress;
-use gateway_core::routes::{Routes, api_routes};
 use gateway_core::telemetry::metrics::METRICS;
+use gateway_shared::api::extract::{Device, JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
@@ -81,7 +81,6 @@ impl SignIn {
             .rate_limiter
             .attempt_on(AttemptedAccount::Known(user))?;
         if self
-            .auth
             .passwords
             .verify(password.clone(), account.password.clone())
             .await?

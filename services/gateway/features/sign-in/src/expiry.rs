@@ -7,9 +7,9 @@ use proto::v1::{EndExpiredSessions, GetJobsRequest, JobKind};
 
 use super::NO_USER;
 use gateway_core::errors::Error;
-use gateway_core::jobs::{Attempt, Found, Kind, Pace, Subscriber};
-use gateway_core::limits::{REMINDER_CLOCK_PAUSE, REMINDER_PACE};
 use gateway_core::replicas::Replicas;
+use gateway_shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
+use gateway_shared::limits::{REMINDER_CLOCK_PAUSE, REMINDER_PACE};
 
 pub struct ExpiryJob {
     replicas: Replicas,

@@ -13,10 +13,11 @@ use proto::v1::{CreateInvitation, CreateInvitationWithTerms, RevokeInvitation, o
 use super::SignIn;
 use frames::ErrorCode::SignUpClosed;
 use frames::{MailInvitation, MailInvitationAnswer};
-use gateway_core::auth::{Credentials, secret_hash};
+use gateway_core::auth::Credentials;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, JsonBody, TrustedOrigin};
-use gateway_core::routes::{Created, Routes, api_routes};
+use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::credentials::secret_hash;
 use gateway_shared::i18n::Language;
 use gateway_shared::mailer::mail_address;
 

@@ -11,6 +11,7 @@ mod claims;
 mod clients;
 mod codes;
 mod confirmation;
+mod devices;
 mod directory;
 pub mod expiry;
 mod invitations;
@@ -40,8 +41,9 @@ use frames::ids::UserId;
 use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::Routes;
 use gateway_core::state::{Config, SharedState};
+use gateway_shared::api::routes::Routes;
+use gateway_shared::credentials::passwords::Passwords;
 use gateway_shared::mailer::Mailer;
 use gateway_shared::outgoing::Senders;
 use gateway_shared::sealed::Key;
@@ -68,6 +70,8 @@ pub fn routes() -> Routes<SignIn> {
 #[derive(Clone, Debug)]
 pub struct SignIn {
     auth: Auth,
+    /// Hashes and verifies passwords on a bounded number of threads.
+    passwords: Arc<Passwords>,
     config: Config,
     /// `None` if email is not set up.
     mailer: Option<Mailer>,
@@ -93,9 +97,15 @@ impl SharedState for SignIn {
 }
 
 impl SignIn {
-    pub fn new(auth: &Auth, config: &Config, senders: &Senders) -> Self {
+    pub fn new(
+        auth: &Auth,
+        passwords: &Arc<Passwords>,
+        config: &Config,
+        senders: &Senders,
+    ) -> Self {
         Self {
             auth: auth.clone(),
+            passwords: Arc::clone(passwords),
             config: config.clone(),
             mailer: senders.mailer.clone(),
             clients: Arc::new(Clients::new(config, senders.outgoing.clone())),

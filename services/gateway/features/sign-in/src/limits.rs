@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use gateway_core::jobs::Pace;
+use gateway_shared::jobs::Pace;
 
 /// Between a password and its second factor, and for a challenge of a passkey.
 pub(crate) const PENDING_FOR: Duration = Duration::from_secs(5 * 60);
@@ -57,3 +57,9 @@ pub(crate) const COMPARISON_PACE: Pace = Pace {
 /// How long the first sign-up waits for all voters to report their version, and how often it retries.
 pub(crate) const FIRST_SIGN_UP_WAIT: Duration = Duration::from_secs(5);
 pub(crate) const FIRST_SIGN_UP_RETRY: Duration = Duration::from_millis(100);
+
+/// The name of a session's device, in ASCII.
+pub(crate) const DEVICE_BYTES_MAX: usize = 64;
+
+/// Links for imported people that are made and mailed at the same time.
+pub(crate) const CLAIM_LINKS_PARALLEL: usize = 8;

@@ -38,9 +38,9 @@ use frames::ids::{Cid, UserId};
 use frames::{ErrorCode, ProviderProblem, RedirectAnswer, RedirectPurpose, StartRedirect};
 use gateway_core::auth::cookies::{self, WithCookies, with_cookies};
 use gateway_core::errors::Error;
-use gateway_core::extract::{JsonBody, Params, TrustedOrigin, path_id};
 use gateway_core::proxies::ClientAddress;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{JsonBody, Params, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::sealed::Content;
 
 /// Each flow has a cookie of its own, so that two tabs do not end each other's.

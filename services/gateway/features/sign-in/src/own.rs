@@ -29,9 +29,9 @@ use frames::{
 use gateway_core::auth::Identity;
 use gateway_core::auth::rate_limiter::AttemptedAccount;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Confirmed, Device, JsonBody, TrustedOrigin, path_id};
 use gateway_core::proxies::ClientAddress;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Confirmed, Device, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::sealed::Content;
 
 pub(crate) fn routes() -> Routes<SignIn> {

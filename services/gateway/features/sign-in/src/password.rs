@@ -16,17 +16,18 @@ use proto::v1::{
 use super::directory::{Login, Verdict};
 use super::sessions::{FirstFactor, NewSession, Pending, SignedIn};
 use super::{NO_USER, Setup, SignIn};
+use crate::devices::device_name;
 use frames::ErrorCode::{PasswordsOff, ProviderFailed, SecondFactorNeeded};
 use frames::Password;
 use frames::ids::UserId;
+use gateway_core::auth::Auth;
 use gateway_core::auth::cookies::{WithCookies, with_cookies};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
-use gateway_core::auth::{Auth, device_name};
 use gateway_core::errors::Error;
-use gateway_core::extract::{JsonBody, TrustedOrigin};
 use gateway_core::proxies::ClientAddress;
-use gateway_core::routes::{Routes, api_routes};
 use gateway_core::telemetry::metrics::METRICS;
+use gateway_shared::api::extract::{JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 #[cfg(feature = "openapi")]
 use aide::OperationOutput;
@@ -131,7 +132,6 @@ impl SignIn {
         })?;
         let phc = found.as_ref().map(|found| found.password.clone());
         let is_right = self
-            .auth
             .passwords
             .verify(password.clone(), phc.unwrap_or_default());
         let (is_right, setup) = tokio::try_join!(is_right, self.setup())?;

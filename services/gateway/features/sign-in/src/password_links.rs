@@ -23,12 +23,13 @@ use frames::ErrorCode::NotFound;
 use frames::ids::Cid;
 use frames::ids::UserId;
 use frames::{CheckPasswordLink, ForgotPassword, Password, PasswordLinkAnswer, UsePasswordLink};
-use gateway_core::auth::{Token, passwords, secret_hash};
+use gateway_core::auth::Token;
 use gateway_core::errors::Error;
-use gateway_core::extract::{JsonBody, TrustedOrigin};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::router::for_client;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::credentials::{passwords, secret_hash};
 use gateway_shared::i18n::Language;
 
 /// What the hash of a link's secret is for. `chatterbox user reset-password` computes the same.
@@ -111,7 +112,7 @@ async fn set(
         .chain_update(request.cid.0.as_bytes())
         .finalize();
     let cid = Cid(Uuid::from_slice(&digest[..16]).unwrap_or_default());
-    let password = state.auth.passwords.hash(request.password).await?;
+    let password = state.passwords.hash(request.password).await?;
     let body = Body::UsePasswordLink(v1::UsePasswordLink {
         secret_hash,
         password,

@@ -12,11 +12,12 @@ use super::{SignIn, password_links};
 use crate::accounts::deactivate_self;
 use frames::ids::{Cid, UserId};
 use frames::{ChangePerson, Deactivate, PersonSignIn, WithSecret};
-use gateway_core::auth::{Auth, Identity, secret_hash};
+use gateway_core::auth::{Auth, Identity};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Caller, JsonBody, TrustedOrigin, path_id};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, Caller, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::credentials::secret_hash;
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {

@@ -21,9 +21,9 @@ use frames::{
     RequestPasskeyChallenge, SignInWithPasskey,
 };
 use gateway_core::errors::Error;
-use gateway_core::extract::{JsonBody, TrustedOrigin};
 use gateway_core::proxies::ClientAddress;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {

@@ -10,14 +10,16 @@ use proto::v1::{Nonce, Proof, RecordFailedSignIn, SignInMethod, StartSession};
 use serde::{Deserialize, Serialize};
 
 use super::{NO_USER, SignIn};
+use crate::devices::device_name;
 use crate::limits::PENDING_FOR;
 use frames::ids::{Cid, Slot, UserId};
 use frames::{ErrorCode, MeAnswer};
+use gateway_core::auth::Token;
 use gateway_core::auth::cookies;
 use gateway_core::auth::cookies::{WithCookies, with_cookies};
-use gateway_core::auth::{Token, device_name};
 use gateway_core::errors::Error;
-use gateway_core::validate;
+use gateway_shared::api::validate;
+use gateway_shared::credentials::tickets::{has_ticket, issue_ticket};
 use gateway_shared::sealed::Content;
 
 const PENDING_COOKIE: &str = "chatterbox_pending";
@@ -129,7 +131,7 @@ impl SignIn {
         headers: &HeaderMap,
     ) -> Result<Option<HeaderValue>, Error> {
         let sealed = self.key().await?.seal(&pending)?;
-        self.auth.issue_ticket(pending.user, &sealed).await?;
+        issue_ticket(self.replicas(), pending.user, &sealed).await?;
         Ok(cookies::lasting(
             PENDING_COOKIE,
             &sealed,
@@ -141,7 +143,7 @@ impl SignIn {
     pub(super) async fn pending(&self, headers: &HeaderMap) -> Result<(Pending, Nonce), Error> {
         if let Some(sealed) = cookies::value(headers, PENDING_COOKIE)
             && let Some((pending, nonce)) = self.key().await?.open::<Pending>(sealed)
-            && self.auth.has_ticket(pending.user, sealed).await?
+            && has_ticket(self.replicas(), pending.user, sealed).await?
         {
             return Ok((pending, nonce));
         }

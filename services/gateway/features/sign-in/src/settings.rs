@@ -21,8 +21,8 @@ use frames::{
 };
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {

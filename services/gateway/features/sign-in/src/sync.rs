@@ -22,8 +22,8 @@ use crate::limits::COMPARISON_PACE;
 use frames::ids::UserId;
 use frames::limits::SIGN_INS_LISTED_MAX;
 use gateway_core::errors::Error;
-use gateway_core::jobs::{Attempt, Found, Kind, Pace, Subscriber};
 use gateway_shared::i18n::Language;
+use gateway_shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
 
 use plan::Plan;
 

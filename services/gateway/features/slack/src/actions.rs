@@ -20,10 +20,10 @@ use frames::{
     BlockAction, BlockActionAnswer, BlockOptionsAnswer, FindBlockOptions, Me, ProgramFailure,
     RoomSummary,
 };
-use gateway_core::blocks::{Control, Layout};
+use gateway_blocks::{Control, Layout};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::bots;
 use gateway_shared::rooms::{room_id, writable};
 

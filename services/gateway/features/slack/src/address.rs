@@ -7,7 +7,7 @@ use axum::http::HeaderMap;
 use axum::http::request::Parts;
 use reqwest::Url;
 
-use gateway_core::extract::Encrypted;
+use gateway_core::port::Encrypted;
 use gateway_core::proxies::forwarded::parameter;
 use gateway_core::state::Config;
 

@@ -20,9 +20,9 @@ use frames::{
     ViewsAnswer,
 };
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
 use gateway_core::replicas::router::accepted;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::bots;
 use gateway_shared::rooms::writable;
 

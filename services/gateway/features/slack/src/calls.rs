@@ -24,8 +24,8 @@ use super::responses::{Occasion, Responded};
 use crate::limits::{CALL_REPEAT_INTERVAL, CALLS_QUEUED_MAX};
 use frames::{CommandAnswer, Me, ProgramFailure, RoomSummary};
 use gateway_core::errors::Error;
-use gateway_core::limits::SLASH_COMMAND_TIMEOUT;
 use gateway_shared::bots::{BotCommands, channel_name};
+use gateway_shared::limits::SLASH_COMMAND_TIMEOUT;
 
 #[derive(Default)]
 pub(super) struct Switchboard {

@@ -17,9 +17,9 @@ use super::arguments::Arguments;
 use super::failure::Failure;
 use super::references;
 use crate::limits::BLOCKS_MAX;
-use gateway_core::blocks::Layout;
+use gateway_blocks::Layout;
 use gateway_core::errors::Error;
-use gateway_core::limits::{HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX};
+use gateway_shared::limits::{HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX};
 
 /// The body of a message that has no text yet, or only controls.
 pub(super) const NO_TEXT: &str = "…";

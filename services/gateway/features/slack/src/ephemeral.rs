@@ -12,7 +12,7 @@ use super::ids::Ts;
 use crate::limits::{EPHEMERAL_VALIDITY, RELAYED_BYTES_MAX};
 use frames::ids::{RoomId, Seq, UserId};
 use frames::{Ephemeral, ServerFrame};
-use gateway_core::blocks::{Control, Layout};
+use gateway_blocks::{Control, Layout};
 use gateway_core::convert;
 use gateway_shared::sealed::Content;
 

@@ -19,7 +19,7 @@ pub(super) use self::external::{options, suggestion};
 use super::actor::Actor;
 use frames::ErrorCode::NotFound;
 use frames::{BlockField, BlockFieldKind as Kind, BlockValues};
-use gateway_core::blocks::{Control, option_key};
+use gateway_blocks::{Control, option_key};
 use gateway_core::errors::Error;
 
 const UNAVAILABLE: &str = "This choice is not available. Choose again.";

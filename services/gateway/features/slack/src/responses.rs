@@ -21,7 +21,7 @@ use super::ephemeral::Place;
 use super::failure::{EXPIRED, Failure};
 use super::ids::Ts;
 use super::{Slack, objects};
-use gateway_core::limits::LATE_ANSWER_VALIDITY;
+use gateway_shared::limits::LATE_ANSWER_VALIDITY;
 use gateway_shared::sealed;
 
 /// What a bot responds to.

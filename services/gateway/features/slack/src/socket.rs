@@ -32,8 +32,9 @@ use super::address::Addresses;
 use super::failure::Failure;
 use super::methods::{Answer, Call};
 use gateway_core::errors::Error;
-use gateway_core::extract::Proxied;
-use gateway_core::limits::{HOOK_BODY_BYTES_MAX, SOCKET_READ_BUFFER_BYTES};
+use gateway_core::limits::SOCKET_READ_BUFFER_BYTES;
+use gateway_core::port::connection_limiter::Proxied;
+use gateway_shared::limits::HOOK_BODY_BYTES_MAX;
 use gateway_shared::sealed::Content;
 
 /// What a socket needs to know of the call that has opened it. The state counts its one use.

@@ -19,10 +19,10 @@ use crate::Slack;
 use crate::actor::Actor;
 use crate::calls::interaction;
 use frames::{Me, ViewsAnswer};
-use gateway_core::blocks::Layout;
+use gateway_blocks::Layout;
 use gateway_core::errors::Error;
-use gateway_core::extract::path_id;
 use gateway_core::replicas::router::accepted;
+use gateway_shared::api::extract::path_id;
 
 impl Actor {
     /// Asks the leader, because another gateway has usually just written the view.

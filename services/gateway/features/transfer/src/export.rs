@@ -12,16 +12,16 @@ use transfer::export::{self, Own, Team};
 
 use super::link::{ADMINS, EVERYONE, Link, OWNERS};
 use super::{Pieces, Transfers, api_error, streamed};
+use crate::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT};
 use frames::ErrorCode::ForbiddenOrigin;
 use frames::ids::{RoomId, Seq, Slot};
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Caller, Params, READ, path_id};
 use gateway_core::limits::shares::Permit;
-use gateway_core::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::reads::Page;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, Caller, Params, READ, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::files::names::disposition;
 use gateway_shared::later;
 

@@ -17,14 +17,15 @@ use transfer::limits::MAPPING_BYTES_MAX;
 
 use super::link::{Link, OWNERS};
 use super::{Pieces, Transfers, api_error, streamed};
+use crate::limits::{IMPORT_FINDINGS_MAX, IMPORT_PROGRESS_PAUSE};
 use frames::ErrorCode::TooLarge;
 use frames::FindingReason::{DeletedHere, FileNotIncluded};
 use frames::{ImportFailure, ImportFinding, ImportProgress, ImportReport, ImportUpdate};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Params, TrustedOrigin};
-use gateway_core::limits::{IMPORT_FINDINGS_MAX, IMPORT_PROGRESS_PAUSE, UPLOAD_STALL_TIMEOUT};
 use gateway_core::proxies::ClientAddress;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Admin, Params, TrustedOrigin};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::limits::UPLOAD_STALL_TIMEOUT;
 use gateway_shared::outgoing;
 
 const MEDIA_TYPE: &str = "application/x-ndjson";

@@ -4,6 +4,7 @@
 
 mod export;
 mod import;
+mod limits;
 mod link;
 
 use std::sync::Arc;
@@ -15,11 +16,11 @@ use bytes::Bytes;
 use tokio::sync::{Semaphore, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 
+use crate::limits::{EXPORTS_MAX, EXPORTS_PER_USER_MAX};
 use frames::ErrorCode;
 use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
 use gateway_core::limits::shares::Shares;
-use gateway_core::limits::{EXPORTS_MAX, EXPORTS_PER_USER_MAX};
 use gateway_core::state::{Config, SharedState};
 use gateway_shared::files::Files;
 

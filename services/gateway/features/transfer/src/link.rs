@@ -13,11 +13,12 @@ use transfer::limits::OUTAGE_MAX;
 use uuid::Uuid;
 
 use super::Transfers;
+use crate::limits::TRANSFER_RIGHT_KEPT_FOR;
 use frames::AccountRole;
 use frames::ids::{Cid, FileId, RoomId, Seq, Slot, UserId};
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
-use gateway_core::limits::{COMMAND_RETRY_PAUSE, TRANSFER_RIGHT_KEPT_FOR};
+use gateway_core::limits::COMMAND_RETRY_PAUSE;
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::reads::Page;
 use gateway_core::replicas::router::for_client;

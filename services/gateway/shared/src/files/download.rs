@@ -18,10 +18,10 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::range::{Part, parse_range};
 use super::{Files, media_type, names};
+use crate::limits::{DOWNLOAD_WAIT_TIMEOUT, DOWNLOAD_WINDOW};
 use frames::ids::{FileId, UserId};
 use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::limits::{DOWNLOAD_WAIT_TIMEOUT, DOWNLOAD_WINDOW};
 
 /// Nothing in the file can run, load or navigate, wherever it is opened.
 const POLICY: &str = "sandbox; default-src 'none'; style-src 'unsafe-inline'; media-src 'self'";

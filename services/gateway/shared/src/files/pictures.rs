@@ -12,10 +12,10 @@ use super::metadata::Metadata;
 use super::preview::run_process;
 use super::upload::{Position, receive};
 use super::{Files, media_type, records};
+use crate::limits::{PICTURE_BODY_TIMEOUT, UPLOAD_WAIT_TIMEOUT};
 use frames::ErrorCode;
 use frames::ids::{FileId, UserId};
 use gateway_core::errors::Error;
-use gateway_core::limits::{PICTURE_BODY_TIMEOUT, UPLOAD_WAIT_TIMEOUT};
 use gateway_images::conversion;
 use gateway_images::conversion::{Picture, Purpose};
 

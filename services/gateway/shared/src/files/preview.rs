@@ -19,12 +19,12 @@ use tokio::process::Command;
 use tokio::time::timeout;
 
 use super::{Files, download, media_type};
+use crate::limits::{PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX, SVG_PREVIEW_BYTES_MAX};
 use frames::ErrorCode;
 use frames::ids::{FileId, UserId};
 use gateway_core::convert;
 use gateway_core::errors::Error;
 use gateway_core::limits::shares::Shares;
-use gateway_core::limits::{PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX, SVG_PREVIEW_BYTES_MAX};
 use gateway_images::conversion::Purpose;
 use gateway_images::limits::PREVIEW_SOURCE_MAX;
 use gateway_images::process;

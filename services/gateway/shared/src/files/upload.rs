@@ -16,13 +16,13 @@ use tokio::time::{Instant, timeout};
 
 use super::{media_type, no_such_file};
 use crate::files::Files;
-use frames::ErrorCode;
-use frames::ids::{FileId, UserId};
-use gateway_core::errors::Error;
-use gateway_core::limits::{
+use crate::limits::{
     FILE_CHUNK_BYTES, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT,
     UPLOAD_WAIT_TIMEOUT, UPLOAD_WINDOW,
 };
+use frames::ErrorCode;
+use frames::ids::{FileId, UserId};
+use gateway_core::errors::Error;
 use gateway_core::replicas::with_retries;
 
 /// Where the content belongs.

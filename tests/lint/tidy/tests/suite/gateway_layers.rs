@@ -18,11 +18,12 @@ const TRANSPORT: [&str; 6] = [
 /// A crate may depend only on lower layers. `None`: the gateway must not use this crate of ours.
 fn layer(name: &str) -> Option<u8> {
     match name {
-        "gateway" => Some(4),
-        "gateway-shared" => Some(2),
-        "gateway-core" | "gateway-images" => Some(1),
+        "gateway" => Some(5),
+        "gateway-shared" => Some(3),
+        "gateway-core" | "gateway-images" => Some(2),
+        "gateway-blocks" | "gateway-config" => Some(1),
         "frames" | "proto" | "ops" | "tls" | "content" | "outgoing" | "transfer" => Some(0),
-        feature => feature.starts_with("gateway-").then_some(3),
+        feature => feature.starts_with("gateway-").then_some(4),
     }
 }
 
@@ -58,6 +59,7 @@ fn rejects_dependencies_on_features_and_other_services() {
     assert!(may_depend("gateway-slack", "gateway-shared"));
     assert!(!may_depend("gateway-slack", "gateway-sign-in"));
     assert!(!may_depend("gateway-core", "gateway-shared"));
+    assert!(!may_depend("gateway-config", "gateway-core"));
     assert!(!may_depend("gateway", "machine"));
 }
 

@@ -15,12 +15,12 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
 
-use crate::config::Options;
 use crate::limits::{
     MEMBERSHIP_INTERVAL, MEMBERSHIP_INTERVAL_FIRST, MEMBERSHIP_STREAM_FACTOR,
     MEMBERSHIP_STREAM_INTERVAL_MAX, MEMBERSHIP_TIMEOUT, PROBES_READY_MAX,
 };
 use crate::replicas::channels::endpoint;
+use gateway_config::Options;
 
 use super::monitor::Update;
 

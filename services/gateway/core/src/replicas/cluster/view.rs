@@ -4,9 +4,9 @@ use proto::v1::GetStatusResponse;
 use proto::v1::get_status_response::Phase;
 use tokio::time::Instant;
 
-use crate::config::Options;
 use frames::ids::{NodeId, Slot};
 use frames::{Cluster, Replica, Role};
+use gateway_config::Options;
 
 use super::SHARD;
 

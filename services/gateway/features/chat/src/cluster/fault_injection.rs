@@ -14,9 +14,9 @@ use frames::ids::NodeId;
 use frames::{ErrorCode, InjectFault, ReplicaFault};
 use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, Caller, JsonBody, TrustedOrigin};
 use gateway_core::replicas::Replicas;
 use gateway_core::state::Config;
+use gateway_shared::api::extract::{Admin, Caller, JsonBody, TrustedOrigin};
 
 /// Long enough for the others to elect a leader and to report the replica, too short for the
 /// membership service to replace it.

@@ -13,9 +13,9 @@ use tonic::transport::Channel;
 use frames::ids::{NUMBER_MAX, NodeId, Slot};
 use frames::{CopyState, SlotAnswer, SlotCopy};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, READ};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::cluster::SHARD;
+use gateway_shared::api::extract::{Caller, READ};
 
 /// Shorter than other calls: an unreachable replica must not delay the answer about the others.
 const COPY_TIMEOUT: Duration = Duration::from_millis(1_000);

@@ -8,13 +8,13 @@ use crate::Chat;
 use frames::ids::{Cid, MsgNo, Seq, Slot};
 use frames::{ChangeScheduled, Posted, ScheduleMessage, SendScheduledNow};
 use gateway_core::auth::Auth;
-use gateway_core::auth::tokens::parent_hash;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::router::accepted;
-use gateway_core::routes::{Created, Routes, api_routes};
 use gateway_core::validate;
+use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::credentials::tokens::parent_hash;
 
 #[cfg(feature = "openapi")]
 use frames::ErrorCode;

@@ -10,10 +10,10 @@ use uuid::Uuid;
 
 use frames::ids::{Cid, UserId};
 use gateway_core::errors::Error;
-use gateway_core::jobs::{Attempt, Found, Kind, Pace, Subscriber};
-use gateway_core::limits::{REMINDER_CLOCK_PAUSE, REMINDER_PACE};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::router::accepted;
+use gateway_shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
+use gateway_shared::limits::{REMINDER_CLOCK_PAUSE, REMINDER_PACE};
 
 pub struct ReminderJob {
     replicas: Replicas,

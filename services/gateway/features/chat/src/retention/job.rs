@@ -5,14 +5,14 @@ use proto::v1::command::Body;
 use proto::v1::{ExpireMessages, GetRetentionRequest, GetRetentionResponse, JobKind, outcome};
 use tokio::time::sleep;
 
+use crate::limits::{
+    RETENTION_CLOCK_PAUSE, RETENTION_INTERVAL, RETENTION_ROOMS_MAX, RETENTION_STEP_PAUSE,
+};
 use frames::ids::UserId;
 use gateway_core::errors::Error;
-use gateway_core::jobs::{Attempt, Found, Kind, Pace, Subscriber};
-use gateway_core::limits::{
-    REMINDER_PACE, RETENTION_CLOCK_PAUSE, RETENTION_INTERVAL, RETENTION_ROOMS_MAX,
-    RETENTION_STEP_PAUSE,
-};
 use gateway_core::replicas::Replicas;
+use gateway_shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
+use gateway_shared::limits::REMINDER_PACE;
 
 pub struct RetentionJob(pub Replicas);
 

@@ -9,11 +9,11 @@ use crate::Chat;
 use frames::ids::UserId;
 use frames::{ChangeGroup, CreateGroup, GroupAnswer, GroupEntry, GroupsAnswer};
 use gateway_core::errors::Error;
-use gateway_core::extract::{
+use gateway_core::replicas::Replicas;
+use gateway_shared::api::extract::{
     Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, path_id,
 };
-use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Created, Routes, api_routes};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
 
 pub(super) fn routes() -> Routes<Chat> {
     api_routes! {

@@ -16,13 +16,14 @@ use crate::Chat;
 use frames::{
     CheckInvitation, CreateInvitation, InvitationAnswer, InvitationCheck, InvitationsAnswer,
 };
-use gateway_core::auth::{Auth, secret_hash};
-use gateway_core::convert;
+use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Created, Routes, api_routes};
+use gateway_shared::api::answers;
+use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::credentials::secret_hash;
 
 pub(super) fn routes() -> Routes<Chat> {
     api_routes! {
@@ -48,7 +49,7 @@ async fn list(
     };
     let answer = replicas.reads.query_as_admin(request).await?;
     let invitations = answer.invitations.into_iter();
-    let invitations = invitations.map(convert::invitation).collect();
+    let invitations = invitations.map(answers::invitation).collect();
     Ok(Json(InvitationsAnswer { invitations }))
 }
 

@@ -16,9 +16,9 @@ use crate::selection::ListQuery;
 use frames::ids::{Slot, UserId};
 use frames::{PeopleAnswer, PersonEntry};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, Params, READ};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::reads::Reads;
+use gateway_shared::api::extract::{Caller, Params, READ};
 use gateway_shared::gzip::Gzipped;
 
 #[cfg(feature = "openapi")]

@@ -16,10 +16,10 @@ use crate::programs::{hooks, late_answers};
 use frames::ids::UserId;
 use frames::{CommandAnswer, CommandEntry, CommandsAnswer, ErrorCode, RunCommand};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE};
 use gateway_core::limits::MESSAGE_BYTES_MAX;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::bots;
 use gateway_shared::rooms::{room_id, writable};
 

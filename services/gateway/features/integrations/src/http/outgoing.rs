@@ -11,10 +11,10 @@ use crate::programs::{hooks, slash_commands};
 use frames::ids::{RoomId, UserId};
 use frames::{CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer};
 use gateway_core::errors::Error;
-use gateway_core::extract::{Admin, JsonBody, TrustedOrigin};
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Created, Routes, api_routes};
-use gateway_core::validate;
+use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin};
+use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::api::validate;
 
 pub(super) fn routes() -> Routes<Integrations> {
     api_routes! {

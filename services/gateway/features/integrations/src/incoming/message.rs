@@ -9,9 +9,9 @@ use serde_json::Value;
 use super::Dialect;
 use super::mentions::with_placeholders;
 use frames::ids::RoomId;
-use gateway_core::limits::{HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX};
-use gateway_core::validate;
+use gateway_shared::api::validate;
 use gateway_shared::bots::shown_emoji;
+use gateway_shared::limits::{HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX};
 
 /// What a webhook posts.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,8 +5,9 @@ use serde_json::Value;
 use super::{Dialect, Message, body, read};
 use content::links::{address_end, around_code_blocks, host, with_hosts};
 use content::markup::{ATOM, to_markdown};
-use gateway_core::limits::{EMOJI_BYTES_MAX, HOOK_MESSAGES_MAX};
+use gateway_core::limits::EMOJI_BYTES_MAX;
 use gateway_core::validate;
+use gateway_shared::limits::HOOK_MESSAGES_MAX;
 
 const DIALECTS: [Dialect; 3] = [Dialect::Mrkdwn, Dialect::Markdown, Dialect::Plain];
 /// The Markdown of a text is at most this many times as long, so the size of a body bounds the memory.

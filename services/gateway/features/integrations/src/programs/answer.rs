@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 
 use crate::incoming::{Dialect, Message, body, read};
 use frames::ids::RoomId;
-use gateway_core::limits::HOOK_MESSAGES_MAX;
 use gateway_core::replicas::Replicas;
+use gateway_shared::limits::HOOK_MESSAGES_MAX;
 
 use super::request::{Failure, Reply};
 

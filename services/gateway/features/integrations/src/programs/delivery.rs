@@ -18,16 +18,15 @@ use tokio::time::Instant;
 use super::answer::{Answer, to_message};
 use super::request::{Failure, send};
 use super::{derived_cid, posts};
+use crate::limits::{DELIVERY_PACE, DELIVERY_PAGE, DELIVERY_RETRIED_FOR, DELIVERY_TIMEOUT};
 use frames::ids::{RoomId, Seq, Slot, UserId};
 use gateway_core::errors::Error;
-use gateway_core::jobs::{
-    Attempt, Found, Freshness, Kind, Pace, Progress, Subscriber, has_message, room_events,
-};
-use gateway_core::limits::{
-    DELIVERY_PACE, DELIVERY_PAGE, DELIVERY_RETRIED_FOR, DELIVERY_TIMEOUT, HISTORY_PAGE_MAX,
-};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::reads::Page;
+use gateway_shared::jobs::{
+    Attempt, Found, Freshness, Kind, Pace, Progress, Subscriber, has_message, room_events,
+};
+use gateway_shared::limits::HISTORY_PAGE_MAX;
 use gateway_shared::outgoing::Outgoing;
 use gateway_shared::team::team_domain;
 use message::Message;

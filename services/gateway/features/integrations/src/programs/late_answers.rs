@@ -17,12 +17,12 @@ use super::{derived_cid, hooks, new_cid, posts};
 use crate::Integrations;
 use frames::ids::{Cid, RoomId, Seq, Slot, UserId};
 use frames::{ErrorCode, EventKind};
-use gateway_core::cluster_key;
 use gateway_core::errors::Error;
-use gateway_core::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::reads::Page;
 use gateway_core::replicas::router::accepted;
+use gateway_shared::cluster_key;
+use gateway_shared::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
 
 /// Separates these signatures from those of links in mails.
 const SIGNED: &[u8] = b"response_url\0";

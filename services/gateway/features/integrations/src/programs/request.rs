@@ -11,7 +11,7 @@ use proto::v1::OutgoingHook;
 use reqwest::{Body, Response, Url};
 use sha2::Sha256;
 
-use gateway_core::limits::PROGRAM_ANSWER_BYTES_MAX;
+use crate::limits::PROGRAM_ANSWER_BYTES_MAX;
 use gateway_shared::outgoing::Outgoing;
 
 pub(super) type Field = (&'static str, String);

@@ -11,9 +11,9 @@ use crate::Integrations;
 use frames::ids::{Slot, UserId};
 use frames::{CommandAnswer, ErrorCode, Me, ProgramFailure, RoomSummary};
 use gateway_core::errors::Error;
-use gateway_core::limits::{HOOK_WAIT_MAX, SLASH_COMMAND_TIMEOUT};
 use gateway_shared::bots;
 use gateway_shared::bots::channel_name;
+use gateway_shared::limits::{HOOK_WAIT_MAX, SLASH_COMMAND_TIMEOUT};
 use gateway_shared::team::team_domain;
 
 /// The commands of the page that a team cannot replace. A test compares them with

@@ -14,7 +14,7 @@ use crate::position::Position;
 use frames::ErrorCode;
 use frames::ids::{RoomId, Seq};
 use gateway_core::errors::Error;
-use gateway_core::extract::Limit;
+use gateway_shared::api::extract::Limit;
 
 /// Reads a room's messages, newest first. Replies are not included. If a message has `replies`,
 /// call `thread` to read them.

@@ -11,7 +11,7 @@ use crate::message::{Kind, Message};
 use crate::position::LogPosition;
 use frames::ids::RoomId;
 use gateway_core::errors::Error;
-use gateway_core::extract::Limit;
+use gateway_shared::api::extract::Limit;
 
 /// Lists events in all of the user's rooms after a given position, in order: messages, edits,
 /// deletions, reactions, joins and leaves. Without `after`, returns only the current position as

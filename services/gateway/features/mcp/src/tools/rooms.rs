@@ -12,7 +12,7 @@ use frames::ids::{RoomId, Seq};
 use frames::{RoomKind, UnreadCounts};
 use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::extract::Limit;
+use gateway_shared::api::extract::Limit;
 
 /// Lists the user's rooms, followed by the public rooms that the user can join. The other tools
 /// work only in rooms with `joined: true`.

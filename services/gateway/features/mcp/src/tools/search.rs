@@ -9,14 +9,14 @@ use crate::directory::Directory;
 use crate::message::time;
 use crate::position::Position;
 use frames::ids::{RoomId, Seq};
-use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::extract::Limit;
-use gateway_core::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
+use gateway_shared::api::answers;
+use gateway_shared::api::extract::Limit;
+use gateway_shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use gateway_shared::search::request;
 
 #[cfg(test)]
-use gateway_core::limits::SEARCH_CHARS_MAX;
+use gateway_shared::limits::SEARCH_CHARS_MAX;
 
 /// Searches messages in the user's rooms, newest first. Each result has an excerpt. To read the
 /// whole message and its replies, call `thread` with the result's `room` and `seq`.
@@ -83,7 +83,7 @@ impl Tool for Search {
             limit: self.limit.get()?,
             ..parsed
         };
-        let found = convert::search(assistant.query(request).await?, unknown_filters);
+        let found = answers::search(assistant.query(request).await?, unknown_filters);
         let directory = Directory::load(assistant).await?;
         let hits = found.hits.into_iter().map(|hit| Hit {
             room: hit.room,

@@ -18,15 +18,16 @@ use proto::v1::{MailAddress, SetMailAddress, command};
 use serde::{Deserialize, Serialize};
 
 use crate::Notifications;
+use crate::limits::MAIL_LINK_VALIDITY;
 use crate::preferences::read_with_key;
 use frames::ErrorCode;
 use frames::ids::{Slot, UserId};
 use gateway_core::auth::{Auth, Identity};
-use gateway_core::cluster_key;
 use gateway_core::errors::Error;
-use gateway_core::limits::MAIL_LINK_VALIDITY;
 use gateway_core::replicas::Replicas;
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::cluster_key;
+use gateway_shared::credentials::tickets::{has_ticket, issue_ticket};
 use gateway_shared::i18n::Language;
 
 pub(crate) fn routes() -> Routes<Notifications> {
@@ -114,7 +115,7 @@ pub(crate) async fn confirm(
     let link = sign(&settings.private_key, &content)?;
     if signs_in {
         let ticket = link.trim_start_matches(PREFIX);
-        auth.issue_ticket(caller.user.id, ticket).await?;
+        issue_ticket(&auth.replicas, caller.user.id, ticket).await?;
     }
     Ok(link)
 }
@@ -178,7 +179,8 @@ async fn read(auth: &Auth, link: &str) -> Result<Option<Followed>, Error> {
             let is_unchanged = origin.profile_version == settings.profile_version;
             let is_valid = is_unchanged
                 && has_session(auth, origin).await?
-                && (!origin.signs_in || auth.has_ticket(UserId(content.user), link).await?);
+                && (!origin.signs_in
+                    || has_ticket(&auth.replicas, UserId(content.user), link).await?);
             // A second press of the button is no error.
             if !is_valid && !is_current {
                 return Ok(None);

@@ -3,14 +3,13 @@
 use proto::v1::list_messages_request::Which;
 use proto::v1::{ListMentionsRequest, ListMessagesRequest, SearchHit};
 
+use crate::limits::{MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX};
 use frames::ids::{Seq, Slot, UserId};
 use frames::{Event, EventKind, Joined, NotificationLevel, RoomKind};
-use gateway_core::convert;
 use gateway_core::errors::Error;
-use gateway_core::limits::{
-    HISTORY_PAGE_MAX, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, SEARCH_PAGE_MAX,
-};
 use gateway_core::replicas::reads::{Page, Reads};
+use gateway_shared::api::answers;
+use gateway_shared::limits::{HISTORY_PAGE_MAX, SEARCH_PAGE_MAX};
 
 use super::text::{UnreadMessage, UnreadRoom};
 
@@ -141,7 +140,7 @@ async fn in_threads(
             limit: HISTORY_PAGE_MAX,
             ..Default::default()
         };
-        events.extend(convert::messages(reads.query(request).await?)?.events);
+        events.extend(answers::messages(reads.query(request).await?)?.events);
     }
     events.retain(|event| event.seq <= room.head && is_thread_only(event));
     Ok(events)

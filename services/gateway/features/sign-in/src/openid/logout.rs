@@ -19,8 +19,8 @@ use crate::clients::Client;
 use crate::limits::{CLOCK_LEEWAY, LOGOUT_BYTES_MAX, LOGOUT_TOKEN_VALID_FOR};
 use crate::trouble::Trouble;
 use gateway_core::errors::Error;
-use gateway_core::extract::path_id;
 use gateway_core::proxies::ClientAddress;
+use gateway_shared::api::extract::path_id;
 
 const EVENT: &str = "http://schemas.openid.net/event/backchannel-logout";
 

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::actor::Actor;
 use frames::{BlockFieldKind, BlockOptionsAnswer, ProgramFailure};
-use gateway_core::blocks::{Control, option_key, options_of};
+use gateway_blocks::{Control, option_key, options_of};
 use gateway_core::errors::Error;
 use gateway_shared::sealed::Content;
 

@@ -1,7 +1,7 @@
 //! Tests the validation and conversion of field values.
 
 use super::*;
-use gateway_core::blocks::Layout;
+use gateway_blocks::Layout;
 
 /// The state of a form with one required input. `None` leaves the input untouched.
 fn form(element: &Value, items: Option<&[&str]>) -> (InputState, Control) {

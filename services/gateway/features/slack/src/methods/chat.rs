@@ -11,7 +11,8 @@ use crate::failure::{Failure, NO_CHANNEL};
 use crate::ids;
 use crate::ids::{Channel, Ts};
 use crate::objects;
-use gateway_core::{convert, validate};
+use gateway_core::convert;
+use gateway_shared::api::validate;
 use gateway_shared::bots::shown_emoji;
 
 impl Call {

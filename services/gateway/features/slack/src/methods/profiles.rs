@@ -10,7 +10,7 @@ use crate::arguments::Arguments;
 use crate::failure::Failure;
 use crate::scopes::MISSING_SCOPE;
 use frames::{PersonEntry, TokenScope};
-use gateway_core::validate;
+use gateway_shared::api::validate;
 
 const INVALID: &str = "invalid_profile";
 /// The id, the key in a profile, and the label of each field that `team.profile.get` lists.

@@ -16,8 +16,8 @@ use crate::failure::{Failure, NO_CHANNEL};
 use crate::ids::{self, Channel, TEAM};
 use crate::objects;
 use frames::ids::Cid;
-use gateway_core::auth::tokens::parent_hash;
 use gateway_core::replicas::router::accepted;
+use gateway_shared::credentials::tokens::parent_hash;
 
 const INVALID_ID: &str = "invalid_scheduled_message_id";
 const INVALID_TIME: &str = "invalid_time";

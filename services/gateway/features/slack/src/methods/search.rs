@@ -11,7 +11,7 @@ use crate::failure::Failure;
 use crate::limits::{SEARCH_COUNT_DEFAULT, SEARCH_COUNT_MAX, SEARCH_MATCHES_MAX};
 use crate::{ids, objects};
 use frames::RoomKind;
-use gateway_core::limits::SEARCH_PAGE_MAX;
+use gateway_shared::limits::SEARCH_PAGE_MAX;
 
 pub(super) async fn messages(call: &Call) -> Answer {
     let Call {

@@ -19,10 +19,10 @@ use crate::actor::retrying;
 use crate::failure::{EXPIRED, Failure, NO_CHANNEL};
 use crate::limits::{UPLOAD_FORM_BYTES_MAX, UPLOAD_VALIDITY};
 use frames::ids::FileId;
-use gateway_core::limits::UPLOAD_STALL_TIMEOUT;
 use gateway_shared::files::records::{find, received};
 use gateway_shared::files::upload;
 use gateway_shared::files::upload::Position;
+use gateway_shared::limits::UPLOAD_STALL_TIMEOUT;
 use gateway_shared::sealed::Content;
 
 /// The end of an `upload_url`: the hash of the token, and the file.

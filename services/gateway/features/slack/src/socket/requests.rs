@@ -14,7 +14,7 @@ use super::{Connection, envelopes};
 use crate::limits::{
     CALLS_PENDING_MAX, CALLS_REMEMBERED, RESPONSE_BYTES_MAX, RESPONSES_REMEMBERED,
 };
-use gateway_core::limits::SLASH_COMMAND_TIMEOUT;
+use gateway_shared::limits::SLASH_COMMAND_TIMEOUT;
 
 pub(super) struct Requests<'c> {
     connection: &'c Connection,

@@ -14,8 +14,8 @@ use frames::{
     ViewAction, ViewsAnswer,
 };
 use gateway_core::errors::Error;
-use gateway_core::extract::{Caller, JsonBody, Params, READ, TrustedOrigin, WRITE};
-use gateway_core::routes::{Routes, api_routes};
+use gateway_shared::api::extract::{Caller, JsonBody, Params, READ, TrustedOrigin, WRITE};
+use gateway_shared::api::routes::{Routes, api_routes};
 
 pub fn routes() -> Routes<Slack> {
     api_routes! {

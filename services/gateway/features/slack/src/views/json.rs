@@ -15,7 +15,7 @@ use crate::failure::Failure;
 use crate::ids::{self, TEAM};
 use crate::limits::{VIEW_BLOCKS_MAX, VIEW_LABEL_CHARS_MAX, VIEW_METADATA_CHARS_MAX};
 use crate::references;
-use gateway_core::blocks::Layout;
+use gateway_blocks::Layout;
 use gateway_core::convert;
 
 /// Validates a bot's view, and returns the content to store. `kind` is `modal` or `home`.

@@ -23,12 +23,14 @@ use proto::v1::{JobKind, RoomEvent, TailResponse, effect, job_progress, room_eve
 use tokio::sync::Notify;
 use tokio_util::task::TaskTracker;
 
-use crate::errors::Error;
 use crate::limits::JOB_UNEXAMINED_EVENTS_MAX;
-use crate::replicas::Replicas;
-use crate::replicas::reads::Reads;
 use frames::ids::Slot;
+use gateway_core::errors::Error;
+use gateway_core::replicas::Replicas;
+use gateway_core::replicas::reads::Reads;
+use gateway_core::replicas::tail::JobListener;
 
+pub use crate::limits::Pace;
 pub use freshness::Freshness;
 use lease::Lease;
 
@@ -69,20 +71,6 @@ pub trait Kind: Subscriber {
 
     /// Drops the work that was found so far, because another gateway may have done it.
     fn forget(&self) {}
-}
-
-/// The limits of a kind.
-#[derive(Clone, Copy, Debug)]
-pub struct Pace {
-    /// Announcements within this time share one [`Kind::find`].
-    pub find_pause: Duration,
-    /// Attempts at the same time.
-    pub parallel_max: usize,
-    /// An attempt that takes longer is cancelled and retried.
-    pub timeout: Duration,
-    /// From the start of a failed attempt to the next one. It doubles up to `retry_pause_max`.
-    pub retry_pause_min: Duration,
-    pub retry_pause_max: Duration,
 }
 
 /// The result of [`Kind::find`].
@@ -186,8 +174,19 @@ impl Jobs {
         });
     }
 
+    /// Starts no further attempt, gives the running ones a moment, and frees the lease with a last
+    /// report, so that another gateway continues at once.
+    pub async fn stop(&self) {
+        self.lease.stop();
+        self.workers.close();
+        self.workers.wait().await;
+        self.lease.free().await;
+    }
+}
+
+impl JobListener for Jobs {
     /// Announces a response of the tail to the kinds that it concerns.
-    pub(crate) fn announce(&self, response: &TailResponse) {
+    fn announce(&self, response: &TailResponse) {
         // Otherwise a replica that lags would show the kinds no work.
         self.reads.require(Slot(response.slot));
         let events = room_events(response).count();
@@ -203,21 +202,12 @@ impl Jobs {
     }
 
     /// Makes all kinds read the state: for a start, and for a part of the log that was missed.
-    pub(crate) fn announce_everything(&self) {
+    fn announce_everything(&self) {
         self.unexamined.store(0, Ordering::Relaxed);
         for kind in &self.kinds {
             kind.subscriber.invalidate();
             kind.announced.notify_one();
         }
         self.lease.announce();
-    }
-
-    /// Starts no further attempt, gives the running ones a moment, and frees the lease with a last
-    /// report, so that another gateway continues at once.
-    pub async fn stop(&self) {
-        self.lease.stop();
-        self.workers.close();
-        self.workers.wait().await;
-        self.lease.free().await;
     }
 }

@@ -23,12 +23,12 @@ use serde::Serialize;
 macro_rules! api_routes {
     (tag $tag:literal; $($method:ident $path:literal => $handler:expr, $id:literal, $summary:literal
         $(, $more:expr)?;)*) => {{
-        let mut routes = $crate::routes::Routes::default();
+        let mut routes = $crate::api::routes::Routes::default();
         $(
-            routes.api_route($path, $crate::routes::methods::$method, $handler);
+            routes.api_route($path, $crate::api::routes::methods::$method, $handler);
             #[cfg(feature = "openapi")]
             routes.operations.push(($path, stringify!($method), || {
-                use $crate::describe::prelude::*;
+                use $crate::api::describe::prelude::*;
                 operation_of($handler, |op| op.id($id).summary($summary)$(.with($more))?.tag($tag))
             }));
         )*
@@ -57,7 +57,7 @@ type BoxedHandler<S> = Box<dyn Fn(Request, &S) -> BoxFuture<'static, Response> +
 pub struct Routes<S> {
     handlers: Vec<(&'static str, MethodFilter, BoxedHandler<S>)>,
     #[cfg(feature = "openapi")]
-    pub operations: Vec<crate::describe::DeclaredOperation>,
+    pub operations: Vec<crate::api::describe::DeclaredOperation>,
 }
 
 impl<S> Default for Routes<S> {

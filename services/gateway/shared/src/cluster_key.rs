@@ -9,9 +9,9 @@ use uuid::Uuid;
 use web_push_native::p256::ecdsa::signature::{Signer as _, Verifier as _};
 use web_push_native::p256::ecdsa::{Signature, SigningKey};
 
-use crate::errors::Error;
-use crate::replicas::Replicas;
 use frames::ids::{Cid, Slot, UserId};
+use gateway_core::errors::Error;
+use gateway_core::replicas::Replicas;
 
 /// Returns the key, and creates it on first use. The result is empty if the cluster has no key and
 /// cannot store one at the moment.

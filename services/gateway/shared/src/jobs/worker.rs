@@ -9,11 +9,11 @@ use tokio::sync::{Notify, Semaphore, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
-use crate::errors::Error;
 use crate::limits::{
     JOB_KEYS_MAX, JOB_LOG_INTERVAL, JOB_OUTAGE_PAUSE_MAX, JOB_OUTAGE_PAUSE_MIN, JOB_STOP_TIMEOUT,
 };
-use crate::telemetry::metrics::{METRICS, job_name};
+use gateway_core::errors::Error;
+use gateway_core::telemetry::metrics::{METRICS, job_name};
 
 use super::lease::Lease;
 use super::timer::{Timer, backoff};

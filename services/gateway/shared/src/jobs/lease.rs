@@ -14,15 +14,15 @@ use tokio::sync::{Notify, oneshot, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 use uuid::Uuid;
 
-use crate::errors::Error;
 use crate::limits::{
     JOB_ERROR_CHARS_MAX, JOB_LEASE, JOB_LEASE_READ_PAUSE, JOB_OUTAGE_PAUSE_MAX,
     JOB_OUTAGE_PAUSE_MIN, JOB_PROGRESS_MAX, JOB_RENEWAL_INTERVAL,
 };
-use crate::replicas::Replicas;
-use crate::replicas::router::accepted;
 use frames::ErrorCode;
 use frames::ids::{Cid, UserId};
+use gateway_core::errors::Error;
+use gateway_core::replicas::Replicas;
+use gateway_core::replicas::router::accepted;
 
 use super::Progress;
 use super::timer::{Timer, backoff};

@@ -1,12 +1,15 @@
-//! The settings of `gateway`.
+//! The settings of `gateway`, and their validation.
+
+pub mod smtp;
 
 use std::path::PathBuf;
 
-use axum::http::HeaderName;
+use argon2::Params;
 use lettre::message::Mailbox;
 use ops::config::{ConfigErrors, Settings};
-pub(crate) use outgoing::parse_network;
+pub use outgoing::parse_network;
 use reqwest::Url;
+use reqwest::header::HeaderName;
 
 ops::settings! {
     pub struct Options {
@@ -197,7 +200,7 @@ impl Options {
 
     fn validate_mail(&self, errors: &mut ConfigErrors) {
         errors.check(
-            super::smtp::is_url(&self.smtp_url),
+            smtp::is_url(&self.smtp_url),
             "smtp_url",
             "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required",
         );
@@ -229,8 +232,7 @@ impl Settings for Options {
         errors.check(
             self.argon2_memory_kib <= 1024 * 1024
                 && self.argon2_passes <= 100
-                && crate::auth::passwords::params(self.argon2_memory_kib, self.argon2_passes)
-                    .is_some(),
+                && argon2_params(self.argon2_memory_kib, self.argon2_passes).is_some(),
             "argon2_memory_kib",
             format!(
                 "{} KiB with {} passes: must be 8 to 1048576 KiB and 1 to 100 passes",
@@ -268,7 +270,7 @@ impl Settings for Options {
         );
         for origin in &self.public_origins {
             errors.check(
-                crate::auth::origin::is_valid_setting(origin),
+                is_valid_origin(origin),
                 "public_origins",
                 format!(
                     "`{origin}` must be scheme://host or scheme://host:port, without a path; a host \
@@ -334,7 +336,23 @@ fn is_page_url(text: &str) -> bool {
     web_url(text).is_some() && !text.contains('*')
 }
 
-pub(crate) fn parse_header(name: &str) -> Option<HeaderName> {
+/// Whether a value of `public_origins` is valid: `https://chat.example.org`, with a port if it is
+/// not the default one, or `https://*.example.org` for all hosts below a domain.
+pub fn is_valid_origin(configured: &str) -> bool {
+    let Some(("http" | "https", authority)) = configured.split_once("://") else {
+        return false;
+    };
+    let host = authority.strip_prefix("*.").unwrap_or(authority);
+    !host.is_empty() && !host.contains(['/', '*'])
+}
+
+/// The cost of a password hash; `None` if argon2 does not support it.
+pub fn argon2_params(memory_kib: u32, passes: u32) -> Option<Params> {
+    Params::new(memory_kib, passes, 1, None).ok()
+}
+
+/// `None` if the text is not a valid header name.
+pub fn parse_header(name: &str) -> Option<HeaderName> {
     name.trim().parse().ok()
 }
 

@@ -2,9 +2,9 @@
 //!
 //! Must hold: an access token with an end creates no access to its account that is valid after it.
 
-use crate::auth::Identity;
-use crate::errors::Error;
 use frames::{ErrorCode, Me};
+use gateway_core::auth::Identity;
+use gateway_core::errors::Error;
 
 /// The parent of a token that the caller creates: the caller's access token, or empty for a device.
 pub fn parent_hash(caller: &Identity) -> Vec<u8> {

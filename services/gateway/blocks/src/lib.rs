@@ -299,7 +299,7 @@ fn question(control: &Value) -> Option<BlockQuestion> {
 }
 
 fn web_address(value: &Value, name: &str) -> Option<String> {
-    let url: reqwest::Url = text(value, name).parse().ok()?;
+    let url: url::Url = text(value, name).parse().ok()?;
     ["http", "https"]
         .contains(&url.scheme())
         .then(|| url.into())

@@ -15,12 +15,11 @@ use argon2::Params;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep_until};
 
-use crate::errors::Error;
-use crate::limits::{
-    PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN, PASSWORD_MEMORY_KEPT_FOR, PASSWORD_WORKERS_MAX,
-    PASSWORDS_WAITING_MAX,
-};
+use crate::limits::{PASSWORD_MEMORY_KEPT_FOR, PASSWORD_WORKERS_MAX, PASSWORDS_WAITING_MAX};
 use frames::Password;
+use frames::limits::{PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN};
+use gateway_config::argon2_params;
+use gateway_core::errors::Error;
 
 use memory::Memory;
 
@@ -44,7 +43,7 @@ impl Passwords {
         // At most half of the cores: the sockets need the rest.
         let workers = (cores / 2).clamp(1, PASSWORD_WORKERS_MAX);
         Self {
-            params: params(memory_kib, passes).unwrap_or_default(),
+            params: argon2_params(memory_kib, passes).unwrap_or_default(),
             workers: Arc::new(Semaphore::new(workers)),
             memory: Arc::default(),
             queue: Semaphore::new(workers + PASSWORDS_WAITING_MAX),
@@ -115,11 +114,6 @@ async fn free_unused(idle: Arc<Mutex<Vec<(Memory, Instant)>>>, at: Instant) {
     idle.retain(|(_, until)| *until > at);
 }
 
-/// The cost of a hash; `None` if argon2 does not support it.
-pub(crate) fn params(memory_kib: u32, passes: u32) -> Option<Params> {
-    Params::new(memory_kib, passes, 1, None).ok()
-}
-
 /// Enforces a minimum length but no composition rules, as NIST SP 800-63B asks in each revision.
 pub fn require_strong(password: &Password) -> Result<(), Error> {
     let chars = password.0.chars().count();
@@ -135,7 +129,7 @@ pub fn require_strong(password: &Password) -> Result<(), Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::Options;
+    use gateway_config::Options;
 
     fn cheap_passwords() -> Passwords {
         Passwords::new(8, 1)
@@ -249,9 +243,9 @@ mod tests {
     #[test]
     fn has_secure_defaults() {
         let options = Options::default();
-        let default = params(options.argon2_memory_kib, options.argon2_passes).unwrap();
+        let default = argon2_params(options.argon2_memory_kib, options.argon2_passes).unwrap();
         assert_eq!((default.m_cost(), default.t_cost()), (19 * 1024, 2));
-        assert!(params(0, options.argon2_passes).is_none());
+        assert!(argon2_params(0, options.argon2_passes).is_none());
     }
 
     /// `Debug` does not print a password, so it cannot get into a log.

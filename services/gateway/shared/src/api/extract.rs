@@ -1,27 +1,21 @@
 //! The extractors that all routes share. Each checks one part of a request, and adds that part to the
 //! description of its route.
 
-use std::convert::Infallible;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{ConnectInfo, FromRequest, FromRequestParts, Query, Request};
-use axum::http::Extensions;
+use axum::extract::{FromRequest, FromRequestParts, Query, Request};
 use axum::http::request::Parts;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::auth::{Auth, Identity};
-use crate::errors::Error;
-use crate::proxies::ClientAddress;
-use crate::state::SharedState;
 use frames::ids::Slot;
 use frames::{AccountRole, ErrorCode, Me, TokenScope};
+use gateway_core::auth::{Auth, Identity};
+use gateway_core::errors::Error;
+use gateway_core::state::SharedState;
 
 #[cfg(feature = "openapi")]
 use {
-    crate::describe::{Describe as _, TOKEN_SCOPE, add_body, request_schema},
+    crate::api::describe::{Describe as _, TOKEN_SCOPE, add_body, request_schema},
     aide::OperationInput,
     aide::generate::GenContext,
     aide::openapi::Operation,
@@ -184,43 +178,6 @@ impl OperationInput for TrustedOrigin {
     fn operation_input(_: &mut GenContext, operation: &mut Operation) {
         use ErrorCode::{BadRequest, ForbiddenOrigin, NoQuorum, NoSpace};
         operation.fails(&[BadRequest, ForbiddenOrigin, NoQuorum, NoSpace]);
-    }
-}
-
-#[cfg(feature = "openapi")]
-impl OperationInput for ClientAddress {}
-
-/// The address of the client, which a trusted proxy may forward. The limits per address count it.
-impl<S: SharedState> FromRequestParts<S> for ClientAddress {
-    type Rejection = Infallible;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Infallible> {
-        let peer = peer(&parts.extensions);
-        Ok(state.auth().trusted_proxies.client(peer, &parts.headers))
-    }
-}
-
-/// The other end of the TCP connection. The public port adds it to every request.
-pub fn peer(extensions: &Extensions) -> IpAddr {
-    let peer = extensions.get::<ConnectInfo<SocketAddr>>();
-    peer.map_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED), |ConnectInfo(peer)| {
-        peer.ip()
-    })
-}
-
-/// Marks a request that arrived over the gateway's own TLS, and not through a proxy.
-#[derive(Clone, Copy, Debug)]
-pub struct Encrypted;
-
-/// What a request through a proxy holds of the limit on connections, until the last clone is dropped.
-#[derive(Clone)]
-pub struct Proxied {
-    _permit: Arc<dyn Send + Sync>,
-}
-
-impl Proxied {
-    pub fn new(permit: Arc<impl Send + Sync + 'static>) -> Self {
-        Self { _permit: permit }
     }
 }
 

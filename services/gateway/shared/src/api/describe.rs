@@ -17,9 +17,9 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema, json_schema};
 use serde_json::{Value, json};
 
-use crate::errors::Error;
-use crate::routes::Created;
+use crate::api::routes::Created;
 use frames::ErrorCode;
+use gateway_core::errors::Error;
 
 /// The extension in which an operation collects its errors, each as `[status, code]`. Several codes
 /// share a status, so they become responses only when all are known.
@@ -38,7 +38,7 @@ pub mod prelude {
     pub use axum::Json;
     pub use axum::http::StatusCode;
 
-    pub use crate::describe::{ANY_TEXT, Describe as _, LONG_ID, operation_of};
+    pub use crate::api::describe::{ANY_TEXT, Describe as _, LONG_ID, operation_of};
     pub use frames::ErrorCode::{self, *};
 }
 
@@ -244,9 +244,4 @@ impl<T: JsonSchema> OperationOutput for Created<T> {
         let response = Json::<T>::operation_response(context, operation);
         Vec::from_iter(response.map(|response| (Some(201), response)))
     }
-}
-
-/// Errors are described by their codes: see [`Describe::fails`].
-impl OperationOutput for Error {
-    type Inner = Self;
 }

@@ -1,0 +1,61 @@
+//! The limits of push and email notifications.
+
+use std::time::Duration;
+
+use gateway_shared::jobs::Pace;
+use gateway_shared::limits::MAIL_SEND_TIMEOUT;
+
+pub(crate) const PUSH_PACE: Pace = Pace {
+    find_pause: Duration::from_millis(25),
+    parallel_max: 256,
+    // The request, and the reads before it.
+    timeout: Duration::from_secs(30),
+    retry_pause_min: Duration::from_secs(1),
+    retry_pause_max: Duration::from_secs(10 * 60),
+};
+/// How long a push service keeps a notification for a device that is off.
+pub(crate) const PUSH_TTL: Duration = Duration::from_secs(24 * 60 * 60);
+/// A test notification must fail before the user's request times out.
+pub(crate) const PUSH_TEST_TIMEOUT: Duration = Duration::from_secs(7);
+/// The minimum time between a user's test notifications.
+pub(crate) const PUSH_TEST_PAUSE: Duration = Duration::from_secs(3);
+/// Push services accept a day.
+pub(crate) const PUSH_TOKEN_VALIDITY: Duration = Duration::from_secs(12 * 60 * 60);
+/// Push services for which a token is kept. Browsers know four.
+pub(crate) const PUSH_ORIGINS_MAX: usize = 100;
+/// Rooms whose notifications wait for one browser.
+pub(crate) const PUSH_ROOMS_MAX: usize = 20;
+/// Messages that a waiting notification can fall back to when the newer ones are deleted.
+pub(crate) const PUSH_EVENTS_MAX: usize = 10;
+/// A notification whose first attempt starts within this time is not read again from a replica.
+pub(crate) const PUSH_FRESH_FOR: Duration = Duration::from_secs(1);
+/// Notifications of older messages are sent, but not again. It is a quarter of `PUSH_TTL`: a service
+/// that is down for longer has lost the user's attention, and every retry keeps the lease.
+pub(crate) const PUSH_RETRIED_FOR: Duration = Duration::from_secs(6 * 60 * 60);
+/// After this time of failures, a browser's notifications are recorded as delayed.
+pub(crate) const PUSH_HOLDS_PROGRESS_FOR: Duration = Duration::from_secs(60);
+/// Delayed notifications in a progress report, of about 20 bytes each. Further ones hold the progress back.
+pub(crate) const PUSH_DELAYED_MAX: usize = 250;
+/// How often to check whether a user who was at the page has left it without reading a message, …
+pub(crate) const PUSH_DEFERRED_PAUSE: Duration = Duration::from_secs(10);
+/// … and for how long.
+pub(crate) const PUSH_DEFERRED_FOR: Duration = Duration::from_secs(15 * 60);
+
+pub(crate) const MAIL_PACE: Pace = Pace {
+    // Finding reads the unread messages of all users who have an address.
+    find_pause: Duration::from_secs(5),
+    // Providers limit the connections of one sender.
+    parallel_max: 8,
+    timeout: Duration::from_secs(MAIL_SEND_TIMEOUT.as_secs() + 30),
+    // Servers that greylist accept a second attempt after some minutes.
+    retry_pause_min: Duration::from_secs(60),
+    retry_pause_max: Duration::from_secs(15 * 60),
+};
+/// In a busy chat, a mail that a muted room or a pause holds back is checked again after this time.
+pub(crate) const MAIL_RECHECK_MS: u64 = 60_000;
+/// The events of a room that are searched for unread messages, back from the last mention.
+pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
+/// Messages of a room that a mail quotes.
+pub(crate) const MAIL_MESSAGES_MAX: usize = 5;
+/// How long the links in mails work.
+pub(crate) const MAIL_LINK_VALIDITY: Duration = Duration::from_secs(30 * 24 * 60 * 60);
