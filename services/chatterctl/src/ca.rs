@@ -3,23 +3,86 @@
 mod kubernetes;
 mod secrets;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context;
+use clap::{Args, Subcommand};
+use local_cluster::ca::{AUTHORITY, CHECK_EVERY, ensure, role_directory};
+use terminal::Output;
 use tls::authority::Authority;
 use tls::{Identity, Role};
 
-use crate::cli::CaCommand;
-use crate::output::Output;
-
-/// Interval of renewal checks. When a clock is corrected, or a machine wakes up after months,
-/// certificates may be expired at once, and the services wait for new ones.
-pub(crate) const CHECK_EVERY: Duration = Duration::from_secs(10);
-/// Subdirectory of the authority.
-pub(crate) const AUTHORITY: &str = "ca";
 const DAY: Duration = Duration::from_secs(24 * 3600);
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum CaCommand {
+    /// Create the CA and a certificate for each role, or renew the certificates.
+    ///
+    /// Creates the CA in DIR/ca if it does not exist. Writes the certificates to DIR/replica,
+    /// DIR/gateway, DIR/membership and DIR/operator. Renews any certificate that has less than a
+    /// third of its lifetime left.
+    Ensure(CaEnsureArgs),
+    /// Like `ensure`, but runs in a Kubernetes pod and stores the results in Secrets.
+    ///
+    /// Stores the CA in the Secret authority-tls, and the certificates in replica-tls, gateway-tls,
+    /// membership-tls and operator-tls. Never replaces certificates that another CA signed.
+    Secrets(CaSecretsArgs),
+    /// Issue one certificate now.
+    Issue(CaIssueArgs),
+    /// Show a certificate's identity and remaining lifetime. Exits with 1 if it is invalid.
+    Show {
+        /// Directory with ca.crt, tls.crt and tls.key.
+        #[arg(value_name = "DIR")]
+        directory: PathBuf,
+    },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CaArgs {
+    /// Certificate directory. The CA is stored in DIR/ca.
+    #[arg(long, value_name = "DIR")]
+    pub(crate) dir: PathBuf,
+    /// Cluster name. Must match CHATTERBOX_MEMBERSHIP_CLUSTER.
+    #[arg(long, default_value = "chatterbox", value_name = "NAME")]
+    pub(crate) cluster: String,
+    /// Certificate lifetime in days.
+    #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u64).range(1..=3650))]
+    pub(crate) days: u64,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CaEnsureArgs {
+    #[command(flatten)]
+    pub(crate) ca: CaArgs,
+    /// Keep running, and renew certificates when necessary.
+    #[arg(long)]
+    pub(crate) follow: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CaSecretsArgs {
+    /// Cluster name. Must match CHATTERBOX_MEMBERSHIP_CLUSTER.
+    #[arg(long, default_value = "chatterbox", value_name = "NAME")]
+    pub(crate) cluster: String,
+    /// Certificate lifetime in days.
+    #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u64).range(1..=3650))]
+    pub(crate) days: u64,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CaIssueArgs {
+    #[command(flatten)]
+    pub(crate) ca: CaArgs,
+    /// Role of the service: replica, gateway, membership or operator.
+    #[arg(long, value_name = "ROLE")]
+    pub(crate) role: String,
+    /// Output directory for ca.crt, tls.crt and tls.key [default: the role's subdirectory of
+    /// --dir].
+    #[arg(long, value_name = "DIR")]
+    pub(crate) into: Option<PathBuf>,
+}
 
 pub(crate) async fn run(command: CaCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
     match command {
@@ -81,99 +144,4 @@ fn print_new(issued: &[(Identity, PathBuf)], output: &mut Output) -> anyhow::Res
         ))?;
     }
     Ok(())
-}
-
-/// Directory of a role's certificate.
-pub(crate) fn role_directory(directory: &Path, role: Role) -> PathBuf {
-    directory.join(role.name())
-}
-
-/// Creates the authority and a valid certificate for every role, where necessary. Returns the new
-/// certificates.
-pub(crate) fn ensure(
-    directory: &Path,
-    cluster: &str,
-    validity: Duration,
-) -> anyhow::Result<Vec<(Identity, PathBuf)>> {
-    let authority = Authority::open_or_create(&directory.join(AUTHORITY), cluster)?;
-    let mut issued = Vec::new();
-    for role in Role::ALL {
-        let identity = Identity::new(cluster, role)?;
-        let into = role_directory(directory, role);
-        if authority.ensure(&identity, validity, &into)? {
-            issued.push((identity, into));
-        }
-    }
-    Ok(issued)
-}
-
-/// Remaining validity of all certificates in days. Fails if one is invalid.
-pub(crate) fn days_left(directory: &Path) -> anyhow::Result<u64> {
-    let found = Role::ALL.map(|role| tls::inspect(&role_directory(directory, role)));
-    let mut least = u64::MAX;
-    for found in found {
-        least = least.min(found?.days);
-    }
-    Ok(least)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// An authority can be replaced as docs/operate/tls.md describes: all services trust the new
-    /// one before it issues certificates.
-    #[test]
-    fn replaces_the_authority() {
-        let directory = tempfile::tempdir().expect("directory");
-        let (dir, new) = (directory.path().join("tls"), directory.path().join("new"));
-        let read = |path: &Path| std::fs::read_to_string(path).expect("a file");
-        let renewed = |count: usize| {
-            let issued = ensure(&dir, "test", DAY).expect("renewed");
-            assert_eq!(issued.len(), count);
-        };
-        renewed(Role::ALL.len());
-        ensure(&new, "test", DAY).expect("another one");
-        let before = read(&dir.join("ca/ca.crt"));
-        let after = read(&new.join("ca/ca.crt"));
-        let steps = [
-            (format!("{before}{after}"), "both are trusted"),
-            (format!("{after}{before}"), "the new one issues"),
-            (after.clone(), "the old one is not trusted"),
-        ];
-        for (number, (certificates, what)) in steps.iter().enumerate() {
-            if number == 1 {
-                std::fs::copy(new.join("ca/ca.key"), dir.join("ca/ca.key")).expect(what);
-                // Both authorities are in ca.crt, so a check between the two writes finds a
-                // matching pair.
-                renewed(0);
-            }
-            std::fs::write(dir.join("ca/ca.crt"), certificates).expect(what);
-            renewed(Role::ALL.len());
-            days_left(&dir).expect(what);
-        }
-        // A longer validity requires new certificates.
-        let issued = ensure(&dir, "test", 90 * DAY).expect("renewed");
-        assert_eq!(issued.len(), Role::ALL.len());
-        for role in Role::ALL {
-            assert_eq!(
-                read(&super::role_directory(&dir, role).join("ca.crt")),
-                after
-            );
-        }
-        days_left(&dir).expect("issued by the new one");
-    }
-
-    #[test]
-    fn renews_nothing_without_need() {
-        let directory = tempfile::tempdir().expect("directory");
-        let issued = ensure(directory.path(), "test", DAY).expect("made");
-        assert_eq!(issued.len(), Role::ALL.len());
-        assert!(
-            ensure(directory.path(), "test", DAY)
-                .expect("there")
-                .is_empty()
-        );
-        assert!(ensure(directory.path(), "a/b", DAY).is_err());
-    }
 }

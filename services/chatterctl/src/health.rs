@@ -4,15 +4,24 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
+use clap::Args;
+use cluster_client::{http, remote};
+use terminal::Output;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 
-use crate::cli::HealthArgs;
-use crate::output::Output;
-use crate::{http, remote};
-
 const TIMEOUT: Duration = Duration::from_secs(2);
+
+#[derive(Debug, Args)]
+pub(crate) struct HealthArgs {
+    /// URL to check. An http://… or https://… URL must return a 2xx status; its certificate is not
+    /// verified. grpc://host:port and grpc://host:port/SERVICE must report SERVING.
+    pub(crate) url: String,
+    /// Only check that the process responds. Needs no certificate. Use this for liveness probes.
+    #[arg(long)]
+    pub(crate) alive: bool,
+}
 
 pub(crate) async fn run(args: &HealthArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let url = &args.url;

@@ -47,9 +47,9 @@ pub(crate) fn with_groups(program: clap::Command) -> clap::Command {
 #[cfg(test)]
 mod tests {
     use clap::CommandFactory as _;
+    use supervisor::Services;
 
     use super::with_groups;
-    use crate::Services;
     use crate::cli::{Cli, with_services};
 
     #[test]

@@ -1,4 +1,4 @@
-//! The commands of operators: a local cluster, status, nodes, backups, a chat in the terminal.
+//! The command line, and the commands of operators: status, nodes, backups, a chat in the terminal.
 
 mod archiving;
 mod backup;
@@ -8,42 +8,30 @@ mod cli;
 mod demo;
 mod health;
 mod help;
-mod http;
-mod keys;
-mod local;
+mod import_export;
 mod log;
-mod moving;
 mod new_cluster;
 mod node;
-mod output;
-mod remote;
 mod rescue;
 mod restore;
 mod state_files;
 mod status;
 mod user;
 mod verify;
-mod work;
 
 use std::ffi::OsString;
 use std::path::Path;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
+use cluster_client::remote;
+use terminal::Output;
 use tokio::runtime::Builder;
 
 use crate::archiving::ArchiveCommand;
 use crate::cli::{Cli, Command};
-use crate::output::Output;
 
-/// Where `up` finds the programs of the services.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Services {
-    /// In the directory of this program: `replica`, `gateway` and `membership`.
-    Beside,
-    /// In this program, as its commands `replica`, `gateway` and `membership`.
-    Included,
-}
+pub use supervisor::Services;
 
 /// Runs one command. `args` begin with the name of the program.
 pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
@@ -89,7 +77,7 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
     match result {
         Ok(code) => code,
         // A reader such as `head` has closed the pipe.
-        Err(error) if !is_backup && output::is_closed_pipe(&error) => ExitCode::SUCCESS,
+        Err(error) if !is_backup && terminal::is_closed_pipe(&error) => ExitCode::SUCCESS,
         Err(error) => {
             Output::stderr_line(&format!("error: {}", ops::errors::chain(&*error)));
             ExitCode::FAILURE
@@ -118,34 +106,44 @@ async fn run(
     output: &mut Output,
 ) -> anyhow::Result<ExitCode> {
     match command {
-        Command::Up(args) => local::up::run(args, services, output).await,
-        Command::Down(args) => local::down::run(&args, output).await,
+        Command::Up(args) => {
+            supervisor::up::run(args, services, archiver::check_environment, output).await
+        }
+        Command::Down(args) => supervisor::down::run(&args, output).await,
         Command::Status(args) => status::run(args, output).await,
         Command::Node(command) => node::run(command, output).await,
         Command::Archive(command) => Box::pin(archiving::run(command, services, output)).await,
-        Command::Backup(args) => backup::run(args, services, output).await,
+        Command::Backup(args) => {
+            backup::run(args, services, archiver::check_environment, output).await
+        }
         Command::Restore(args) => restore::run(&args, output).await,
         Command::Rescue(args) => rescue::run(args, &mut std::io::stdin().lock(), output).await,
         Command::User(command) => user::run(command, output).await,
-        Command::Import(command) => moving::import::run(command, output),
-        Command::Export(args) => moving::export::run(&args, output),
+        Command::Import(command) => import_export::import::run(command, output),
+        Command::Export(args) => import_export::export::run(&args, output),
         Command::Verify(args) => verify::run(args, output).await,
         Command::Log(args) => log::run(args, output).await,
-        Command::Logs(args) => local::logs::run(args, output).await,
-        Command::Kill(args) => local::signal::run(&args, local::signal::Action::Kill, output),
-        Command::Pause(args) => local::signal::run(&args, local::signal::Action::Pause, output),
-        Command::Resume(args) => local::signal::run(&args, local::signal::Action::Resume, output),
+        Command::Logs(args) => supervisor::logs::run(args, output).await,
+        Command::Kill(args) => {
+            supervisor::signal::run(&args, supervisor::signal::Action::Kill, output)
+        }
+        Command::Pause(args) => {
+            supervisor::signal::run(&args, supervisor::signal::Action::Pause, output)
+        }
+        Command::Resume(args) => {
+            supervisor::signal::run(&args, supervisor::signal::Action::Resume, output)
+        }
         Command::Chat(args) => chat::run(args, output).await,
         Command::Send(args) => chat::send::run(args, output).await,
         Command::Demo(args) => demo::run(args, output).await,
         Command::Health(args) => health::run(&args, output).await,
         Command::Ca(command) => ca::run(command, output).await,
-        Command::Purge(args) => local::purge::run(&args, &mut std::io::stdin().lock(), output),
+        Command::Purge(args) => supervisor::purge::run(&args, &mut std::io::stdin().lock(), output),
         Command::ReplayBatch { directory } => archiving::recovery::applier::run(&directory),
         Command::RehearseRescue { directory, scratch } => {
             archive::rehearse(&directory, &scratch)?;
             Ok(ExitCode::SUCCESS)
         }
-        Command::Supervise(args) => local::supervisor::run_detached(&args, services).await,
+        Command::Supervise(args) => supervisor::supervise::run_detached(&args, services).await,
     }
 }

@@ -6,20 +6,20 @@ mod sign_in;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
+use clap::Args;
+use cluster_client::args::DataArgs;
+use cluster_client::backup::record;
+use cluster_client::remote::{self, host_and_port};
+use cluster_client::status::{explain, find_services, view};
 use data_encoding::HEXLOWER;
+use local_cluster::state::State;
 use prost::Message;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::command::Body;
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::{Batch, Command, Entry, Notice, ReadLogRequest};
 use serde_json::{Value, json};
-
-use crate::backup::record;
-use crate::cli::LogArgs;
-use crate::local::state::State;
-use crate::output::Output;
-use crate::remote::{self, host_and_port};
-use crate::status::{explain, find_services, view};
+use terminal::Output;
 
 /// The names of `paxos::EntryKind`, by number.
 const KINDS: [&str; 6] = [
@@ -31,8 +31,34 @@ const KINDS: [&str; 6] = [
     "RegisterSession",
 ];
 
-/// An entry has at most 256 KiB of commands and some overhead.
-pub(crate) const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
+#[derive(Debug, Args)]
+pub(crate) struct LogArgs {
+    /// Name or address of the replica: r1 or host:port.
+    #[arg(value_name = "NODE")]
+    pub(crate) node: String,
+    #[command(flatten)]
+    pub(crate) data: DataArgs,
+    /// URL of the membership service, used to look up the replica's address.
+    #[arg(long, value_name = "URL")]
+    pub(crate) membership: Option<String>,
+    /// First slot to show.
+    #[arg(long, default_value_t = 0, value_name = "SLOT")]
+    pub(crate) from: u64,
+    /// Last slot to show.
+    #[arg(
+        long = "upto",
+        default_value_t = 0,
+        value_name = "SLOT",
+        hide_default_value = true
+    )]
+    pub(crate) up_to: u64,
+    /// Print one JSON object per line.
+    #[arg(long)]
+    pub(crate) json: bool,
+    /// Also show the commands in each entry.
+    #[arg(long)]
+    pub(crate) decode: bool,
+}
 
 pub(crate) async fn run(args: LogArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     if args.up_to != 0 && args.up_to < args.from {
@@ -43,7 +69,8 @@ pub(crate) async fn run(args: LogArgs, output: &mut Output) -> anyhow::Result<Ex
         Ok(channel) => channel,
         Err(error) => return Err(explain(&address, error).await),
     };
-    let mut client = AdminClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
+    let mut client =
+        AdminClient::new(channel).max_decoding_message_size(remote::LOG_MESSAGE_BYTES_MAX);
     let request = ReadLogRequest {
         from: args.from,
         upto: args.up_to,

@@ -4,14 +4,13 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 use archive::{Audit, CreatedCluster, Plan, PlannedVoter, Source};
+use clap::Args;
+use local_cluster::kind::Kind;
+use local_cluster::plan::{LOCAL_CLUSTER, Plan as LocalPlan};
+use local_cluster::state::State;
 use ops::clock::now_ms;
 use serde_json::{Value, json};
-
-use crate::cli::NewClusterArgs;
-use crate::local::kind::Kind;
-use crate::local::plan::{LOCAL_CLUSTER, Plan as LocalPlan};
-use crate::local::state::State;
-use crate::output::{Output, shell_word};
+use terminal::{Output, shell_word};
 
 pub(crate) struct NewCluster {
     pub(crate) plan: Plan,
@@ -116,6 +115,35 @@ impl NewCluster {
         });
         lines.join("\n")
     }
+}
+
+/// Target of a new cluster: a local one, or one directory per voter.
+#[derive(Debug, Args)]
+pub(crate) struct NewClusterArgs {
+    /// Data directory of a new local cluster, for `chatterbox up`.
+    #[arg(
+        long,
+        value_name = "DIR",
+        required_unless_present = "voter",
+        conflicts_with = "voter"
+    )]
+    pub(crate) data: Option<PathBuf>,
+    /// Number of replicas in the new local cluster, 1 to 7.
+    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=7))]
+    pub(crate) replicas: u16,
+    /// First gateway port of the new local cluster [default: 1050].
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_000))]
+    pub(crate) port: Option<u16>,
+    /// First replica port of the new local cluster [default: the gateway's port + 11].
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_000))]
+    pub(crate) base_port: Option<u16>,
+    /// New data directory and address of a voter. Repeat it for each voter.
+    #[arg(long, value_name = "DIR=HOST:PORT")]
+    pub(crate) voter: Vec<String>,
+    /// Name of the new cluster, for use with --voter. Must match the membership service's `cluster`
+    /// setting [default: the old name].
+    #[arg(long, value_name = "NAME", conflicts_with = "data")]
+    pub(crate) cluster: Option<String>,
 }
 
 /// Describes this operation, for a file that is kept beside the new data.

@@ -5,21 +5,16 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
+use clap::{Args, Subcommand};
+use cluster_client::args::ClusterArgs;
+use cluster_client::status::{Services, collect, explain};
+use cluster_client::{leader, remote};
 use proto::v1;
-use proto::v1::admin_client::AdminClient;
 use proto::v1::membership_client::MembershipClient;
 use serde_json::json;
+use terminal::{Output, duration, table};
 use tonic::Code;
-use tonic::transport::Channel;
 
-use crate::cli::{ClusterArgs, DrainArgs, NodeCommand, NodeListArgs, ReplaceArgs, TransferArgs};
-use crate::output::{Output, duration, table};
-use crate::remote;
-use crate::status::view::View;
-use crate::status::{Services, collect, explain};
-
-/// Timeout of a change. The leader itself gives up after 10 s.
-pub(crate) const CHANGE_TIMEOUT: Duration = Duration::from_secs(12);
 /// Attempts while the epoch or the leader changes.
 const ATTEMPTS: u32 = 10;
 /// Pause between two attempts.
@@ -27,6 +22,69 @@ const RETRY_PAUSE: Duration = Duration::from_millis(300);
 
 /// The chunks of files that each node still has to fetch, as far as the nodes have reported them.
 type MissingChunks = BTreeMap<u64, u64>;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum NodeCommand {
+    /// List all nodes and the next planned membership change.
+    List(NodeListArgs),
+    /// Drain a node before maintenance.
+    ///
+    /// The membership service replaces the voter at the node's address with a standby. The address
+    /// stays drained until you run `undrain`.
+    Drain(DrainArgs),
+    /// Allow nodes at a drained address to become voters again.
+    Undrain(DrainArgs),
+    /// Replace a voter with a standby. The old voter rejoins as a new standby.
+    Replace(ReplaceArgs),
+    /// Transfer leadership to another voter.
+    TransferLeader(TransferArgs),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct NodeListArgs {
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
+    /// Print one JSON object.
+    #[arg(long)]
+    pub(crate) json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ReplaceArgs {
+    /// The voter to replace, such as r2.
+    #[arg(value_name = "OLD")]
+    pub(crate) old: String,
+    /// The standby that replaces it, such as r1030.
+    #[arg(value_name = "NEW")]
+    pub(crate) new: String,
+    /// Replace the voter even if the standby has not caught up. The cluster may stall until it
+    /// does.
+    ///
+    /// The standby must still have all uploaded files. The exception is content that may exist only
+    /// on an unreachable voter: the cluster treats that content as lost.
+    #[arg(long)]
+    pub(crate) force: bool,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct DrainArgs {
+    /// The node, such as r2. The command applies to this node's address.
+    #[arg(value_name = "NODE")]
+    pub(crate) node: String,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct TransferArgs {
+    /// The new leader, such as r2.
+    #[arg(value_name = "TO")]
+    pub(crate) to: String,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
+}
 
 pub(crate) async fn run(command: NodeCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
     match command {
@@ -45,7 +103,7 @@ async fn list(args: NodeListArgs, output: &mut Output) -> anyhow::Result<()> {
     let missing: MissingChunks = replicas
         .filter_map(|replica| Some((replica.node, replica.missing_chunks?)))
         .collect();
-    let mut admin = leader_of(&view).await?;
+    let mut admin = leader::connect_in(&view).await?;
     let answer = admin.list_nodes(v1::ListNodesRequest {}).await;
     let answer = answer.map_err(remote::describe)?.into_inner();
     // Membership only adds details, so the list is complete without it.
@@ -101,7 +159,7 @@ async fn successor(
     membership: &str,
     node: u64,
 ) -> anyhow::Result<Option<u64>> {
-    let nodes = leader(cluster)
+    let nodes = leader::connect(cluster)
         .await?
         .list_nodes(v1::ListNodesRequest {})
         .await;
@@ -129,7 +187,7 @@ async fn replace(args: ReplaceArgs, output: &mut Output) -> anyhow::Result<()> {
     ensure!(old != new, "r{old} cannot replace itself");
     let mut attempt = 0;
     loop {
-        let mut admin = leader(&args.cluster).await?;
+        let mut admin = leader::connect(&args.cluster).await?;
         let status = admin.get_status(v1::GetStatusRequest {}).await;
         let status = status.map_err(remote::describe)?.into_inner();
         let request = v1::ReconfigureRequest {
@@ -160,7 +218,7 @@ async fn transfer(args: TransferArgs, output: &mut Output) -> anyhow::Result<()>
     let to = parse_node(&args.to)?;
     let mut attempt = 0;
     loop {
-        let mut admin = leader(&args.cluster).await?;
+        let mut admin = leader::connect(&args.cluster).await?;
         match admin.transfer_lead(v1::TransferLeadRequest { to }).await {
             Ok(_) => {
                 output.line(&format!("r{to} leads"))?;
@@ -173,25 +231,6 @@ async fn transfer(args: TransferArgs, output: &mut Output) -> anyhow::Result<()>
             Err(refused) => return Err(remote::describe(refused)),
         }
     }
-}
-
-/// Connects to the leader, which must have a quorum.
-pub(crate) async fn leader(cluster: &ClusterArgs) -> anyhow::Result<AdminClient<Channel>> {
-    let services = Services::of(cluster)?;
-    leader_of(&collect(&services).await).await
-}
-
-pub(crate) async fn leader_of(view: &View) -> anyhow::Result<AdminClient<Channel>> {
-    let name = view.leader.clone().with_context(|| {
-        let message = view.reason();
-        format!("this requires a leader, and there is none: {message}")
-    })?;
-    let leader = view.replicas.iter().find(|replica| replica.name == name);
-    let leader = leader.context("the leader has no address")?;
-    let endpoint = remote::endpoint(&leader.address)?.timeout(CHANGE_TIMEOUT);
-    Ok(AdminClient::new(
-        remote::connect(&leader.address, &endpoint).await?,
-    ))
 }
 
 /// Parses `r2` or `2`.

@@ -9,14 +9,14 @@ use std::process::{Command, ExitCode};
 
 use anyhow::{Context, bail, ensure};
 use archive::{Report, Survivor};
+use clap::Args;
+use cluster_client::remote;
 use futures_util::future::join_all;
 use ops::clock::now_ms;
 use serde_json::json;
+use terminal::{Output, duration};
 
-use crate::cli::RescueArgs;
-use crate::new_cluster::{NewCluster, OldCluster, audit};
-use crate::output::{Output, duration};
-use crate::remote;
+use crate::new_cluster::{NewCluster, NewClusterArgs, OldCluster, audit};
 
 /// Timeout for connecting to a voter.
 const CONNECT_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1);
@@ -28,6 +28,19 @@ struct VoterStatus {
     /// Result of the status request, as text.
     result: String,
     is_alive: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct RescueArgs {
+    /// Data directory of the stopped replica. The command adds a record of the rescue there and
+    /// changes nothing else.
+    #[arg(value_name = "DIRECTORY")]
+    pub(crate) directory: PathBuf,
+    #[command(flatten)]
+    pub(crate) new: NewClusterArgs,
+    /// Pass the confirmation sentence here instead of typing it at the prompt.
+    #[arg(long, value_name = "SENTENCE")]
+    pub(crate) i_accept: Option<String>,
 }
 
 pub(crate) async fn run(

@@ -1,16 +1,18 @@
 //! `chatterbox restore`: creates the data of a new cluster from a backup or an archive. Works offline.
 
+pub(crate) mod args;
+mod create;
+mod from_archive;
+
 use std::process::ExitCode;
 
 use anyhow::{Context, ensure};
-use archive::{Access, Backup, Source};
-use serde_json::json;
+use terminal::Output;
 
-use crate::archiving::recovery::command::{self as from_archive, RecoveryArgs};
+use self::args::{RecoveryArgs, RestoreArgs};
+use self::create::create;
 use crate::backup::readable;
-use crate::cli::RestoreArgs;
-use crate::new_cluster::{NewCluster, OldCluster, audit};
-use crate::output::Output;
+use crate::new_cluster::{NewCluster, OldCluster};
 
 pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     if from_archive::is_archive(&args.backup).await {
@@ -42,106 +44,4 @@ pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Resu
     }
     create(args, &new, &backup, output)?;
     Ok(ExitCode::SUCCESS)
-}
-
-/// Creates the cluster from a verified backup.
-pub(crate) fn create(
-    args: &RestoreArgs,
-    new: &NewCluster,
-    backup: &Backup,
-    output: &mut Output,
-) -> anyhow::Result<()> {
-    let manifest = backup.manifest();
-    let access = backup.access()?;
-    ensure!(
-        !args.end_sessions || access.accounts == 0 || access.owners_with_sign_in > 0,
-        "no owner has a password, passkey or identity provider in this backup, so no owner \
-         could sign in without an existing session: restore it without --end-sessions, and set \
-         a password in the new cluster with `chatterbox user reset-password`"
-    );
-    let source = json!({
-        "backup": args.backup,
-        "cluster_id": manifest.cluster_id,
-        "cluster_name": manifest.cluster_name,
-        "client_epoch": manifest.restore_generation,
-        "backup_made_ms": manifest.made_ms,
-        "slot": manifest.snapshot.applied.slot.0,
-        "end_sessions": args.end_sessions,
-    });
-    let state = Source {
-        end_sessions: args.end_sessions,
-        ..backup.source()
-    };
-    output.line(&access_summary(&access, args.end_sessions))?;
-    if let Some(integrations) = integrations_summary(&access) {
-        output.line(&integrations)?;
-    }
-    new.create(&state, &audit("restore", source, None), output)
-}
-
-/// Reports who will have access, because changes after the backup are undone.
-fn access_summary(access: &Access, end_sessions: bool) -> String {
-    let Access {
-        accounts,
-        without_sign_in,
-        sessions,
-        invitations,
-        ..
-    } = access;
-    let undone = "Accounts that were deactivated after the backup are active again. Passwords, two-factor \
-     authentication and identity providers are back to their state at the time of the backup. \
-     Recovery codes used since then are valid again.";
-    if end_sessions {
-        return format!(
-            "All {sessions} sessions and {invitations} invitations in the backup were revoked, \
-             including personal access tokens. All {accounts} active accounts must sign in \
-             again.\n{undone}\nAccounts without a password, passkey or usable identity \
-             provider: {without_sign_in}. An owner or admin can give them a password reset \
-             link."
-        );
-    }
-    format!(
-        "The backup contains {accounts} active accounts, {sessions} sessions, {invitations} \
-         invitations.\n{undone} Sessions that were signed out and \
-         invitations that were used or revoked after the backup are valid again.\nTo revoke all \
-         sessions and invitations, restore with --end-sessions."
-    )
-}
-
-/// A secret that was withdrawn after the backup is valid again, and only an admin knows which one.
-fn integrations_summary(access: &Access) -> Option<String> {
-    let (webhooks, bot_tokens) = (access.webhooks, access.bot_tokens);
-    (webhooks > 0 || bot_tokens > 0).then(|| {
-        format!(
-            "{webhooks} webhooks and slash commands and {bot_tokens} bot tokens keep working. \
-             If any were deleted after the backup, an admin must delete them again in the web \
-             app."
-        )
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn reports_who_has_access() {
-        let access = Access {
-            accounts: 12,
-            without_sign_in: 3,
-            owners_with_sign_in: 1,
-            sessions: 31,
-            invitations: 2,
-            webhooks: 4,
-            bot_tokens: 5,
-        };
-        let integrations = integrations_summary(&access).expect("there are some");
-        assert!(integrations.contains("4 webhooks and slash commands and 5 bot tokens keep"));
-        let kept = access_summary(&access, false);
-        assert!(kept.contains("12 active accounts, 31 sessions, 2 invitations"));
-        assert!(kept.contains("--end-sessions") && kept.contains("deactivated"));
-        let ended = access_summary(&access, true);
-        assert!(ended.contains("All 31 sessions and 2 invitations"));
-        assert!(ended.contains("passkey or usable identity provider: 3."));
-    }
 }

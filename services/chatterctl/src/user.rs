@@ -1,25 +1,62 @@
 //! `chatterbox user`: lists accounts and helps people back in, through the leader of a running cluster.
 
+pub(crate) mod errors;
 mod list;
 
 use std::process::ExitCode;
 
-use anyhow::{Context, anyhow, ensure};
+use anyhow::{Context, ensure};
+use clap::{Args, Subcommand};
+use cluster_client::args::ClusterArgs;
+use cluster_client::leader;
 use data_encoding::BASE64URL_NOPAD;
+use local_cluster::plan::PORT;
+use local_cluster::state::State;
 use proto::v1::restore_user_access_request::Change;
 use proto::v1::{RestoreUserAccessRequest, Role, SignInSummary};
 use sha2::{Digest as _, Sha256};
-use tonic::{Code, Status};
+use terminal::{Output, shell_word};
 
-use crate::cli::{ClusterArgs, PersonArgs, ResetPasswordArgs, UserCommand};
-use crate::local::plan::PORT;
-use crate::local::state::State;
-use crate::output::{Output, shell_word};
-use crate::{node, remote};
+use self::errors::explain;
+use self::list::UserListArgs;
 
 const SECRET_BYTES: usize = 32;
 /// What gateways put before the secret of such a link when they hash it.
 const HASH_PREFIX: &str = "chatterbox password link v1\0";
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum UserCommand {
+    /// List users and their sign-in methods.
+    List(UserListArgs),
+    /// Print a password reset link. The link works once and expires after three days.
+    ResetPassword(ResetPasswordArgs),
+    /// Make a user an owner. Also reactivates a deactivated account.
+    MakeOwner(PersonArgs),
+    /// Reset a user's two-factor authentication (2FA).
+    ///
+    /// Removes their authenticator app, passkeys and recovery codes, and revokes their sessions and
+    /// access tokens.
+    ClearSecondFactor(PersonArgs),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct PersonArgs {
+    /// Account name, as shown by `user list`.
+    #[arg(value_name = "NAME")]
+    pub(crate) name: String,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ResetPasswordArgs {
+    #[command(flatten)]
+    pub(crate) user: PersonArgs,
+    /// URL of the web app, such as https://chat.example.org/ [default:
+    /// CHATTERBOX_GATEWAY_PUBLIC_URL, then the local cluster's URL, then http://localhost:1050].
+    #[arg(long, env = "CHATTERBOX_URL", value_name = "URL")]
+    pub(crate) url: Option<String>,
+}
 
 pub(crate) async fn run(command: UserCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
     let text = match command {
@@ -104,22 +141,10 @@ async fn restore(args: &PersonArgs, change: Change) -> anyhow::Result<SignInSumm
         name: args.name.clone(),
         change: Some(change),
     };
-    let mut leader = node::leader(&args.cluster).await?;
+    let mut leader = leader::connect(&args.cluster).await?;
     let answer = leader.restore_user_access(request).await.map_err(explain)?;
     let before = answer.into_inner().before;
     before.context("the leader's response does not include the account")
-}
-
-pub(crate) fn explain(status: Status) -> anyhow::Error {
-    match status.code() {
-        // A release without the method also lets no role call it.
-        Code::Unimplemented | Code::PermissionDenied => anyhow!(
-            "the leader rejected the request: {}. Use the operator's certificate. If any voters \
-             run an earlier release, upgrade them first",
-            remote::describe(status)
-        ),
-        _ => remote::describe(status),
-    }
 }
 
 /// The address of the local cluster, unless flags name another cluster.

@@ -11,23 +11,25 @@ mod deep;
 mod stopped;
 mod verdict;
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context;
+use clap::Args;
+use cluster_client::args::ClusterArgs;
+use cluster_client::remote;
+use cluster_client::status::view::View;
+use cluster_client::status::{Services, collect};
 use futures_util::future::join_all;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::get_status_response::Phase;
 use proto::v1::{HashStateRequest, ReadLogRequest};
+use terminal::{Output, table};
 use tonic::Code;
 
 use self::deep::Checked;
-use self::verdict::{Compared, Line, Verdict};
-use crate::cli::VerifyArgs;
-use crate::output::{Output, table};
-use crate::remote;
-use crate::status::view::View;
-use crate::status::{Services, collect};
+use self::verdict::{Compared, Line, Verdict, exit_code};
 
 /// Attempts with different slots, if a slot was passed already or not reached in time.
 const ATTEMPTS: u32 = 8;
@@ -55,6 +57,20 @@ enum Hashed {
     /// Another slot may succeed.
     Retry(String),
     Failed(String),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct VerifyArgs {
+    /// Also run a read-only corruption check on every replica. Exits with 1 if a replica finds
+    /// corruption or cannot run the check.
+    #[arg(long)]
+    pub(crate) deep: bool,
+    /// Check the data directory of a stopped replica instead of a running cluster. Needs --deep.
+    /// May be repeated.
+    #[arg(long, value_name = "DIR", requires = "deep", conflicts_with_all = ["membership", "replica"])]
+    pub(crate) stopped: Vec<PathBuf>,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
 }
 
 pub(crate) async fn run(args: VerifyArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
@@ -93,14 +109,6 @@ pub(crate) async fn run(args: VerifyArgs, output: &mut Output) -> anyhow::Result
     output.line("")?;
     let is_equal = compare(&members, lines, output).await?;
     Ok(exit_code(is_clean && is_equal))
-}
-
-const fn exit_code(is_good: bool) -> ExitCode {
-    if is_good {
-        ExitCode::SUCCESS
-    } else {
-        ExitCode::FAILURE
-    }
 }
 
 /// The replicas that can be compared, and a line for each other one.

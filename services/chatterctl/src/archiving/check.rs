@@ -4,22 +4,25 @@ use std::path::{Path, PathBuf};
 
 use anyhow::ensure;
 use archive::encryption::Identities;
+use archiver::layout::objects::BadObject;
+use archiver::layout::timeline::Timeline;
 use clap::Args;
+use cluster_client::args::ClusterArgs;
+use cluster_client::backup::keys::IdentityArgs;
+use cluster_client::backup::record;
+use cluster_client::backup::work::WorkDirectory;
 use futures_util::{StreamExt as _, stream};
+use supervisor::Services;
+use terminal::Output;
 
 use super::list::print_spans;
-use super::objects::BadObject;
 use super::prefetch::{PREFETCH, Prefetcher};
 use super::recovery::catalog::{Catalog, History, TimelineArgs};
+use super::recovery::inputs::Recovery;
 use super::recovery::replay::breaks_chain;
 use super::recovery::target::Target;
-use super::recovery::{Recovered, Recovery, interruptible};
-use super::timeline::Timeline;
-use crate::cli::ClusterArgs;
-use crate::keys::IdentityArgs;
-use crate::output::Output;
-use crate::work::WorkDirectory;
-use crate::{Services, backup};
+use super::recovery::{Recovered, interruptible};
+use crate::backup;
 
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
@@ -53,7 +56,7 @@ pub(super) async fn run(
     output.line(&format!(
         "Restored and started cluster {cluster_id} at {point}."
     ))?;
-    backup::record::restore_test(&args.cluster, &cluster_id).await;
+    record::restore_test(&args.cluster, &cluster_id).await;
     Ok(())
 }
 

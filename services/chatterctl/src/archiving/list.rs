@@ -4,14 +4,15 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use cluster_client::backup::keys::IdentityArgs;
+use cluster_client::backup::work::WorkDirectory;
 use proto::v1::AuditEntry;
+use terminal::{Output, table};
 
 use super::recovery::catalog::{Catalog, History, Span, TimelineArgs};
+use super::recovery::inputs::Recovery;
+use super::recovery::interruptible;
 use super::recovery::target::{Target, format_time};
-use super::recovery::{Recovery, interruptible};
-use crate::keys::IdentityArgs;
-use crate::output::{Output, table};
-use crate::work::WorkDirectory;
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
@@ -78,7 +79,7 @@ pub(super) async fn print_spans(history: &History, output: &mut Output) -> anyho
     Ok(is_complete)
 }
 
-pub(super) fn audit_table(entries: &[AuditEntry]) -> String {
+pub(crate) fn audit_table(entries: &[AuditEntry]) -> String {
     let row = |entry: &AuditEntry| {
         let record = entry.record.clone().unwrap_or_default();
         let author = match entry.author_name.as_str() {

@@ -1,24 +1,18 @@
 //! `chatterbox archive`: the continuous archive, which consists of base backups, the log after them,
 //! and uploaded files. See docs/adr/0030-the-archiver-is-a-client.md.
 
-pub(crate) mod archiver;
 mod check;
-mod list;
-pub(crate) mod names;
-pub(crate) mod objects;
+pub(crate) mod list;
 mod prefetch;
 pub(crate) mod recovery;
-pub(crate) mod store;
-pub(crate) mod timeline;
 
 use std::process::ExitCode;
 
 use clap::Subcommand;
-
-use crate::Services;
-use crate::backup::record;
-use crate::cli::ClusterArgs;
-use crate::output::Output;
+use cluster_client::args::ClusterArgs;
+use cluster_client::backup::record;
+use supervisor::Services;
+use terminal::Output;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ArchiveCommand {

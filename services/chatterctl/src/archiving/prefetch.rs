@@ -5,11 +5,10 @@
 
 use std::collections::VecDeque;
 
+use archiver::layout::names::SegmentName;
+use archiver::layout::timeline::{Segments, Timeline};
 use bytes::Bytes;
 use tokio::task::JoinHandle;
-
-use super::names::SegmentName;
-use super::timeline::{Segments, Timeline};
 
 /// The most objects that are downloaded at once.
 pub(super) const PREFETCH: usize = 16;

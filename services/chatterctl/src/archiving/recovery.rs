@@ -5,39 +5,29 @@
 //! error names the cause and the last good point. Tests: tests/api/archive.
 
 pub(crate) mod applier;
-pub(crate) mod command;
-pub(crate) mod target;
-
-pub(super) mod catalog;
+pub(crate) mod catalog;
 mod files;
+pub(crate) mod inputs;
 pub(super) mod replay;
-
-use std::path::Path;
+pub(crate) mod target;
 
 use anyhow::{Context as _, bail};
 use archive::Backup;
-use archive::encryption::Identities;
 use proto::v1::AuditEntry;
+use terminal::Output;
 
-use self::catalog::History;
+use self::inputs::Recovery;
 use self::target::{Point, Target};
-use crate::output::Output;
 
-pub(super) struct Recovered {
-    pub(super) backup: Backup,
-    pub(super) point: Point,
+pub(crate) struct Recovered {
+    pub(crate) backup: Backup,
+    pub(crate) point: Point,
     /// The entry that [`Target::BeforeAudit`] names.
-    pub(super) undone: Option<AuditEntry>,
-}
-
-pub(super) struct Recovery<'a> {
-    pub(super) history: &'a History,
-    pub(super) identities: &'a Identities,
-    pub(super) work: &'a Path,
+    pub(crate) undone: Option<AuditEntry>,
 }
 
 impl Recovery<'_> {
-    pub(super) async fn run(
+    pub(crate) async fn run(
         &self,
         target: Target,
         allow_missing_files: bool,
@@ -78,7 +68,7 @@ impl Recovery<'_> {
 }
 
 /// Drops `task` on SIGINT or SIGTERM, so that its decrypted files are deleted.
-pub(super) async fn interruptible<T>(
+pub(crate) async fn interruptible<T>(
     task: impl Future<Output = anyhow::Result<T>>,
 ) -> anyhow::Result<T> {
     let stop = ops::shutdown::on_signals()?;

@@ -2,22 +2,42 @@
 //! cluster of one replica from it.
 
 use std::net::TcpListener;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Instant;
 
 use anyhow::{Context, bail, ensure};
 use archive::{Backup, StoredBackup};
+use clap::Args;
+use cluster_client::args::{ClusterArgs, DataArgs};
+use cluster_client::backup::keys::IdentityArgs;
+use cluster_client::backup::record;
+use cluster_client::backup::work::WorkDirectory;
+use cluster_client::remote;
 use serde_json::json;
+use supervisor::Services;
+use supervisor::args::UpArgs;
+use terminal::Output;
 
-use crate::cli::{CheckArgs, DataArgs, NewClusterArgs, UpArgs};
-use crate::new_cluster::{NewCluster, OldCluster, audit};
-use crate::output::Output;
-use crate::work::WorkDirectory;
-use crate::{Services, local, remote};
+use crate::new_cluster::{NewCluster, NewClusterArgs, OldCluster, audit};
 
 /// Time until the restored cluster is ready. A large state is read several times on the way.
 const READY_SECONDS: u64 = 600;
+
+#[derive(Debug, Args)]
+pub(crate) struct CheckArgs {
+    /// Backup directory.
+    #[arg(value_name = "BACKUP")]
+    pub(crate) backup: PathBuf,
+    #[command(flatten)]
+    pub(crate) identity: IdentityArgs,
+    /// Directory for the test restore. Needs enough space for the restored data [default: the
+    /// backup's parent directory; for an encrypted backup, TMPDIR or /var/tmp].
+    #[arg(long, value_name = "DIR")]
+    pub(crate) work: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
+}
 
 pub(crate) async fn run(
     args: &CheckArgs,
@@ -51,7 +71,7 @@ pub(crate) async fn run(
         started.elapsed().as_secs_f64(),
         access.accounts
     ))?;
-    super::record::restore_test(&args.cluster, &backup.manifest().cluster_id.to_string()).await;
+    record::restore_test(&args.cluster, &backup.manifest().cluster_id.to_string()).await;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -82,13 +102,14 @@ pub(crate) async fn start_restored(
         foreground: false,
         timeout: READY_SECONDS,
     };
-    let started_cluster = local::up::run(up, services, &mut quiet).await;
+    let started_cluster =
+        supervisor::up::run(up, services, archiver::check_environment, &mut quiet).await;
     let answered = match &started_cluster {
         Ok(_) => remote::status(&format!("127.0.0.1:{}", port + REPLICA_OFFSET)).await,
         Err(_) => Err(anyhow::anyhow!("not asked")),
     };
     // Stops it before anything is reported, so that an error leaves no process behind.
-    let stopped = local::down::run(&data, &mut quiet).await;
+    let stopped = supervisor::down::run(&data, &mut quiet).await;
     started_cluster.context("the restored cluster failed to start")?;
     let applied = answered
         .context("the restored replica does not respond")?
@@ -101,7 +122,7 @@ pub(crate) async fn start_restored(
     Ok(())
 }
 
-/// Port of the first replica after that of the gateway, as [`local::plan::Plan`] has it.
+/// Port of the first replica after that of the gateway, as [`local_cluster::plan::Plan`] has it.
 const REPLICA_OFFSET: u16 = 11;
 
 /// Creates the data of a local cluster, and returns the port of its gateway.

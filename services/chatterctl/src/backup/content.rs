@@ -7,25 +7,22 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::{Context, bail};
 use archive::{Chunk, Content, PartialFiles};
+use cluster_client::backup::download::{Gap, download_from};
+use cluster_client::remote;
+use cluster_client::status::view::View;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use proto::v1::GetChunkRequest;
 use proto::v1::files_client::FilesClient;
+use terminal::Output;
 use tokio::task::spawn_blocking;
-use tonic::Code;
 use tonic::transport::Channel;
 
 use super::destination::{Destination, Reuse};
-use crate::output::Output;
-use crate::remote;
-use crate::status::view::View;
 
 /// Chunks at the same time. Each waits for the network, and for a disk unless its file is recent.
 const PARALLEL: usize = 16;
-const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Where the content comes from, and where it goes.
 struct Transfer<'a> {
@@ -113,15 +110,6 @@ async fn connect(view: &View) -> Vec<(&str, FilesClient<Channel>)> {
     clients
 }
 
-/// Why a backup goes without a chunk.
-#[derive(Clone, Copy)]
-pub(crate) enum Gap {
-    /// Its file was deleted after the state was copied.
-    Deleted,
-    /// No replica delivers it, and none reports a deletion.
-    Lost,
-}
-
 /// What became of a chunk.
 struct Added {
     chunk: Chunk,
@@ -175,25 +163,4 @@ impl Transfer<'_> {
             failures.concat()
         );
     }
-}
-
-/// [`Gap::Lost`] means here that this one replica lacks the chunk.
-pub(crate) async fn download_from(
-    mut client: FilesClient<Channel>,
-    chunk: Chunk,
-) -> anyhow::Result<Result<Content, Gap>> {
-    let request = GetChunkRequest {
-        file: chunk.file.0,
-        sha256: chunk.hash.to_vec(),
-        report_deleted: true,
-    };
-    let answer = tokio::time::timeout(TIMEOUT, client.get_chunk(request)).await;
-    let data = match answer.context("the request timed out")? {
-        Ok(answer) if answer.get_ref().deleted => return Ok(Err(Gap::Deleted)),
-        Ok(answer) => answer.into_inner().data,
-        Err(status) if status.code() == Code::NotFound => return Ok(Err(Gap::Lost)),
-        Err(status) => return Err(remote::describe(status)),
-    };
-    let content = spawn_blocking(move || Content::verify(chunk.hash, data)).await??;
-    Ok(Ok(content))
 }

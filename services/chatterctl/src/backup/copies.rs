@@ -12,11 +12,11 @@ use archive::{Backup, CONTENT_DIRECTORY, LOST_LIST, StoredBackup};
 use bucket::Bucket;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use terminal::Output;
 use uuid::Uuid;
 
 use super::retention::{self, Fate};
 use super::series;
-use crate::output::Output;
 
 /// Requests for small objects at the same time.
 pub(super) const PARALLEL: usize = 8;

@@ -12,10 +12,10 @@ use archive::{
 use bucket::Bucket;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use terminal::{Output, bytes};
 
 use super::copies::{PARALLEL, newest_complete};
 use super::retention::parse_ids;
-use crate::output::{Output, bytes};
 
 /// Downloads of a chunk, after which its damage is taken to be in the bucket and not on the way.
 const DOWNLOADS_MAX: usize = 3;

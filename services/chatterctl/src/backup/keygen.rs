@@ -11,9 +11,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, bail, ensure};
 use archive::encryption::Identities;
 use clap::Args;
+use terminal::Output;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
-
-use crate::output::Output;
 
 /// The terminal's alternate screen has no scrollback in which the key could remain.
 const ENTER_SCREEN: &str = "\x1b[?1049h";

@@ -1,14 +1,14 @@
 //! `chatterbox backup`: copies the state of a running cluster from one replica. The backup is
 //! verified and durable when the command ends.
 
+pub(crate) mod args;
 pub(crate) mod check;
-pub(crate) mod content;
+mod content;
 mod copies;
 mod destination;
 mod fetch;
 pub(crate) mod keygen;
 pub(crate) mod readable;
-pub(crate) mod record;
 mod retention;
 mod series;
 mod size;
@@ -22,29 +22,23 @@ use std::time::{Duration, Instant, SystemTime};
 use anyhow::{Context, bail, ensure};
 use archive::{Manifest, PartialBackup, StoredBackup};
 use bucket::Bucket;
+use cluster_client::backup::download::{receive, request_from};
+use cluster_client::backup::record;
+use cluster_client::backup::work::WorkDirectory;
+use cluster_client::status::view::{Replica, View};
+use cluster_client::status::{Services, collect};
 use ops::clock::now_ms;
-use proto::v1::admin_client::AdminClient;
-use proto::v1::{BackupHeader, BackupPiece, BackupRequest, backup_piece};
+use proto::v1::{BackupHeader, BackupPiece};
+use supervisor::Services as Programs;
+use terminal::{Output, bytes};
 use tokio::task::block_in_place;
 use tonic::Streaming;
 
+use self::args::{BackupArgs, BackupCommand};
 use self::destination::Destination;
-use crate::cli::{BackupArgs, BackupCommand};
-use crate::output::{Output, bytes};
-use crate::status::view::{Replica, View};
-use crate::status::{Services, collect};
-use crate::work::WorkDirectory;
-use crate::{Services as Programs, remote};
 
-/// Timeout for the first piece. The replica copies its state before, which takes about a second per
-/// million messages.
-const FIRST_PIECE: Duration = Duration::from_secs(300);
-/// Timeout between later pieces.
-const NEXT_PIECE: Duration = Duration::from_secs(20);
 /// Between two attempts to find the leader.
 const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// A piece has at most 1 MiB.
-const MESSAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 pub(crate) async fn run(
     args: BackupArgs,
@@ -223,50 +217,6 @@ async fn request_copy(
         }
     }
     Err(failed.unwrap_or_else(|| anyhow::anyhow!("no replica was available")))
-}
-
-pub(crate) async fn request_from(
-    address: &str,
-    at_least: u64,
-) -> anyhow::Result<(BackupHeader, Streaming<BackupPiece>)> {
-    let channel = remote::channel(address).await?;
-    let mut admin = AdminClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-    let response = tokio::time::timeout(FIRST_PIECE, async {
-        let mut pieces = admin.backup(BackupRequest { at_least }).await?.into_inner();
-        let first = pieces.message().await?;
-        Ok((first, pieces))
-    });
-    let (first, pieces) = response
-        .await
-        .context("timed out waiting for the copy")?
-        .map_err(remote::describe)?;
-    match first.and_then(|piece| piece.kind) {
-        Some(backup_piece::Kind::Header(header)) => Ok((header, pieces)),
-        _ => bail!("the replica sent no header"),
-    }
-}
-
-pub(crate) async fn receive(
-    draft: &mut PartialBackup,
-    mut pieces: Streaming<BackupPiece>,
-) -> anyhow::Result<()> {
-    loop {
-        let piece = tokio::time::timeout(NEXT_PIECE, pieces.message()).await;
-        let piece = piece.context("the replica stopped sending")?;
-        match piece
-            .map_err(remote::describe)?
-            .and_then(|piece| piece.kind)
-        {
-            Some(backup_piece::Kind::Chunk(chunk)) => draft.append(chunk)?,
-            Some(backup_piece::Kind::Header(_)) => bail!("the replica restarted the transfer"),
-            None => break,
-        }
-    }
-    let (arrived, of) = draft.progress();
-    if arrived < of {
-        bail!("only {arrived} of {of} bytes arrived");
-    }
-    Ok(())
 }
 
 fn summary(backup: &StoredBackup, manifest: &Manifest, length: u64) -> String {

@@ -4,10 +4,9 @@ use std::path::Path;
 
 use anyhow::Context;
 use archive::{Backup, StoredBackup};
-
-use crate::keys::IdentityArgs;
-use crate::output::Output;
-use crate::work::WorkDirectory;
+use cluster_client::backup::keys::IdentityArgs;
+use cluster_client::backup::work::WorkDirectory;
+use terminal::Output;
 
 /// A decrypted backup exists only as long as the returned work directory.
 pub(crate) fn open(

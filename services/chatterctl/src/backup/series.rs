@@ -7,9 +7,9 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, ensure};
 use archive::{Backup, CONTENT_DIRECTORY, LOST_LIST, StoredBackup};
+use terminal::Output;
 
 use super::retention::{self, Fate, Lost};
-use crate::output::Output;
 
 /// An interrupted backup that has not grown for this long is deleted. A running one grows all the
 /// time.

@@ -12,13 +12,13 @@ use std::time::Duration;
 use anyhow::{Context as _, bail, ensure};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use local_cluster::ca::{AUTHORITY, ensure, role_directory};
 use serde_json::{Value, json};
+use terminal::Output;
 use tls::authority::{CA_KEY_FILE, is_signed_by};
 use tls::{CA_FILE, CERTIFICATE_FILE, KEY_FILE, Role};
 
 use super::kubernetes::{Api, Written};
-use super::{AUTHORITY, role_directory};
-use crate::output::Output;
 
 const AUTHORITY_SECRET: &str = "authority-tls";
 const AUTHORITY_FILES: &[&str] = &[CA_FILE, CA_KEY_FILE];
@@ -94,7 +94,7 @@ fn plan(
                 .with_context(|| format!("cannot unpack the Secret {name}"))?;
         }
     }
-    super::ensure(scratch.path(), cluster, validity)
+    ensure(scratch.path(), cluster, validity)
         .with_context(|| format!("cannot issue certificates with the Secret {AUTHORITY_SECRET}"))?;
     let mut writes = Vec::new();
     for (name, kind, directory, files) in places {
@@ -163,7 +163,8 @@ fn unpack(secret: &Value, files: &[&str], directory: &Path) -> std::io::Result<(
 #[cfg(test)]
 mod tests {
     use super::{AUTHORITY_SECRET, Duration, Secrets, json, plan};
-    use crate::ca::DAY;
+
+    const DAY: Duration = Duration::from_secs(24 * 3600);
 
     const ROLES: usize = tls::Role::ALL.len();
 

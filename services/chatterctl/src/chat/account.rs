@@ -3,18 +3,22 @@
 //! Must hold: at a terminal, no account is created without a yes. The line that a user types after a
 //! mistyped name may be a password. It is read as the answer, so it never becomes a message.
 
+use std::time::Duration;
+
 use anyhow::{bail, ensure};
+use cluster_client::remote;
 use frames::Me;
+use local_cluster::state::State;
 use serde_json::json;
+use terminal::Output;
 use uuid::Uuid;
 
-use super::RETRY;
 use super::api::{Api, Failure};
+use super::args::UserArgs;
 use super::tokens::Tokens;
-use crate::cli::UserArgs;
-use crate::local::state::State;
-use crate::output::Output;
-use crate::remote;
+
+/// Pause between sign-up attempts.
+pub(super) const RETRY: Duration = Duration::from_secs(1);
 
 /// The URL of the gateway that the options name.
 pub(super) fn gateway(user: &UserArgs) -> anyhow::Result<String> {

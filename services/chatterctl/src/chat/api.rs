@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use cluster_client::http;
 use frames::ids::{RoomId, Seq};
 use frames::{Event, EventsAnswer, Me, MeAnswer, MembersAnswer, Person, RoomSummary, RoomsAnswer};
 use reqwest::header::SET_COOKIE;
@@ -11,7 +12,6 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::decode;
-use crate::http;
 
 const COOKIE: &str = "chatterbox_session";
 const TIMEOUT: Duration = Duration::from_secs(10);

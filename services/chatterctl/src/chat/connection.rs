@@ -4,10 +4,12 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
+use cluster_client::http::{Socket, open_socket};
 use frames::ids::{RoomId, Seq};
 use frames::{ClientFrame, RoomSummary, ServerFrame};
 use futures_util::{SinkExt, StreamExt};
 use rand::Rng;
+use terminal::Output;
 use tokio::sync::mpsc::Receiver;
 use tokio::time::{Instant, sleep_until, timeout};
 use tokio_tungstenite::tungstenite::{Error as WsError, Message};
@@ -16,8 +18,7 @@ use super::api::{Api, Failure};
 use super::command::{Command, HELP, parse};
 use super::decode;
 use super::room::{Client, Step, format_event};
-use crate::http::{Socket, open_socket};
-use crate::output::Output;
+use super::room_name::find_room;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// A connection without any frame for this long is dead (docs/protocol.md).
@@ -261,7 +262,7 @@ impl Chat<'_> {
             Ok(rooms) => rooms,
             Err(failure) => return Ok(vec![Step::Show(format!("! {failure}"))]),
         };
-        match super::find_room(name, rooms, |room| (room.id.0, &room.name)) {
+        match find_room(name, rooms, |room| (room.id.0, &room.name)) {
             Err(error) => Ok(vec![Step::Show(format!("! {name}: {error}"))]),
             Ok(Some(room)) if self.client.last(room.id).is_some() => Ok(self.client.open(room.id)),
             Ok(Some(room)) => {

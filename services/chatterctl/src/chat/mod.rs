@@ -7,32 +7,29 @@
 
 mod account;
 mod api;
+pub(crate) mod args;
 mod command;
 mod connection;
 mod decode;
 mod room;
+mod room_name;
 pub(crate) mod send;
 mod tokens;
 mod uploads;
 
 use std::io::{BufRead, IsTerminal as _};
 use std::process::ExitCode;
-use std::time::Duration;
 
 use anyhow::Context;
-use proto::names::{Target, number};
+use terminal::Output;
 use tokio::sync::mpsc;
 
-use crate::cli::ChatArgs;
-use crate::output::Output;
-use api::Api;
-use tokens::Tokens;
+use self::api::Api;
+use self::args::ChatArgs;
+use self::tokens::Tokens;
 
 /// Typed lines that are not processed yet.
 const LINES_MAX: usize = 256;
-
-/// Pause between sign-up attempts.
-const RETRY: Duration = Duration::from_secs(1);
 
 pub(crate) async fn run(args: ChatArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let url = account::gateway(&args.user)?;
@@ -86,17 +83,4 @@ async fn ask_name(
         .await
         .context("no name was given; use --name")?;
     Ok(name.trim().to_owned())
-}
-
-/// Finds the room for a name, or for an id such as `id:7`. Bare digits are a name, as released scripts expect.
-fn find_room<T>(
-    text: &str,
-    rooms: impl IntoIterator<Item = T>,
-    key: impl Fn(&T) -> (u64, &str),
-) -> Result<Option<T>, String> {
-    let id = text.strip_prefix("id:").and_then(number);
-    let target = id.map_or_else(|| Target::Name(text.trim_start_matches('#')), Target::Id);
-    target
-        .resolve(rooms, key)
-        .map_err(|ambiguous| ambiguous.message(|id| format!("id:{id}")))
 }

@@ -10,6 +10,8 @@ use frames::ids::{Cid, RoomId, Seq, Slot, UserSeq};
 use frames::{ClientFrame, Cluster, Event, EventKind, Joined, RoomSeqs, ServerFrame};
 use uuid::Uuid;
 
+use super::room_name::find_room;
+
 /// Waiting requests. A user types too slowly to reach this during an outage.
 const OUTBOX_MAX: usize = 1000;
 
@@ -115,7 +117,7 @@ impl Client {
 
     /// Finds a room of the user by name or id.
     fn joined(&self, text: &str) -> Result<Option<RoomId>, String> {
-        let found = super::find_room(text, &self.rooms, |(id, room)| (id.0, &room.name))?;
+        let found = find_room(text, &self.rooms, |(id, room)| (id.0, &room.name))?;
         Ok(found.map(|(id, _)| *id))
     }
 

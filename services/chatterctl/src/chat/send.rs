@@ -7,13 +7,14 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use frames::ids::RoomId;
+use terminal::Output;
 use uuid::Uuid;
 
+use super::account::{self, RETRY};
 use super::api::{Api, Failure};
+use super::args::{SendArgs, UserArgs};
+use super::room_name::find_room;
 use super::tokens::Tokens;
-use super::{RETRY, account};
-use crate::cli::{SendArgs, UserArgs};
-use crate::output::Output;
 
 /// How long a request is repeated.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -135,7 +136,7 @@ fn text(given: Option<String>, has_files: bool) -> anyhow::Result<String> {
 
 async fn room(api: &Api, name: &str) -> anyhow::Result<RoomId> {
     let rooms = repeat(async || api.rooms().await).await?;
-    let found = super::find_room(name, rooms, |room| (room.id.0, &room.name));
+    let found = find_room(name, rooms, |room| (room.id.0, &room.name));
     match found.map_err(|error| anyhow::anyhow!("--room {name}: {error}"))? {
         Some(room) if room.joined => Ok(room.id),
         Some(_) => bail!("you are not in the room `{name}`; join it first"),

@@ -13,15 +13,15 @@ use std::collections::BTreeMap;
 use std::process::ExitCode;
 
 use anyhow::Context;
+use clap::Args;
+use cluster_client::remote;
 use serde_json::{Value, json};
+use terminal::Output;
 use uuid::Uuid;
 
-use crate::cli::DemoArgs;
-use crate::output::Output;
-use crate::remote;
-use person::{Answer, Person};
-use script::{ACTS, Act, PEOPLE, ROOMS};
-use seed::Seed;
+use self::person::{Answer, Person};
+use self::script::{ACTS, Act, PEOPLE, ROOMS};
+use self::seed::Seed;
 
 /// Number of messages, of all requests, and of those that had been executed before.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -38,6 +38,17 @@ struct Demo {
     rooms: BTreeMap<&'static str, u64>,
     messages: BTreeMap<&'static str, u64>,
     tally: Tally,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct DemoArgs {
+    /// Gateway URL. For HTTPS, the server's CA must be in the system trust store or in the file
+    /// that SSL_CERT_FILE points to.
+    #[arg(long, default_value = "http://localhost:1050", env = "CHATTERBOX_URL")]
+    pub(crate) url: String,
+    /// Invitation secret, if sign-up requires an invitation.
+    #[arg(long, value_name = "SECRET")]
+    pub(crate) invitation: Option<String>,
 }
 
 pub(crate) async fn run(args: DemoArgs, output: &mut Output) -> anyhow::Result<ExitCode> {

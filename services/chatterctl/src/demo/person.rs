@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
+use cluster_client::http::{self, Socket};
 use futures_util::{SinkExt as _, StreamExt as _};
 use reqwest::header::SET_COOKIE;
 use serde_json::{Value, json};
@@ -10,8 +11,8 @@ use tokio::time::{sleep, timeout};
 use tokio_tungstenite::tungstenite::Message;
 use uuid::Uuid;
 
+use super::script::PEOPLE;
 use super::seed::Seed;
-use crate::http::{self, Socket};
 
 /// Timeout for HTTP requests. Hashing a password takes a second in a debug build.
 const HTTP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -125,7 +126,7 @@ impl Person {
             Err(error) if is_refused(&error, "sign_up_closed") => bail!(
                 "sign-up requires an invitation: use chatterbox demo --invitation SECRET, with an \
                  invitation for {} accounts",
-                super::PEOPLE.len()
+                PEOPLE.len()
             ),
             Err(error) => return Err(error.context(format!("cannot sign up {name}"))),
         };

@@ -1,19 +1,30 @@
 //! `chatterbox user list`: the accounts of people and their ways to sign in, as a table or as JSON.
 
+use clap::Args;
+use cluster_client::args::ClusterArgs;
+use cluster_client::leader;
 use proto::v1::{ListUsersRequest, ListUsersResponse, Role, SignInSummary};
 use serde_json::{Value, json};
+use terminal::table;
 
-use crate::cli::UserListArgs;
-use crate::node;
-use crate::output::table;
+use super::errors::explain;
+
+#[derive(Debug, Args)]
+pub(crate) struct UserListArgs {
+    /// Print JSON.
+    #[arg(long)]
+    pub(crate) json: bool,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
+}
 
 pub(super) async fn run(args: &UserListArgs) -> anyhow::Result<String> {
-    let mut leader = node::leader(&args.cluster).await?;
+    let mut leader = leader::connect(&args.cluster).await?;
     let mut all = ListUsersResponse::default();
     loop {
         let after = all.people.last().map_or(0, |person| person.user);
         let page = leader.list_users(ListUsersRequest { after }).await;
-        let page = page.map_err(super::explain)?.into_inner();
+        let page = page.map_err(explain)?.into_inner();
         if page.people.is_empty() {
             break;
         }

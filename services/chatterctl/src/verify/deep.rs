@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
+use cluster_client::remote;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{DeepCheckRequest, DeepCheckResponse};
+use terminal::table;
 use tonic::{Code, Status};
-
-use crate::output::table;
-use crate::remote;
 
 /// The check reads every file, which may be hundreds of gigabytes.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(6 * 60 * 60);

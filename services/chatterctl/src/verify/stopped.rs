@@ -5,9 +5,10 @@ use std::process::ExitCode;
 
 use archive::Digest;
 use proto::v1::DeepCheckResponse;
+use terminal::Output;
 
 use super::deep::{self, Checked};
-use crate::output::Output;
+use super::verdict::exit_code;
 
 pub(super) fn run(directories: &[PathBuf], output: &mut Output) -> anyhow::Result<ExitCode> {
     let (mut checked, mut digests) = (Vec::new(), Vec::new());
@@ -31,7 +32,7 @@ pub(super) fn run(directories: &[PathBuf], output: &mut Output) -> anyhow::Resul
     let is_whole = deep::is_clean(&checked) && comparison.is_ok();
     let (Ok(sentence) | Err(sentence)) = comparison;
     output.line(&sentence)?;
-    Ok(super::exit_code(is_whole))
+    Ok(exit_code(is_whole))
 }
 
 /// Compares the states that have stopped at the same slot of the same cluster, and returns the

@@ -1,5 +1,7 @@
 //! Decides which replicas differ. Pure.
 
+use std::process::ExitCode;
+
 use data_encoding::HEXLOWER;
 
 /// The data of one replica at the slot.
@@ -166,6 +168,14 @@ impl Verdict {
 /// Abbreviates a hash.
 fn short(hash: &[u8]) -> String {
     HEXLOWER.encode(hash.get(..6).unwrap_or(hash))
+}
+
+pub(super) const fn exit_code(is_good: bool) -> ExitCode {
+    if is_good {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    }
 }
 
 #[cfg(test)]

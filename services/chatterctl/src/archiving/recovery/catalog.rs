@@ -1,13 +1,13 @@
 //! What an archive can restore, according to the names of its objects.
 
 use anyhow::{Context as _, ensure};
+use archiver::layout::names::BaseName;
+use archiver::layout::store::Store;
+use archiver::layout::timeline::Timeline;
 use clap::Args;
+use terminal::Output;
 
 use super::target::{Point, Target};
-use crate::archiving::names::BaseName;
-use crate::archiving::store::Store;
-use crate::archiving::timeline::Timeline;
-use crate::output::Output;
 
 #[derive(Debug, Default, PartialEq, Args)]
 pub(crate) struct TimelineArgs {
@@ -20,7 +20,7 @@ pub(crate) struct Catalog {
     /// The timelines that match `--timeline`, at least one. The most recently active one is last.
     pub(crate) histories: Vec<History>,
     /// The highest restore generation in the whole archive.
-    pub(super) generation: u64,
+    pub(crate) generation: u64,
 }
 
 impl Catalog {

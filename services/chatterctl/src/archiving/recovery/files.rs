@@ -2,13 +2,13 @@
 
 use anyhow::{Context as _, bail};
 use archive::{Backup, Chunk, ChunkStore, Content, FileId};
+use archiver::layout::names::{ChunkKind, ChunkName, FILES, group_folder, group_of_file};
+use archiver::layout::objects::BadObject;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use terminal::Output;
 
-use super::Recovery;
-use crate::archiving::names::{ChunkKind, ChunkName, FILES, group_folder, group_of_file};
-use crate::archiving::objects::BadObject;
+use super::inputs::Recovery;
 use crate::archiving::prefetch::PREFETCH;
-use crate::output::Output;
 
 enum Found {
     Content(Content),

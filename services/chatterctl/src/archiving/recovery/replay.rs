@@ -3,14 +3,14 @@
 use anyhow::{anyhow, bail, ensure};
 use archive::encryption::DecryptError;
 use archive::{Backup, Chain, Entry, Replay};
+use archiver::layout::objects::BadObject;
 use tempfile::TempDir;
+use terminal::Output;
 
-use super::Recovery;
 use super::applier::{Running, StartOver};
+use super::inputs::Recovery;
 use super::target::{Point, Target};
-use crate::archiving::objects::BadObject;
 use crate::archiving::prefetch::Prefetcher;
-use crate::output::Output;
 
 /// The log entries in one transaction: enough to make the cost of a process and a commit negligible.
 const BATCH_BYTES: usize = 8 * 1024 * 1024;

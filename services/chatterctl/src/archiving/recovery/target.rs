@@ -2,10 +2,9 @@
 
 use std::fmt;
 
+use archiver::layout::names::{BaseName, SegmentName};
 use clap::Args;
 use jiff::Timestamp;
-
-use crate::archiving::names::{BaseName, SegmentName};
 
 #[derive(Debug, Default, PartialEq, Args)]
 #[group(multiple = false)]
@@ -23,7 +22,7 @@ pub(crate) struct TargetArgs {
 }
 
 impl TargetArgs {
-    pub(super) fn target(&self) -> Target {
+    pub(crate) fn target(&self) -> Target {
         match (self.to_time, self.before_audit, self.to_slot) {
             (Some(ms), ..) => Target::Time(ms),
             (_, Some(id), _) => Target::BeforeAudit(id),

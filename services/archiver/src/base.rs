@@ -1,0 +1,197 @@
+//! Makes a base backup: copies a replica's state, adds the files that the archive lacks, and marks the
+//! files that the state no longer has.
+//!
+//! Must hold: the base backup is written last, so a listed one is complete.
+
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context as _, anyhow, ensure};
+use archive::encryption::Recipients;
+use archive::{Backup, Chunk, Manifest, PartialBackup, PartialFiles};
+use bytes::Bytes;
+use cluster_client::backup::download::{receive, request_from};
+use cluster_client::backup::record;
+use cluster_client::backup::work::WorkDirectory;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use tokio::task::spawn_blocking;
+
+use crate::layout::names::{BaseName, Checksum, ChunkKind, ChunkName, checksum, group_of_file};
+use crate::replicas::{Cluster, POLL_INTERVAL};
+use crate::settings::Settings;
+use crate::writer::Writer;
+use crate::{chunks, prune};
+
+/// A released name, which `RUST_LOG` filters and log searches use.
+const LOG_TARGET: &str = "chatterctl::archiving::archiver::base";
+
+/// A large copy takes minutes to start, so a hung replica is recognised by its missing status instead.
+const SILENCE_MAX: Duration = Duration::from_secs(3);
+
+pub(crate) struct Job {
+    pub(crate) settings: Arc<Settings>,
+    pub(crate) cluster: Cluster,
+    pub(crate) writer: Writer,
+    /// No lower than the cluster's commit index at `made_ms`.
+    pub(crate) at_least: u64,
+    pub(crate) made_ms: u64,
+}
+
+/// A verified, unencrypted copy of the state, which is deleted when dropped.
+struct State {
+    files: PartialFiles,
+    manifest: Manifest,
+    work: WorkDirectory,
+}
+
+impl Job {
+    pub(crate) async fn run(mut self) -> anyhow::Result<BaseName> {
+        // This comes first so that no replica copies its state for an unreachable store.
+        let groups = self.writer.timeline.file_groups().await?;
+        let mut state = self.download().await?;
+        if state.files.origin_ms()? == 0 {
+            // A new cluster is about to report its first election.
+            tokio::time::sleep(POLL_INTERVAL * 2).await;
+            self.at_least = self.at_least.max(self.cluster.decided().unwrap_or(0));
+            state = self.download().await?;
+        }
+        let State {
+            files,
+            manifest,
+            work,
+        } = state;
+        let applied = &manifest.snapshot.applied;
+        self.update_files(&files, applied.slot.0, groups.into_iter().collect())
+            .await?;
+        let origin_ms = files.origin_ms()?;
+        let packed = work.path().join("base.age");
+        let (recipients, target) = (self.writer.recipients.clone(), packed.clone());
+        let checksum =
+            spawn_blocking(move || pack(files.directory(), &recipients, &target)).await?;
+        let name = BaseName {
+            slot: applied.slot.0,
+            time_ms: applied.timestamp.0,
+            made_ms: self.made_ms,
+            origin_ms,
+            generation: manifest.restore_generation,
+            checksum: checksum.with_context(|| format!("cannot write {}", packed.display()))?,
+        };
+        let (timeline, bytes) = (&self.writer.timeline, packed.metadata()?.len());
+        timeline
+            .store
+            .put_file(&timeline.path(&name), &packed)
+            .await?;
+        tracing::info!(target: LOG_TARGET, slot = name.slot, bytes, "stored a base backup");
+        record::backup(&self.settings.cluster, bytes).await;
+        Ok(name)
+    }
+
+    async fn download(&self) -> anyhow::Result<State> {
+        let mut replicas = self.cluster.responding();
+        // Connected followers first, to keep the load off the leader.
+        replicas.sort_by_key(|replica| (!replica.status.quorum_connected, replica.leads()));
+        let mut failure = anyhow!("no replica responds");
+        for replica in replicas {
+            let result = tokio::select! {
+                result = self.download_from(&replica.address) => result,
+                () = self.cluster.silent(&replica.address, SILENCE_MAX) => Err(anyhow!("no response")),
+            };
+            match result {
+                Ok(state) => return Ok(state),
+                Err(error) => {
+                    failure = error.context(format!("cannot copy the state of {}", replica.address))
+                }
+            }
+        }
+        Err(failure)
+    }
+
+    async fn download_from(&self, address: &str) -> anyhow::Result<State> {
+        let work = WorkDirectory::create(self.settings.work.as_deref())?;
+        let (header, pieces) = request_from(address, self.at_least).await?;
+        let manifest = Manifest::from_wire(&header, self.made_ms)?;
+        ensure!(
+            manifest.cluster_id == self.cluster.id,
+            "it belongs to another cluster"
+        );
+        let mut draft = PartialBackup::begin(&work.path().join("base"), manifest.clone())?;
+        receive(&mut draft, pieces).await?;
+        let files = spawn_blocking(move || draft.finish_state()).await??;
+        Ok(State {
+            files,
+            manifest,
+            work,
+        })
+    }
+
+    /// Visits every group that has files in the state or in the archive.
+    async fn update_files(
+        &self,
+        state: &PartialFiles,
+        slot: u64,
+        mut groups: BTreeSet<u64>,
+    ) -> anyhow::Result<()> {
+        let mut unvisited = state.chunks(None)?;
+        while let Some(group) = unvisited.first().map(|chunk| group_of_file(chunk.file.0)) {
+            let count = unvisited.partition_point(|chunk| group_of_file(chunk.file.0) == group);
+            if count == unvisited.len() {
+                let next_page = state.chunks(unvisited.last().copied())?;
+                if !next_page.is_empty() {
+                    unvisited.extend(next_page);
+                    continue;
+                }
+            }
+            self.update_group(group, &unvisited[..count], slot).await?;
+            unvisited.drain(..count);
+            groups.remove(&group);
+        }
+        for group in groups {
+            self.update_group(group, &[], slot).await?;
+        }
+        Ok(())
+    }
+
+    async fn update_group(&self, group: u64, needed: &[Chunk], slot: u64) -> anyhow::Result<()> {
+        let mut stored = self.writer.timeline.chunks(group).await?;
+        // The state knows nothing about later objects.
+        stored.retain(|name| name.slot <= slot);
+        let (_, stored) = prune::split_unused(stored, slot);
+        let mut unused: BTreeSet<u64> = stored.iter().map(|name| name.file).collect();
+        let present: BTreeSet<(u64, u64)> = stored
+            .iter()
+            .filter(|name| name.kind == ChunkKind::Data)
+            .map(|name| (name.file, name.start))
+            .collect();
+        let mut missing = Vec::new();
+        for chunk in needed {
+            unused.remove(&chunk.file.0);
+            if !present.contains(&(chunk.file.0, chunk.start)) {
+                missing.push((*chunk, slot));
+            }
+        }
+        chunks::copy(&self.cluster, &self.writer, &mut missing).await?;
+        let marks = stream::iter(unused).map(|file| {
+            self.writer.put(Bytes::new(), move |checksum| ChunkName {
+                file,
+                start: 0,
+                slot,
+                kind: ChunkKind::Unused,
+                checksum,
+            })
+        });
+        marks.buffer_unordered(prune::PARALLEL).try_collect().await
+    }
+}
+
+/// Writes a backup's own files as an encrypted tar file.
+fn pack(backup: &Path, recipients: &Recipients, target: &Path) -> std::io::Result<Checksum> {
+    let mut tar = tar::Builder::new(recipients.writer(File::create(target)?)?);
+    for name in Backup::FILES {
+        tar.append_path_with_name(backup.join(name), name)?;
+    }
+    tar.into_inner()?.finish()?;
+    checksum(File::open(target)?)
+}

@@ -1,0 +1,9 @@
+//! The operator's client of a running cluster: finds its services, connects to them, collects their
+//! status and downloads backups. The commands, the archiver and the supervisor use it.
+
+pub mod args;
+pub mod backup;
+pub mod http;
+pub mod leader;
+pub mod remote;
+pub mod status;

@@ -1,0 +1,12 @@
+//! The data directory of a local cluster: its planned and running processes, and its certificates.
+//!
+//! The commands and the supervisor communicate through files in this directory: `cluster.json`
+//! describes the processes, and `supervisor.lock` is locked while the supervisor runs.
+
+pub mod archiving;
+pub mod ca;
+pub mod kind;
+pub mod plan;
+mod rebuild;
+pub mod running;
+pub mod state;

@@ -1,0 +1,68 @@
+//! Finds running services of local clusters by their log files.
+//!
+//! The files tell more than the process ids in `cluster.json`: they are right after the supervisor
+//! died, when `cluster.json` was lost, and when another program has the same id by now.
+
+use std::collections::BTreeSet;
+use std::ffi::OsStr;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::plan::{ARCHIVER, log_file};
+
+/// A service that writes to `DATA/logs/NAME.log`.
+struct Service {
+    pid: u32,
+    data: PathBuf,
+    name: String,
+}
+
+/// The name and process id of each service that runs in `data`.
+pub(crate) fn services_in(data: &Path) -> impl Iterator<Item = (String, u32)> {
+    let own = services().filter(move |service| service.data == data);
+    own.map(|service| (service.name, service.pid))
+}
+
+/// Whether this process still is the service that writes to `log`.
+pub fn is_service(pid: u32, log: &Path) -> bool {
+    service(pid).is_some_and(|service| log_file(&service.data, &service.name) == log)
+}
+
+/// Data directories of the local clusters that run on this machine, as far as this user may see them.
+pub(crate) fn clusters() -> BTreeSet<PathBuf> {
+    services().map(|service| service.data).collect()
+}
+
+fn services() -> impl Iterator<Item = Service> {
+    let all = fs::read_dir("/proc").into_iter().flatten().flatten();
+    all.filter_map(|entry| service(entry.file_name().to_str()?.parse().ok()?))
+}
+
+fn service(pid: u32) -> Option<Service> {
+    let link = |name: &str| fs::read_link(format!("/proc/{pid}/{name}")).ok();
+    let log = link("fd/2")?;
+    let name = without_deleted(log.file_name()?)?.strip_suffix(".log")?;
+    let logs = log.parent()?;
+    if logs.file_name() != Some(OsStr::new("logs")) {
+        return None;
+    }
+    let program = match name.split_once('-').map_or(name, |(kind, _)| kind) {
+        "membership" => "membership",
+        "gateway" => "gateway",
+        ARCHIVER => "chatterctl",
+        replica if replica.strip_prefix('r')?.parse::<u16>().is_ok() => "replica",
+        _ => return None,
+    };
+    let exe = link("exe")?;
+    let exe = without_deleted(exe.file_name()?)?;
+    (exe == program || exe == "chatterbox").then(|| Service {
+        pid,
+        data: logs.parent().unwrap_or(logs).to_owned(),
+        name: name.to_owned(),
+    })
+}
+
+/// Linux appends this to the name of a file that was deleted or replaced while it is in use.
+fn without_deleted(name: &OsStr) -> Option<&str> {
+    Some(name.to_str()?.trim_end_matches(" (deleted)"))
+}

@@ -1,0 +1,77 @@
+//! Tells the operator of a local cluster how colleagues can reach it.
+
+use std::net::{IpAddr, SocketAddr};
+
+use local_cluster::plan::Plan;
+
+/// The addresses of this machine that others may reach. The kernel lists them, so no packet is sent.
+pub(crate) fn own_addresses() -> Vec<IpAddr> {
+    let interfaces = if_addrs::get_if_addrs().unwrap_or_default().into_iter();
+    let outward =
+        interfaces.filter(|one| one.is_oper_up() && !one.is_loopback() && !one.is_link_local());
+    outward.map(|one| one.ip()).collect()
+}
+
+/// `restart`: the commands that stop the cluster and start it again.
+pub(crate) fn advice(plan: &Plan, restart: &str, own: &[IpAddr]) -> String {
+    let host = plan.listens_on();
+    if host.is_loopback() {
+        return format!(
+            "Only this computer can open Chatterbox. To let colleagues on your network \
+             join:\n  {restart} --host 0.0.0.0"
+        );
+    }
+    let addresses: Vec<IpAddr> = match host {
+        IpAddr::V4(_) if host.is_unspecified() => {
+            own.iter().copied().filter(IpAddr::is_ipv4).collect()
+        }
+        _ if host.is_unspecified() => own.to_vec(),
+        _ => vec![host],
+    };
+    let scheme = if plan.https { "https" } else { "http" };
+    let url = |address: &IpAddr| format!("{scheme}://{}", SocketAddr::new(*address, plan.port));
+    let urls: Vec<String> = addresses.iter().map(url).collect();
+    if urls.is_empty() {
+        return "Colleagues cannot reach Chatterbox until this computer has a network address."
+            .to_owned();
+    }
+    let mut text = format!(
+        "Colleagues open:  {}\nUse the same URL yourself, so that your invitation links point \
+         to it.",
+        urls.join("  or  ")
+    );
+    if !plan.https {
+        text.push_str(" Without HTTPS, anyone on the network can read passwords and messages.");
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{IpAddr, Plan, advice};
+
+    fn ip(text: &str) -> IpAddr {
+        text.parse().expect("an address")
+    }
+
+    #[test]
+    fn names_the_option_or_the_addresses_for_colleagues() {
+        let own = [ip("192.168.1.7"), ip("fd00::7")];
+        let (v4, v6) = ("http://192.168.1.7:1050", "http://[fd00::7]:1050");
+        for (host, own, expected) in [
+            (
+                "127.0.0.1",
+                &own[..],
+                "down && up --host 0.0.0.0".to_owned(),
+            ),
+            ("0.0.0.0", &own, format!("open:  {v4}\n")),
+            ("::", &own, format!("open:  {v4}  or  {v6}\n")),
+            ("fd00::7", &own, format!("open:  {v6}\n")),
+            ("0.0.0.0", &[], "until this computer has".to_owned()),
+        ] {
+            let plan = Plan::new(None, None, None, None, None).host(Some(ip(host)));
+            let text = advice(&plan, "down && up", own);
+            assert!(text.contains(&expected), "{host}: {text}");
+        }
+    }
+}

@@ -1,0 +1,234 @@
+//! Waits until a local cluster is ready, and reports progress.
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::bail;
+use cluster_client::status::view::could_vote;
+use cluster_client::{http, remote};
+use local_cluster::kind::Kind;
+use local_cluster::plan::scheme;
+use local_cluster::state::{Process, State};
+use proto::v1::GetStatusResponse;
+use proto::v1::get_status_response::Phase;
+use terminal::Output;
+
+use crate::logs;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(40);
+
+/// A process that exits this often during the start will not recover.
+const RESTARTS_MAX: u32 = 3;
+
+const STILL_RUNNING: &str = "Other processes are still running: chatterbox status, chatterbox down";
+
+/// Progress of the start, in this order.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Progress {
+    Starting,
+    /// How many replicas have joined the cluster, and how many there are.
+    Joined(usize, usize),
+    /// The gateways are ready, but a replica is missing or could not vote.
+    Usable,
+    /// This replica leads, and all others follow it.
+    Led(String),
+    /// The same, all gateways are ready, and `status` counts every voter.
+    Ready(String),
+}
+
+impl Progress {
+    fn message(&self) -> Option<String> {
+        match self {
+            Self::Starting | Self::Usable | Self::Joined(0, _) => None,
+            Self::Joined(some, all) => Some(format!(
+                "  {some} of {all} replicas have joined the cluster"
+            )),
+            Self::Led(name) => Some(format!("  {name} leads; the gateway is not ready yet")),
+            Self::Ready(name) => Some(format!("  {name} leads; the gateway is ready")),
+        }
+    }
+}
+
+/// How long a usable cluster waits for missing replicas. A replica that lost its disk never returns
+/// and must not block the start.
+const MISSING_REPLICA_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Waits until the cluster is ready. An error names the process that is not, with the end of its
+/// log.
+pub(crate) async fn wait(
+    data: &Path,
+    within: Duration,
+    output: &mut Output,
+    mut is_supervisor_alive: impl FnMut() -> bool,
+) -> anyhow::Result<()> {
+    let deadline = Instant::now() + within;
+    let mut last_message = None;
+    let mut usable_since = None;
+    loop {
+        let Some(state) = State::load(data)? else {
+            bail!("cluster.json was deleted")
+        };
+        let (progress, missing) = check(&state).await;
+        let message = progress.message();
+        if message.is_some() && message != last_message {
+            output.line(message.as_deref().unwrap_or_default())?;
+            last_message = message;
+        }
+        // The chat must start even if its archiver cannot.
+        let services = || {
+            state
+                .processes
+                .iter()
+                .filter(|one| one.kind != Kind::Archiver)
+        };
+        match progress {
+            // Adopted processes are ready before the supervisor has found them.
+            Progress::Ready(_) if services().all(|one| one.pid.is_some()) => {
+                return Ok(());
+            }
+            Progress::Usable
+                if usable_since.get_or_insert_with(Instant::now).elapsed()
+                    > MISSING_REPLICA_TIMEOUT =>
+            {
+                output.line(&format!(
+                    "  continuing without {missing}; see chatterbox status"
+                ))?;
+                return Ok(());
+            }
+            _ => {}
+        }
+        if !is_supervisor_alive() {
+            bail!(
+                "the supervisor has exited:\n{}",
+                logs::tail(data, "supervisor", 8)
+            );
+        }
+        let failing = services().find(|process| process.restarts >= RESTARTS_MAX);
+        if let Some(Process { name, restarts, .. }) = failing {
+            let log = logs::tail(data, name, 8);
+            bail!("{name} exited {restarts} times; the end of its log:\n{log}\n{STILL_RUNNING}");
+        }
+        if Instant::now() > deadline {
+            let log = logs::tail(data, &missing, 8);
+            bail!(
+                "not ready within {} s: waiting for {missing}; the end of its log:\n{log}\n\
+                 {STILL_RUNNING}",
+                within.as_secs()
+            );
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// The progress, and the name of a process that it waits for.
+async fn check(state: &State) -> (Progress, String) {
+    let mut statuses = Vec::new();
+    let mut missing = "membership".to_owned();
+    let mut uncounted = None;
+    let all = state.processes_of(Kind::Replica).count();
+    for replica in state.processes_of(Kind::Replica) {
+        match remote::status(&replica.address).await {
+            Ok(status) if status.phase() == Phase::Member => {
+                if is_uncounted_voter(&status) {
+                    uncounted = Some(replica.name.clone());
+                }
+                statuses.push(status);
+            }
+            Ok(_) | Err(_) => missing.clone_from(&replica.name),
+        }
+    }
+    if statuses.is_empty() {
+        return (Progress::Starting, missing);
+    }
+    let Some(leader) = leader(&statuses, all) else {
+        let leads = statuses
+            .iter()
+            .any(|s| s.role == "leader" && s.quorum_connected);
+        let is_missing = statuses.len() < all;
+        if leads && is_missing && unready_gateway(state).await.is_none() {
+            return (Progress::Usable, missing);
+        }
+        return (Progress::Joined(statuses.len(), all), missing);
+    };
+    match (unready_gateway(state).await, uncounted) {
+        (Some(gateway), _) => (Progress::Led(format!("r{leader}")), gateway),
+        (None, Some(replica)) => (Progress::Usable, replica),
+        (None, None) => (Progress::Ready(format!("r{leader}")), missing),
+    }
+}
+
+/// A voter follows its leader before the others have admitted it. A standby is never admitted.
+fn is_uncounted_voter(status: &GetStatusResponse) -> bool {
+    status.voter && !could_vote(status)
+}
+
+/// The name of a gateway that is not ready.
+async fn unready_gateway(state: &State) -> Option<String> {
+    for gateway in state.processes_of(Kind::Gateway) {
+        let url = format!("{}://{}", scheme(state.plan.https), gateway.address);
+        if !http::is_ready(&url).await {
+            return Some(gateway.name.clone());
+        }
+    }
+    None
+}
+
+/// The leader, if it has a quorum and all replicas follow it.
+fn leader(statuses: &[GetStatusResponse], all: usize) -> Option<u64> {
+    let leader = statuses
+        .iter()
+        .find(|s| s.role == "leader" && s.quorum_connected)?
+        .node;
+    let agreed = statuses.iter().all(|status| status.leader == leader);
+    (agreed && statuses.len() == all).then_some(leader)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{GetStatusResponse, Phase, is_uncounted_voter, leader};
+
+    fn status(node: u64, leader: u64) -> GetStatusResponse {
+        let role = if node == leader { "leader" } else { "follower" };
+        GetStatusResponse {
+            node,
+            leader,
+            role: role.to_owned(),
+            quorum_connected: true,
+            ..Default::default()
+        }
+    }
+
+    #[test]
+    fn waits_for_the_admission_of_voters_only() {
+        for (voter, admitted, waits) in [
+            (true, false, true),
+            (true, true, false),
+            (false, false, false),
+        ] {
+            let status = GetStatusResponse {
+                phase: Phase::Member.into(),
+                voter,
+                admitted,
+                ..status(1, 2)
+            };
+            assert_eq!(is_uncounted_voter(&status), waits, "{status:?}");
+        }
+    }
+
+    #[test]
+    fn requires_all_replicas_to_agree_on_the_leader() {
+        assert_eq!(
+            leader(&[status(1, 2), status(2, 2), status(3, 2)], 3),
+            Some(2)
+        );
+        assert_eq!(
+            leader(&[status(1, 2), status(2, 2)], 3),
+            None,
+            "one is not there"
+        );
+        assert_eq!(leader(&[status(1, 0), status(2, 2), status(3, 2)], 3), None);
+        let mut alone = status(2, 2);
+        alone.quorum_connected = false;
+        assert_eq!(leader(&[status(1, 2), alone, status(3, 2)], 3), None);
+    }
+}

@@ -1,0 +1,439 @@
+//! `chatterbox up`: starts a local cluster and waits until it is ready.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::net::TcpListener;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+use std::process::{Command, ExitCode, Stdio};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, bail};
+use cluster_client::remote;
+use local_cluster::archiving::Archiving;
+use local_cluster::ca;
+use local_cluster::kind::Kind;
+use local_cluster::plan::{LOCAL_CLUSTER, PORT, Plan, certificates};
+use local_cluster::state::{Lock, Process, State};
+use terminal::{Output, shell_word};
+use tls::Role;
+use tls::authority::CERTIFICATE_LIFETIME;
+
+use crate::archiving::{self, CheckArchive};
+use crate::args::UpArgs;
+use crate::programs::{Programs, Services};
+use crate::{reach, ready, supervise};
+
+/// A killed process keeps its ports until its last write to the disk has ended.
+const DYING_TIMEOUT: Duration = Duration::from_secs(2);
+
+pub async fn run(
+    args: UpArgs,
+    services: Services,
+    check_archive: CheckArchive,
+    output: &mut Output,
+) -> anyhow::Result<ExitCode> {
+    let started = Instant::now();
+    let directory = &args.data.data;
+    require_utf8(directory)?;
+    // It contains all messages and the key of the authority, so only its owner may read it.
+    archive::create_private_directory(&directory.join("logs"))
+        .with_context(|| format!("cannot create the directory {}", directory.display()))?;
+    let data = directory
+        .canonicalize()
+        .with_context(|| format!("cannot find {}", directory.display()))?;
+    // A symbolic link may lead to another name.
+    require_utf8(&data)?;
+    let archiving = archiving::from_args(&args, check_archive)?;
+    let starting = lock_start(&data).await?;
+    let before = State::load(&data)?;
+    let archived = before
+        .as_ref()
+        .and_then(|state| state.plan.archiving.clone());
+    if starting.is_none() {
+        let host = before.as_ref().map(|state| state.plan.listens_on());
+        let url = before.map(|state| state.url).unwrap_or_default();
+        output.line(&format!(
+            "Already running: {url}  (chatterbox status, chatterbox down)"
+        ))?;
+        if args.host.is_some() && args.host != host {
+            output.line("--host takes effect only at startup: run `chatterbox down` first.")?;
+        }
+        if archiving.is_some() && archiving != archived {
+            output.line(
+                "Archive settings take effect only at startup: run `chatterbox down` first.",
+            )?;
+        }
+        return Ok(ExitCode::SUCCESS);
+    }
+    Programs::find(services)?;
+    let plan = plan(&args, before.as_ref().map(|state| &state.plan))?.archiving(archiving);
+    let adopted = match &before {
+        Some(state) => state.running(&data),
+        None => Vec::new(),
+    };
+    if let Some(state) = before.as_ref().filter(|_| !adopted.is_empty()) {
+        require_same_plan(&plan, state, &adopted)?;
+    }
+    check_ports(&plan, &adopted)?;
+    warn_of_other_owner(&data, output)?;
+    if !plan.https && before.as_ref().is_some_and(|state| state.plan.https) {
+        output.line(
+            "WARNING: HTTPS is now off. To keep it on, set CHATTERBOX_GATEWAY_PUBLIC_TLS at every start.",
+        )?;
+    }
+    if before.is_some_and(|state| state.rebuilt) {
+        output.line(&format!(
+            "cluster.json was missing or corrupt. Options recovered from the data: `chatterbox \
+             up {}`.",
+            plan.options()
+        ))?;
+    }
+    if let Some(Archiving { to, .. }) = archived.filter(|_| plan.archiving.is_none()) {
+        output.line(&format!(
+            "WARNING: archiving to {to} is now off. To keep it on, pass --archive-to or set \
+             CHATTERBOX_ARCHIVE_TO at every start."
+        ))?;
+    }
+    output.line(&beginning(&plan, directory, adopted.len()))?;
+    if !plan.plain {
+        certify(&data, output)?;
+    }
+    State::new(plan.clone()).save(&data)?;
+    let within = Duration::from_secs(args.timeout);
+    if args.foreground {
+        return foreground(&data, services, within, &plan, started, output).await;
+    }
+    let mut supervisor = spawn_supervisor(&data)?;
+    let is_alive = || matches!(supervisor.try_wait(), Ok(None));
+    ready::wait(&data, within, output, is_alive).await?;
+    archiving::report(&data, output)?;
+    output.line(&welcome(&plan, directory, started.elapsed()))?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Only a warning, because some operators switch to root for good, to listen on port 443.
+fn warn_of_other_owner(data: &Path, output: &mut Output) -> anyhow::Result<()> {
+    // The first start creates `logs`, whereas the data directory may be older.
+    let owner = data.join("logs").metadata().map_or(0, |logs| logs.uid());
+    if owner != 0 && rustix::process::geteuid().is_root() {
+        output.line(&format!(
+            "WARNING: the data belongs to user {owner}, but new files will belong to root. Before \
+             that user starts the cluster again, run `chown -R {owner} {}`.",
+            shell_word(data.display())
+        ))?;
+    }
+    Ok(())
+}
+
+fn require_utf8(data: &Path) -> anyhow::Result<()> {
+    if data.to_str().is_none() {
+        bail!(
+            "the name of the data directory {} is not valid UTF-8, which the services require: \
+             rename the directory",
+            data.display()
+        );
+    }
+    Ok(())
+}
+
+fn beginning(plan: &Plan, directory: &Path, adopted: usize) -> String {
+    let directory = directory.display();
+    if adopted > 0 {
+        return format!(
+            "Adopting {adopted} processes in {directory}, which were running without a supervisor. They \
+             keep their settings until they restart …"
+        );
+    }
+    let count = plan.replicas;
+    let plural = if count == 1 { "replica" } else { "replicas" };
+    format!("Starting {count} {plural} in {directory} …")
+}
+
+fn plan(args: &UpArgs, before: Option<&Plan>) -> anyhow::Result<Plan> {
+    // The services inherit these settings.
+    let setting = |kind: Kind, key| ops::config::inherited(kind.prefix(), key);
+    if let Some(listen) = setting(Kind::Gateway, "listen") {
+        bail!(
+            "CHATTERBOX_GATEWAY_LISTEN is `{listen}`, but `chatterbox up` chooses the addresses: use \
+             --host and --port instead"
+        );
+    }
+    let metrics = Kind::SERVICES.into_iter();
+    let metrics = metrics.filter_map(|kind| Some((kind, setting(kind, "metrics")?)));
+    let plan = Plan::new(
+        args.port,
+        args.base_port,
+        args.replicas,
+        args.gateways,
+        before,
+    )
+    .host(args.host)
+    .plain(args.plain)
+    .https(setting(Kind::Gateway, "public_tls").is_some())
+    .metrics(args.metrics, metrics.collect::<BTreeMap<_, _>>());
+    let replicas_before = before.map(|before| before.replicas);
+    if let Some(replicas_before) =
+        replicas_before.filter(|replicas_before| *replicas_before != plan.replicas)
+    {
+        bail!(
+            "the data in {} belongs to a cluster of {replicas_before} replicas, not {}: omit --replicas, \
+             choose another --data, or delete the data with `chatterbox purge`",
+            args.data.data.display(),
+            plan.replicas
+        );
+    }
+    Ok(plan)
+}
+
+/// Waits until no other `up` is starting this cluster. Returns the lock that keeps the next one
+/// waiting, or `None` if the cluster is running.
+async fn lock_start(data: &Path) -> anyhow::Result<Option<Lock>> {
+    loop {
+        let starting = Lock::take_starting(data)?;
+        if Lock::is_held(data)? {
+            return Ok(None);
+        }
+        if starting.is_some() {
+            return Ok(starting);
+        }
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+}
+
+/// Creates or renews the certificates of the services and the operator. If renewal fails, valid
+/// ones are enough to start.
+fn certify(data: &Path, output: &mut Output) -> anyhow::Result<()> {
+    let directory = certificates(data);
+    if let Err(error) = ca::ensure(&directory, LOCAL_CLUSTER, CERTIFICATE_LIFETIME) {
+        let Ok(days) = ca::days_left(&directory) else {
+            return Err(error).context("cannot create certificates");
+        };
+        output.line(&format!(
+            "WARNING: the internal TLS certificates expire in {days} days and cannot be \
+             renewed: {error:#}"
+        ))?;
+    }
+    remote::use_certificate(&ca::role_directory(&directory, Role::Operator))
+}
+
+/// Running processes cannot change their ports, so they can only be adopted unchanged.
+fn require_same_plan(plan: &Plan, before: &State, running: &[Process]) -> anyhow::Result<()> {
+    let planned = plan.processes().into_iter().map(|one| one.address());
+    // The data of a rebuilt plan do not tell whether there was TLS or metrics.
+    let is_same = match before.rebuilt {
+        true => planned.eq(before.processes.iter().map(|one| one.address.clone())),
+        false => *plan == before.plan,
+    };
+    if is_same {
+        return Ok(());
+    }
+    let names: Vec<&str> = running
+        .iter()
+        .map(|process| process.name.as_str())
+        .collect();
+    bail!(
+        "{} are running without a supervisor and with different options or settings. To keep \
+         them running, run `chatterbox up {}` with the same environment variables as last time. \
+         To use the new options, run `chatterbox down` first",
+        names.join(", "),
+        before.plan.options()
+    );
+}
+
+/// Fails with a remedy if a port is in use, or is planned twice.
+fn check_ports(plan: &Plan, adopted: &[Process]) -> anyhow::Result<()> {
+    let mut ports: BTreeMap<u16, String> = BTreeMap::new();
+    let mut processes = plan.processes();
+    processes.retain(|process| process.kind != Kind::Archiver);
+    // Checks the public port first, because users know it.
+    processes.sort_by_key(|process| process.port != plan.port);
+    for process in processes {
+        let metrics = process.metrics.as_deref();
+        let metrics = metrics.and_then(|address| address.rsplit_once(':')?.1.parse().ok());
+        let metrics = metrics.map(|port| (port, format!("metrics of {}", process.name)));
+        for (port, name) in [(process.port, process.name.clone())]
+            .into_iter()
+            .chain(metrics)
+        {
+            if !adopted.iter().any(|adopted| adopted.name == process.name) {
+                check_port(port, &name, plan)?;
+            }
+            if let Some(other) = ports.insert(port, name.clone()) {
+                bail!(
+                    "{other} and {name} would both use port {port}: each process needs its own \
+                     ports, which are numbered consecutively from --port, --base-port, \
+                     --metrics and the `metrics` settings"
+                );
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Fails with a remedy if the port is in use.
+fn check_port(port: u16, name: &str, plan: &Plan) -> anyhow::Result<()> {
+    // Browsers try `localhost` with IPv6 first, and would show the page of another program there.
+    let is_taken = |error: &std::io::Error| error.kind() == std::io::ErrorKind::AddrInUse;
+    let until = Instant::now() + DYING_TIMEOUT;
+    let error = loop {
+        let taken = TcpListener::bind(("127.0.0.1", port)).err();
+        let taken = taken.or_else(|| TcpListener::bind(("::1", port)).err().filter(is_taken));
+        match taken {
+            None => return Ok(()),
+            Some(error) if !is_taken(&error) || Instant::now() >= until => break error,
+            Some(_) => std::thread::sleep(Duration::from_millis(50)),
+        }
+    };
+    if !is_taken(&error) {
+        return Err(error).with_context(|| format!("cannot listen on port {port} for {name}"));
+    }
+    let free_port = if plan.port == PORT {
+        2050
+    } else {
+        plan.port.saturating_add(100)
+    };
+    let remedy = format!("chatterbox up --port {free_port}");
+    bail!(
+        "port {port} ({name}) is in use by another process: stop that process, or choose \
+         other ports: {remedy}"
+    );
+}
+
+fn spawn_supervisor(data: &Path) -> anyhow::Result<std::process::Child> {
+    let this = std::env::current_exe().context("cannot locate this binary")?;
+    let path = data.join("logs").join("supervisor.log");
+    let log = File::options().create(true).append(true).open(&path);
+    let log = log.with_context(|| format!("cannot open {}", path.display()))?;
+    let errors = log
+        .try_clone()
+        .context("cannot redirect stderr to the log file")?;
+    Command::new(this)
+        .arg("supervise")
+        .arg("--data")
+        .arg(data)
+        .stdin(Stdio::null())
+        .stdout(log)
+        .stderr(errors)
+        .spawn()
+        .context("cannot start the supervisor")
+}
+
+async fn foreground(
+    data: &Path,
+    services: Services,
+    within: Duration,
+    plan: &Plan,
+    started: Instant,
+    output: &mut Output,
+) -> anyhow::Result<ExitCode> {
+    // The cluster runs on when the terminal is closed, which makes every write fail.
+    output.ignore_errors();
+    let shutdown = ops::shutdown::on_signals().context("cannot handle signals")?;
+    let supervised = tokio::spawn({
+        let (data, shutdown) = (data.to_owned(), shutdown.clone());
+        async move { supervise::run(&data, services, shutdown).await }
+    });
+    let is_alive = || !supervised.is_finished();
+    let waited = shutdown
+        .run_until_cancelled(ready::wait(data, within, output, is_alive))
+        .await;
+    match waited {
+        Some(Ok(())) => {
+            archiving::report(data, output)?;
+            output.line(&welcome(plan, data, started.elapsed()))?;
+            output.line("Press Ctrl+C to stop.")?;
+        }
+        Some(Err(error)) => {
+            shutdown.cancel();
+            let _ = supervised.await;
+            return Err(error);
+        }
+        None => {}
+    }
+    supervised.await.context("the supervisor failed")??;
+    output.line("Stopped. The data is kept.")?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn welcome(plan: &Plan, data: &Path, elapsed: Duration) -> String {
+    let default = data.strip_prefix("./").unwrap_or(data) == Path::new("data");
+    let option = if default {
+        String::new()
+    } else {
+        format!(" --data {}", shell_word(data.display()))
+    };
+    let url = plan.url();
+    // As it was called, so that the commands can be copied.
+    let program = std::env::args().next();
+    let program = program.map_or_else(|| "chatterctl".to_owned(), shell_word);
+    let at = if plan.port == PORT && !plan.https {
+        String::new()
+    } else {
+        format!(" --url {url}")
+    };
+    let commands = [
+        (
+            format!("{program} status{option}"),
+            "the leader and all replicas",
+        ),
+        (format!("{program} chat{at}"), "chat in the terminal"),
+        (
+            format!("{program} kill r1{option}"),
+            "kill -9 a replica; nothing is lost",
+        ),
+        (format!("{program} log r2{option}"), "the replicated log"),
+        (format!("{program} down{option}"), "stop, and keep the data"),
+    ];
+    let width = commands
+        .iter()
+        .map(|(command, _)| command.len())
+        .max()
+        .unwrap_or(0);
+    let mut restart = format!("{program} down{option} && {program} up{option}");
+    if let Some(archiving) = &plan.archiving {
+        let words = archiving.options("--archive-to").map(shell_word);
+        restart = format!("{restart} {}", words.join(" "));
+    }
+    let reach = reach::advice(plan, &restart, &reach::own_addresses());
+    let mut text = format!(
+        "Ready in {:.1} s:  {url}\n\n{reach}\n\nTry next:",
+        elapsed.as_secs_f64()
+    );
+    for (command, explanation) in commands {
+        text.push_str(&format!("\n  {command:width$}  {explanation}"));
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+
+    use super::{Plan, check_port};
+
+    #[test]
+    fn names_a_port_in_use_with_the_remedy() {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+        let port = listener.local_addr().expect("bound").port();
+        let plan = Plan::new(Some(2050), None, None, None, None);
+        let error = check_port(port, "r1", &plan)
+            .expect_err("taken")
+            .to_string();
+        assert!(
+            error.contains(&format!("port {port} (r1) is in use")),
+            "{error}"
+        );
+        assert!(error.contains("chatterbox up --port 2150"), "{error}");
+        assert!(check_port(testkit::ports::free(), "r1", &plan).is_ok());
+        // Browsers would show the page of a program that listens only to IPv6.
+        let port = testkit::ports::free();
+        match TcpListener::bind(("::1", port)) {
+            Ok(_listener) => drop(check_port(port, "gateway-1", &plan).expect_err("taken")),
+            Err(error) => testkit::not_run(
+                "`up` with a port in use on IPv6",
+                &format!("cannot listen on ::1 ({error})"),
+            ),
+        }
+    }
+}
