@@ -22,7 +22,16 @@ fn main() -> ExitCode {
     }
     match args.get(1).and_then(|name| service(name)) {
         Some(service) => service(args[1..].to_vec()),
-        None => chatterctl::main(args, Services::Included),
+        None => chatterctl::main(args, services()),
+    }
+}
+
+/// tests/cli replaces the services with scripts. A release build ignores the variable.
+fn services() -> Services {
+    if cfg!(feature = "shared-build") && std::env::var_os("TEST_SERVICES_BESIDE").is_some() {
+        Services::Beside
+    } else {
+        Services::Included
     }
 }
 

@@ -8,7 +8,7 @@ use local_cluster::kind::Kind;
 /// Where `up` finds the programs of the services.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Services {
-    /// In the directory of this program: `replica`, `gateway` and `membership`.
+    /// In the directory of this program: `replica`, `gateway` and `membership`. For tests.
     Beside,
     /// In this program, as its commands `replica`, `gateway` and `membership`.
     Included,

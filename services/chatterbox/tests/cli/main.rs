@@ -1,5 +1,5 @@
 //! Goal: the commands for a local cluster work, without the real services. Method: the real
-//! `chatterctl` with fake services that only sleep, so that the cluster never becomes ready.
+//! `chatterbox` with fake services that only sleep, so that the cluster never becomes ready.
 
 #![allow(clippy::expect_used, reason = "tests may panic")]
 
@@ -27,8 +27,7 @@ impl Sandbox {
             // another test, which forked in the meantime, has it open for writing.
             directory: tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("directory"),
         };
-        let this = env!("CARGO_BIN_EXE_chatterctl");
-        // chatterctl starts the services from its own directory.
+        let this = env!("CARGO_BIN_EXE_chatterbox");
         fs::hard_link(this, sandbox.program()).expect("chatterctl");
         for fake in fakes {
             let path = sandbox.directory.path().join(fake);
@@ -42,8 +41,15 @@ impl Sandbox {
         self.directory.path().join("chatterctl")
     }
 
-    fn run(&self, args: &[&str]) -> Output {
+    /// The program, told to start the services from its own directory.
+    fn command(&self) -> Command {
         let mut command = Command::new(self.program());
+        command.env("TEST_SERVICES_BESIDE", "1");
+        command
+    }
+
+    fn run(&self, args: &[&str]) -> Output {
+        let mut command = self.command();
         command
             .args(args)
             .current_dir(self.directory.path())
@@ -198,7 +204,8 @@ fn starts_controls_and_stops_a_cluster() {
 fn stops_in_the_foreground_by_a_signal() {
     let sandbox = Sandbox::new(&ALL);
     let port = ports().to_string();
-    let mut child = Command::new(sandbox.program())
+    let mut child = sandbox
+        .command()
         .args(["up", "--foreground", "--port", &port])
         .current_dir(sandbox.directory.path())
         .stdout(std::process::Stdio::piped())
@@ -249,7 +256,7 @@ fn bypasses_the_proxy_for_this_machine() {
     let (port, direct) = server("HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
     let (proxy, proxied) = server("HTTP/1.1 502 X\r\ncontent-length: 5\r\n\r\nproxy");
     let check_health = |host: &str| {
-        let mut command = Command::new(sandbox.program());
+        let mut command = sandbox.command();
         for name in ["http_proxy", "HTTP_PROXY", "all_proxy"] {
             command.env(name, format!("http://127.0.0.1:{proxy}"));
         }
@@ -301,7 +308,7 @@ fn starts_one_cluster_from_two_commands() {
 fn refuses_a_directory_whose_name_is_not_utf8() {
     use std::os::unix::ffi::OsStrExt as _;
     let sandbox = Sandbox::new(&ALL);
-    let mut command = Command::new(sandbox.program());
+    let mut command = sandbox.command();
     command.current_dir(sandbox.directory.path());
     command.args(["up", "--data"]);
     command.arg(std::ffi::OsStr::from_bytes(b"b\xfcro"));
@@ -315,7 +322,7 @@ fn refuses_a_directory_whose_name_is_not_utf8() {
 fn names_the_place_that_was_asked() {
     let sandbox = Sandbox::new(&[]);
     let free = ports();
-    let mut command = Command::new(sandbox.program());
+    let mut command = sandbox.command();
     command
         .args(["status", "--json"])
         .current_dir(sandbox.directory.path())
