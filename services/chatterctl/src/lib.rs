@@ -113,9 +113,7 @@ async fn run(
         Command::Status(args) => status::run(args, output).await,
         Command::Node(command) => node::run(command, output).await,
         Command::Archive(command) => Box::pin(archiving::run(command, services, output)).await,
-        Command::Backup(args) => {
-            backup::run(args, services, archiver::check_environment, output).await
-        }
+        Command::Backup(args) => backup::run(args, services, output).await,
         Command::Restore(args) => restore::run(&args, output).await,
         Command::Rescue(args) => rescue::run(args, &mut std::io::stdin().lock(), output).await,
         Command::User(command) => user::run(command, output).await,
