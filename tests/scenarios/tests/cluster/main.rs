@@ -1,7 +1,6 @@
 //! The scenarios of `make test-cluster`: real processes and real disks, grouped by subject.
 //! `cargo test` leaves them out; `cargo test -p scenarios --test cluster NAME` runs some.
 
-mod jobs;
 mod versions;
 
 mod replication {

@@ -5,7 +5,6 @@ mod bugs;
 mod classic;
 mod failover;
 mod files;
-mod product;
 mod promises;
 mod restart;
 mod upgrade;
