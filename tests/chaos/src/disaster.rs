@@ -169,10 +169,14 @@ impl Disaster {
         let after = folder.join("restored");
         let restored = Restored::start(&self.archive, &self.identity, &after).await?;
         log.line(&format!("restored  up to slot {}", restored.slot));
-        restored.verify().await?;
         let rooms = load.rooms().to_vec();
         let files = load
-            .read_restored(&restored.gateway, restored.slot, &after, READ_TIMEOUT)
+            .read_restored(
+                &restored.cluster.gateway(),
+                restored.slot,
+                &after,
+                READ_TIMEOUT,
+            )
             .await?;
         let history = History::read(folder, &rooms)?;
         let rows = History::read(&after, &rooms)?.into_rows();

@@ -7,8 +7,8 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use scenarios::cluster::status_at;
-use scenarios::ports;
 use scenarios::process::chatterctl;
+use scenarios::{Local, ports};
 use tokio::task::block_in_place;
 use tokio::time::{Instant, sleep};
 
@@ -101,18 +101,21 @@ async fn restore_backup<G: Environment>(
             continue;
         }
         let rows = restored.require_equal(&expected)?;
-        let mut checked = succeed(&["up", "--plain", "--data", &data]).await;
-        if checked.is_ok() {
-            checked = succeed(&["verify", "--deep", "--data", &data]).await;
-        }
-        let stopped = succeed(&["down", "--data", &data]).await;
-        checked.and(stopped).context("the restored cluster")?;
+        let checked = start_and_verify(Path::new(&data)).await;
+        checked.context("the restored cluster")?;
         return Ok(format!(
             "the restored cluster has all {rows} rows of slot {} and all files",
             restored.slot
         ));
     }
     bail!("the log grew without load during each of {BACKUP_ATTEMPTS} backups")
+}
+
+async fn start_and_verify(data: &Path) -> Result<()> {
+    let mut cluster = Local::up_from(data).await?;
+    cluster.skip_deep_check();
+    cluster.succeed(&["verify", "--deep"]).await?;
+    cluster.succeed(&["down"]).await
 }
 
 /// Runs `chatterctl` for the cluster. It gets the address of each replica, because those that the

@@ -18,11 +18,11 @@ use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 
 pub use channel::{channel_to, status_at};
-pub use deep_check::end_local;
+pub(crate) use deep_check::end_local;
 
 use crate::log::{self, LogEntry};
-use crate::ports;
-use crate::process::{Process, Spec, chatterctl};
+use crate::process::chatterctl;
+use crate::{Process, Service, ports};
 
 /// How many clusters of a test program run at once. They mostly wait, but elections need the cores.
 const CLUSTERS_MAX: usize = 2;
@@ -67,18 +67,6 @@ pub struct Cluster {
     needs_deep_check: bool,
     directory: TempDir,
     _permit: OwnedSemaphorePermit,
-}
-
-fn spec(directory: &Path, name: &str, binary: &'static str, env: &[(&str, String)]) -> Spec {
-    Spec {
-        name: name.to_owned(),
-        binary,
-        env: env
-            .iter()
-            .map(|(key, value)| ((*key).to_owned(), value.clone()))
-            .collect(),
-        log: directory.join(format!("{name}.log")),
-    }
 }
 
 impl Cluster {
@@ -181,26 +169,11 @@ impl Cluster {
         replica_env: &[(&'static str, String)],
     ) -> Result<Self> {
         let root = directory.path();
-        let membership_port = ports::free();
-        let membership_url = format!("http://127.0.0.1:{membership_port}");
-        let spec = spec(
-            root,
-            "membership",
-            "membership",
-            &[
-                (
-                    "CHATTERBOX_MEMBERSHIP_LISTEN",
-                    format!("127.0.0.1:{membership_port}"),
-                ),
-                (
-                    "CHATTERBOX_MEMBERSHIP_DATA",
-                    root.join("membership").display().to_string(),
-                ),
-                ("CHATTERBOX_MEMBERSHIP_CLUSTER", "scenario".to_owned()),
-                ("CHATTERBOX_MEMBERSHIP_REPLICAS", replicas.to_string()),
-            ],
-        );
-        let membership = Process::start_of(programs, spec)?;
+        let port = ports::free();
+        let membership_url = format!("http://127.0.0.1:{port}");
+        let data = root.join("membership");
+        let service = Service::membership("membership", port, &data, "scenario", replicas);
+        let membership = Process::start(service.of_version(programs), root)?;
         let mut cluster = Self {
             replicas: Vec::new(),
             membership,
@@ -237,15 +210,9 @@ impl Cluster {
     fn add_replica(&mut self, number: usize, port: u16) -> Result<()> {
         let (name, address) = (format!("replica{number}"), format!("127.0.0.1:{port}"));
         let data = self.directory.path().join(&name);
-        let mut env = vec![
-            ("CHATTERBOX_REPLICA_LISTEN", address.clone()),
-            ("CHATTERBOX_REPLICA_ADVERTISE", address.clone()),
-            ("CHATTERBOX_REPLICA_DATA", data.display().to_string()),
-            ("CHATTERBOX_REPLICA_MEMBERSHIP", self.membership_url.clone()),
-        ];
-        env.extend(self.replica_env.iter().cloned());
-        let spec = spec(self.directory.path(), &name, "replica", &env);
-        let process = Process::start_of(self.programs.as_deref(), spec)?;
+        // A replica ignores failpoints unless this variable is set.
+        let service = Service::replica(&name, port, &data, &self.membership_url);
+        let process = self.start_service(service.env("FAILPOINTS", "").envs(&self.replica_env))?;
         self.replicas.push(Replica {
             process,
             address,
@@ -256,17 +223,16 @@ impl Cluster {
 
     fn add_gateway(&mut self, number: usize) -> Result<()> {
         let (name, port) = (format!("gateway{number}"), ports::free());
-        let mut env = vec![
-            ("CHATTERBOX_GATEWAY_LISTEN", format!("127.0.0.1:{port}")),
-            ("CHATTERBOX_GATEWAY_MEMBERSHIP", self.membership_url.clone()),
-            ("CHATTERBOX_GATEWAY_NAME", name.clone()),
-        ];
-        env.extend(self.gateway_env.iter().cloned());
-        let spec = spec(self.directory.path(), &name, "gateway", &env);
-        let process = Process::start_of(self.programs.as_deref(), spec)?;
+        let service = Service::gateway(&name, port, &self.membership_url);
+        let process = self.start_service(service.envs(&self.gateway_env))?;
         self.gateways.push(process);
         self.gateway_urls.push(format!("http://127.0.0.1:{port}"));
         Ok(())
+    }
+
+    fn start_service(&self, service: Service) -> Result<Process> {
+        let programs = self.programs.as_deref();
+        Process::start(service.of_version(programs), self.directory())
     }
 
     /// Contains the data directories and the logs of all processes.
@@ -434,7 +400,7 @@ impl Cluster {
     }
 
     /// Sets a failpoint of a replica, such as `1*return` to abort the process once, `pause` or
-    /// `off`. The replica must have been built with failpoints.
+    /// `off`.
     pub async fn failpoint(&self, index: usize, name: &str, actions: &str) -> Result<()> {
         let mut client = FailpointsClient::new(self.channel(index).await?);
         let request = SetFailpointRequest {

@@ -9,25 +9,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use rustix::process::{Pid, Signal, kill_process};
 
-/// The settings of a process, which it keeps over restarts.
-#[derive(Clone, Debug)]
-pub struct Spec {
-    /// The name in logs, and of the log file.
-    pub name: String,
-    /// The name of the program.
-    pub binary: &'static str,
-    /// Additional environment variables.
-    pub env: Vec<(String, String)>,
-    /// The file for its output.
-    pub log: PathBuf,
-}
+use crate::Service;
 
 /// A child process, which is killed when this is dropped.
 #[derive(Debug)]
 pub struct Process {
-    spec: Spec,
-    /// A directory with the programs of another version; `None` for those of the workspace.
-    programs: Option<PathBuf>,
+    service: Service,
+    /// The file for its output.
+    log: PathBuf,
     child: Option<Child>,
 }
 
@@ -75,26 +64,22 @@ fn built(name: &str) -> Result<PathBuf> {
 
 /// Runs `chatterctl`. Returns its output and whether it succeeded.
 pub async fn chatterctl(args: &[&str]) -> Result<(String, bool)> {
-    let mut command = tokio::process::Command::new(binary("chatterctl")?);
-    let output = command.args(args).stdin(Stdio::null()).output().await?;
-    let text = [output.stdout, output.stderr].concat();
-    Ok((
-        String::from_utf8_lossy(&text).into_owned(),
-        output.status.success(),
-    ))
+    run(tokio::process::Command::new(binary("chatterctl")?).args(args)).await
+}
+
+/// Runs a command to its end. Returns its output and whether it succeeded.
+pub async fn run(command: &mut tokio::process::Command) -> Result<(String, bool)> {
+    let output = command.stdin(Stdio::null()).output().await?;
+    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    Ok((text, output.status.success()))
 }
 
 impl Process {
-    pub fn start(spec: Spec) -> Result<Self> {
-        Self::start_of(None, spec)
-    }
-
-    /// Starts the program from a directory with another version.
-    pub fn start_of(programs: Option<&Path>, spec: Spec) -> Result<Self> {
-        let programs = programs.map(Path::to_owned);
+    /// Starts a service, with its output in `NAME.log` in the directory `logs`.
+    pub fn start(service: Service, logs: &Path) -> Result<Self> {
         let mut process = Self {
-            spec,
-            programs,
+            log: logs.join(format!("{}.log", service.name)),
+            service,
             child: None,
         };
         process.restart()?;
@@ -104,36 +89,37 @@ impl Process {
     /// Starts the process again with the same settings. Fails if it is still running.
     pub fn restart(&mut self) -> Result<()> {
         if self.is_running() {
-            bail!("{} is still running", self.spec.name);
+            bail!("{} is still running", self.service.name);
         }
-        let log = File::options()
-            .create(true)
-            .append(true)
-            .open(&self.spec.log)?;
-        let program = match &self.programs {
-            Some(folder) => folder.join(self.spec.binary),
-            None => binary(self.spec.binary)?,
+        let log = File::options().create(true).append(true).open(&self.log)?;
+        let program = match &self.service.programs {
+            Some(folder) => folder.join(self.service.binary),
+            None => binary(self.service.binary)?,
         };
         let child = Command::new(program)
-            .envs(self.spec.env.iter().map(|(key, value)| (key, value)))
+            .envs(&self.service.env)
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
             .spawn()
-            .with_context(|| format!("start {}", self.spec.name))?;
+            .with_context(|| format!("start {}", self.service.name))?;
         self.child = Some(child);
         Ok(())
     }
 
     /// Sets an environment variable for the next start.
     pub fn set_env(&mut self, key: &str, value: &str) {
-        self.spec.env.retain(|(present, _)| present != key);
-        self.spec.env.push((key.to_owned(), value.to_owned()));
+        self.service.env.insert(key.to_owned(), value.to_owned());
+    }
+
+    /// Removes an environment variable for the next start.
+    pub fn remove_env(&mut self, key: &str) {
+        self.service.env.remove(key);
     }
 
     /// Uses the program of the workspace from the next start on.
     pub fn use_workspace(&mut self) {
-        self.programs = None;
+        self.service.programs = None;
     }
 
     pub fn is_running(&mut self) -> bool {
@@ -174,7 +160,7 @@ impl Process {
     /// Waits until the process has ended without a signal from here.
     pub fn wait_exit(&mut self, within: Duration) -> Result<ExitStatus> {
         let deadline = Instant::now() + within;
-        let name = self.spec.name.clone();
+        let name = self.service.name.clone();
         let child = self
             .child
             .as_mut()
@@ -192,19 +178,19 @@ impl Process {
     }
 
     pub fn output(&self) -> String {
-        std::fs::read_to_string(&self.spec.log).unwrap_or_default()
+        std::fs::read_to_string(&self.log).unwrap_or_default()
     }
 
     pub fn log_path(&self) -> &Path {
-        &self.spec.log
+        &self.log
     }
 
     fn signal(&self, signal: Signal) -> Result<()> {
         let id = self
             .id()
-            .with_context(|| format!("{} does not run", self.spec.name))?;
+            .with_context(|| format!("{} does not run", self.service.name))?;
         let pid = Pid::from_raw(i32::try_from(id)?).context("a process id is positive")?;
-        kill_process(pid, signal).with_context(|| format!("signal {}", self.spec.name))
+        kill_process(pid, signal).with_context(|| format!("signal {}", self.service.name))
     }
 }
 

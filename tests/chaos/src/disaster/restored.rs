@@ -2,13 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::Command;
 
 use anyhow::Result;
 use rusqlite::types::FromSql;
 use rusqlite::{Connection, OpenFlags};
-use scenarios::ports;
-use scenarios::process::binary;
+use scenarios::{Local, ports};
 use workload::{FILE_NAME, FILE_START};
 
 use crate::ending::succeed;
@@ -16,34 +14,29 @@ use crate::ending::succeed;
 /// Dropping it stops the cluster.
 #[derive(Debug)]
 pub(super) struct Restored {
-    data: String,
-    pub(super) gateway: String,
+    pub(super) cluster: Local,
     /// The last slot of the old cluster that was restored.
     pub(super) slot: u64,
 }
 
 impl Restored {
+    /// Restores and starts the cluster, and runs the deep check on it.
     pub(super) async fn start(archive: &str, identity: &str, folder: &Path) -> Result<Self> {
         let data = folder.join("data").display().to_string();
         let port = ports::block(24).to_string();
         let restore = ["restore", archive, "--identity", identity];
         succeed(&[restore, ["--data", &data, "--port", &port]].concat()).await?;
-        let restored = Self {
-            slot: query::<i64>(&data, "SELECT slot FROM applied")?.try_into()?,
-            gateway: format!("http://127.0.0.1:{port}"),
-            data,
-        };
-        succeed(&["up", "--plain", "--data", &restored.data]).await?;
-        Ok(restored)
-    }
-
-    pub(super) async fn verify(&self) -> Result<()> {
-        succeed(&["verify", "--deep", "--data", &self.data]).await
+        let slot = query::<i64>(&data, "SELECT slot FROM applied")?.try_into()?;
+        let mut cluster = Local::up_from(Path::new(&data)).await?;
+        cluster.skip_deep_check();
+        cluster.succeed(&["verify", "--deep"]).await?;
+        Ok(Self { cluster, slot })
     }
 
     /// One sample of each kind of private data.
     pub(super) fn markers(&self) -> Result<BTreeMap<&'static str, Vec<u8>>> {
-        let text = |sql| query(&self.data, sql).map(String::into_bytes);
+        let data = self.cluster.data();
+        let text = |sql| query(&data, sql).map(String::into_bytes);
         Ok(BTreeMap::from([
             // The clients pad every message with dots.
             ("message text", vec![b'.'; 32]),
@@ -54,22 +47,8 @@ impl Restored {
             ("file name", FILE_NAME.into()),
             ("file content", FILE_START.into()),
             ("webhook secret", text("SELECT secret FROM outgoing_hooks")?),
-            (
-                "cluster key",
-                query(&self.data, "SELECT private_key FROM push")?,
-            ),
+            ("cluster key", query(&data, "SELECT private_key FROM push")?),
         ]))
-    }
-}
-
-impl Drop for Restored {
-    fn drop(&mut self) {
-        if let Ok(program) = binary("chatterbox") {
-            // Fails if the cluster never started.
-            let _ = Command::new(program)
-                .args(["down", "--data", &self.data])
-                .output();
-        }
     }
 }
 

@@ -10,8 +10,8 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use anyhow::{Context as _, Result, bail, ensure};
-use scenarios::ports;
-use scenarios::process::{Process, Spec, binary, interpose_library};
+use scenarios::process::{binary, interpose_library};
+use scenarios::{Process, Service, ports};
 use tokio::task::{JoinHandle, block_in_place};
 
 use self::network::Network;
@@ -75,7 +75,8 @@ pub struct Local {
     root: PathBuf,
     network: Network,
     membership: Node,
-    membership_proxy: u16,
+    /// The URL at which the other processes reach the membership service.
+    membership_proxy: String,
     gateways: Vec<Node>,
     replicas: Vec<Node>,
     /// The number of the newest replica, including retired ones.
@@ -89,29 +90,21 @@ fn loopback(port: u16) -> SocketAddr {
     SocketAddr::from((Ipv4Addr::LOCALHOST, port))
 }
 
-fn node(
-    root: &Path,
-    name: &str,
-    program: &'static str,
-    env: Vec<(String, String)>,
-    address: SocketAddr,
-) -> Result<Node> {
-    let home = root.join("nodes").join(name);
+/// Starts a service that listens on `port`, and tells the network its process id.
+fn start_node(root: &Path, network: &Network, service: Service, port: u16) -> Result<Node> {
+    let name = service.name().to_owned();
+    let home = root.join("nodes").join(&name);
     std::fs::create_dir_all(home.join("undo"))?;
     std::fs::create_dir_all(root.join("output"))?;
     // An offset of 0 ms.
     std::fs::write(home.join("clock"), 0_i64.to_le_bytes())?;
-    let process = Process::start(Spec {
-        name: name.to_owned(),
-        binary: program,
-        env,
-        log: root.join("output").join(format!("{name}.log")),
-    })?;
+    let process = Process::start(service, &root.join("output"))?;
+    network.set_process(&name, process.id());
     Ok(Node {
-        name: name.to_owned(),
+        name,
         process,
         should_run: true,
-        address,
+        address: loopback(port),
         home,
         on_small_disk: false,
         proxy: None,
@@ -124,29 +117,16 @@ impl Local {
         let library = interpose_library()?;
         let network = Network::new();
         let (port, membership_proxy) = (ports::free(), ports::free());
-        let mut env = vec![
-            setting("CHATTERBOX_MEMBERSHIP_LISTEN", format!("127.0.0.1:{port}")),
-            setting(
-                "CHATTERBOX_MEMBERSHIP_DATA",
-                root.join("nodes/membership/data").display(),
-            ),
-            setting("CHATTERBOX_MEMBERSHIP_CLUSTER", "chaos"),
-            setting("CHATTERBOX_MEMBERSHIP_REPLICAS", size.replicas),
-        ];
-        env.extend(
-            membership_env
-                .iter()
-                .map(|(key, value)| setting(key, value)),
-        );
-        let mut membership = node(root, "membership", "membership", env, loopback(port))?;
-        network.set_process("membership", membership.process.id());
+        let data = root.join("nodes/membership/data");
+        let service = Service::membership("membership", port, &data, "chaos", size.replicas);
+        let mut membership = start_node(root, &network, service.envs(membership_env), port)?;
         let proxy = network.start_proxy("membership", membership_proxy, loopback(port));
         membership.proxy = Some(proxy.await?);
         let mut local = Self {
             root: root.to_owned(),
             network,
             membership,
-            membership_proxy,
+            membership_proxy: format!("http://{}", loopback(membership_proxy)),
             gateways: Vec::new(),
             replicas: Vec::new(),
             last_number: 0,
@@ -170,47 +150,36 @@ impl Local {
     async fn start_replica(&mut self, proxy: u16) -> Result<Name> {
         self.last_number += 1;
         let name = format!("replica{}", self.last_number);
-        let address = loopback(ports::free());
-        let home = self.root.join("nodes").join(&name);
-        let membership = format!("http://127.0.0.1:{}", self.membership_proxy);
-        let env = vec![
-            setting("CHATTERBOX_REPLICA_LISTEN", address),
-            setting("CHATTERBOX_REPLICA_ADVERTISE", loopback(proxy)),
-            setting("CHATTERBOX_REPLICA_DATA", home.join("data").display()),
-            setting("CHATTERBOX_REPLICA_MEMBERSHIP", membership),
-            setting("LD_PRELOAD", self.library.display()),
-            setting("INTERPOSE_UNDO", home.join("undo").display()),
-            setting("INTERPOSE_CLOCK", home.join("clock").display()),
-        ];
-        let task = self.network.start_proxy(&name, proxy, address).await?;
-        let mut replica = node(&self.root, &name, "replica", env, address)?;
-        self.network.set_process(&name, replica.process.id());
+        let (port, home) = (ports::free(), self.root.join("nodes").join(&name));
+        let service = Service::replica(&name, port, &home.join("data"), &self.membership_proxy)
+            .env("CHATTERBOX_REPLICA_ADVERTISE", loopback(proxy))
+            .env("LD_PRELOAD", self.library.display())
+            .env("INTERPOSE_UNDO", home.join("undo").display())
+            .env("INTERPOSE_CLOCK", home.join("clock").display());
+        let task = self
+            .network
+            .start_proxy(&name, proxy, loopback(port))
+            .await?;
+        let mut replica = start_node(&self.root, &self.network, service, port)?;
         replica.proxy = Some(task);
         self.replicas.push(replica);
         Ok(name)
     }
 
     fn start_gateway(&mut self, number: usize) -> Result<()> {
-        let name = format!("gateway{number}");
-        let address = loopback(ports::free());
-        let membership = format!("http://127.0.0.1:{}", self.membership_proxy);
-        let env = vec![
-            setting("CHATTERBOX_GATEWAY_LISTEN", address),
-            setting("CHATTERBOX_GATEWAY_MEMBERSHIP", membership),
-            setting("CHATTERBOX_GATEWAY_NAME", &name),
+        let (name, port) = (format!("gateway{number}"), ports::free());
+        let service = Service::gateway(&name, port, &self.membership_proxy)
             // Test clients write faster than users.
-            setting("CHATTERBOX_GATEWAY_SENDS_PER_SECOND", 10_000),
-            setting("CHATTERBOX_GATEWAY_SENDS_BURST", 10_000),
-            setting("CHATTERBOX_GATEWAY_SIGN_UPS_PER_SECOND", 10_000),
+            .env("CHATTERBOX_GATEWAY_SENDS_PER_SECOND", 10_000)
+            .env("CHATTERBOX_GATEWAY_SENDS_BURST", 10_000)
+            .env("CHATTERBOX_GATEWAY_SIGN_UPS_PER_SECOND", 10_000)
             // All clients share the address of this machine.
-            setting("CHATTERBOX_GATEWAY_SOCKETS_PER_USER", 1_000),
-            setting("CHATTERBOX_GATEWAY_CONNECTIONS_PER_ADDRESS", 10_000),
-            setting("CHATTERBOX_GATEWAY_REQUESTS_PER_SECOND_ADDRESS", 10_000),
+            .env("CHATTERBOX_GATEWAY_SOCKETS_PER_USER", 1_000)
+            .env("CHATTERBOX_GATEWAY_CONNECTIONS_PER_ADDRESS", 10_000)
+            .env("CHATTERBOX_GATEWAY_REQUESTS_PER_SECOND_ADDRESS", 10_000)
             // The receivers of outgoing webhooks and notifications run in this process.
-            setting("CHATTERBOX_GATEWAY_OUTGOING_NETWORKS", "127.0.0.1"),
-        ];
-        let gateway = node(&self.root, &name, "gateway", env, address)?;
-        self.network.set_process(&name, gateway.process.id());
+            .env("CHATTERBOX_GATEWAY_OUTGOING_NETWORKS", "127.0.0.1");
+        let gateway = start_node(&self.root, &self.network, service, port)?;
         self.gateways.push(gateway);
         Ok(())
     }
@@ -239,10 +208,6 @@ impl Local {
         }
         Ok(node)
     }
-}
-
-fn setting(key: &str, value: impl std::fmt::Display) -> (String, String) {
-    (key.to_owned(), value.to_string())
 }
 
 impl Environment for Local {

@@ -73,18 +73,19 @@ impl Drop for Cluster {
 }
 
 /// Stops a cluster that `chatterbox up` has started in this directory, and runs the deep check on
-/// it. To be called when a test drops that cluster.
-pub fn end_local(data: &Path) {
+/// it if necessary.
+pub(crate) fn end_local(data: &Path, needs_deep_check: bool) {
     let end = || -> Result<()> {
         let mut down = Command::new(binary("chatterctl")?);
         down.arg("down").arg("--data").arg(data).output()?;
         // A second panic would abort all tests of this program, and a failed start leaves no data.
-        if std::thread::panicking() || !data.exists() {
+        if !needs_deep_check || std::thread::panicking() || !data.exists() {
             return Ok(());
         }
         check(std::fs::read_dir(data)?.flatten().map(|entry| entry.path())).map(drop)
     };
     if let Err(error) = end()
+        && needs_deep_check
         && !std::thread::panicking()
     {
         let thread = std::thread::current();

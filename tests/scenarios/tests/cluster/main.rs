@@ -39,7 +39,6 @@ mod operation {
     mod alerts;
     mod authority;
     mod idle;
-    mod local;
     mod local_metrics;
     mod lost_state;
     mod metrics;

@@ -3,58 +3,21 @@
 mod series;
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use scenarios::bulk_load::BulkLoad;
 use scenarios::client::GENERAL;
-use scenarios::process::{Process, Spec, chatterctl};
-use scenarios::{Client, Cluster, Reply, ports};
+use scenarios::process::chatterctl;
+use scenarios::{Client, Cluster, Local, Process, Reply, Service, ports};
 use serde_json::Value;
 use uuid::Uuid;
 
 const TIMEOUT: Duration = Duration::from_secs(40);
 /// Sent before the backup.
 const FIRST: &str = "before the backup";
-
-/// A cluster started by `chatterbox up`. Dropping it stops the cluster. It runs under the permit of
-/// the [`Cluster`] that it succeeds, whose replicas are dead by then.
-struct Local {
-    data: PathBuf,
-    port: u16,
-}
-
-impl Local {
-    /// Starts the cluster on existing data.
-    async fn up(data: &Path) -> Result<Self> {
-        let path = data.to_str().context("a UTF-8 path")?;
-        let (output, up) = chatterctl(&["up", "--plain", "--data", path]).await?;
-        let known: Value = serde_json::from_slice(&std::fs::read(data.join("cluster.json"))?)?;
-        let port = known["plan"]["port"].as_u64().context("a port")?;
-        let local = Self {
-            data: data.to_owned(),
-            port: u16::try_from(port)?,
-        };
-        ensure!(up, "{output}");
-        Ok(local)
-    }
-
-    fn gateway(&self) -> String {
-        format!("http://127.0.0.1:{}", self.port)
-    }
-
-    fn membership(&self) -> String {
-        format!("http://127.0.0.1:{}", self.port + 1)
-    }
-}
-
-impl Drop for Local {
-    fn drop(&mut self) {
-        scenarios::cluster::end_local(&self.data);
-    }
-}
 
 /// Ports for a local cluster: the port of the gateway, which is followed by that of membership, and
 /// the first port of the replicas.
@@ -153,7 +116,7 @@ async fn restores_a_backup_made_under_load() -> Result<()> {
     for index in cluster.all() {
         cluster.replicas[index].process.kill();
     }
-    let local = Local::up(&data).await?;
+    let local = Local::up_from(&data).await?;
     resync(&mut alice, &local.gateway()).await?;
     check_restored(&mut alice, &whole, known, (cid, first_seq)).await?;
     ensure!(
@@ -225,7 +188,7 @@ async fn head(client: &Client) -> Result<usize> {
 /// A replica of the old cluster must be refused by the new one and report the reason.
 async fn refuses_old_nodes(cluster: &mut Cluster, local: &Local) -> Result<()> {
     let old = &mut cluster.replicas[0].process;
-    old.set_env("CHATTERBOX_REPLICA_MEMBERSHIP", &local.membership());
+    old.set_env("CHATTERBOX_REPLICA_MEMBERSHIP", &local.membership_url());
     old.restart()?;
     let deadline = tokio::time::Instant::now() + TIMEOUT;
     while !old.output().contains("belongs to another cluster") {
@@ -236,7 +199,7 @@ async fn refuses_old_nodes(cluster: &mut Cluster, local: &Local) -> Result<()> {
         );
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    let list = ["node", "list", "--membership", &local.membership()];
+    let list = ["node", "list", "--membership", &local.membership_url()];
     let (output, listed) = chatterctl(&list).await?;
     // The plan below the list gives the reason for the refusal.
     let mut nodes = output.lines().take_while(|line| !line.starts_with("plan:"));
@@ -364,7 +327,7 @@ async fn rescues_a_cluster_from_its_last_disk() -> Result<()> {
         "the new data does not contain the record"
     );
 
-    let local = Local::up(&data).await?;
+    let local = Local::up_from(&data).await?;
     resync(&mut alice, &local.gateway()).await?;
     let rescued = alice.whole_history(GENERAL).await?;
     ensure!(rescued == acked, "{} of {}", rescued.len(), acked.len());
@@ -402,23 +365,9 @@ fn check_record(survivor: &Path, accepted: &str) -> Result<()> {
 /// Replaces the only voter by a new replica. The log of the restored cluster begins after its
 /// state, so the new replica needs a snapshot.
 async fn replace_voter(local: &Local, directory: &Path) -> Result<Process> {
-    let (address, membership) = (format!("127.0.0.1:{}", ports::free()), local.membership());
-    let data = directory.join("standby").display().to_string();
-    let env = [
-        ("CHATTERBOX_REPLICA_LISTEN", &address),
-        ("CHATTERBOX_REPLICA_ADVERTISE", &address),
-        ("CHATTERBOX_REPLICA_DATA", &data),
-        ("CHATTERBOX_REPLICA_MEMBERSHIP", &membership),
-    ];
-    let standby = Process::start(Spec {
-        name: "standby".to_owned(),
-        binary: "replica",
-        env: env
-            .iter()
-            .map(|(key, value)| ((*key).to_owned(), (*value).clone()))
-            .collect(),
-        log: directory.join("standby.log"),
-    })?;
+    let (data, membership) = (directory.join("standby"), local.membership_url());
+    let service = Service::replica("standby", ports::free(), &data, &membership);
+    let standby = Process::start(service, directory)?;
     let deadline = tokio::time::Instant::now() + TIMEOUT;
     let node = loop {
         let list = ["node", "list", "--json", "--membership", &membership];

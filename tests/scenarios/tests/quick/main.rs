@@ -4,6 +4,7 @@ mod backup;
 mod bugs;
 mod classic;
 mod failover;
+mod failpoints;
 mod files;
 mod promises;
 mod restart;

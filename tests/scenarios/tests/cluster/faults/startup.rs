@@ -9,37 +9,16 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use scenarios::client::GENERAL;
-use scenarios::process::{Process, Spec, binary};
-use scenarios::{Client, Cluster, ports};
+use scenarios::process::binary;
+use scenarios::{Client, Cluster, Process, Service, ports};
 use tempfile::TempDir;
 
 const TIMEOUT: Duration = Duration::from_secs(15);
 
 fn replica(directory: &Path, data: &Path, port: u16) -> Result<Process> {
     let name = format!("replica-{port}");
-    Process::start(Spec {
-        name: name.clone(),
-        binary: "replica",
-        env: vec![
-            (
-                "CHATTERBOX_REPLICA_LISTEN".to_owned(),
-                format!("127.0.0.1:{port}"),
-            ),
-            (
-                "CHATTERBOX_REPLICA_ADVERTISE".to_owned(),
-                format!("127.0.0.1:{port}"),
-            ),
-            (
-                "CHATTERBOX_REPLICA_DATA".to_owned(),
-                data.display().to_string(),
-            ),
-            (
-                "CHATTERBOX_REPLICA_MEMBERSHIP".to_owned(),
-                "http://127.0.0.1:9".to_owned(),
-            ),
-        ],
-        log: directory.join(format!("{name}.log")),
-    })
+    let service = Service::replica(&name, port, data, "http://127.0.0.1:9");
+    Process::start(service, directory)
 }
 
 fn fails_with_message(mut process: Process, words: &[&str]) -> Result<()> {

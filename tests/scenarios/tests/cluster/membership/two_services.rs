@@ -12,9 +12,8 @@ use proto::v1::admin_client::AdminClient;
 use proto::v1::membership_client::MembershipClient;
 use proto::v1::membership_server::{Membership, MembershipServer};
 use scenarios::client::GENERAL;
-use scenarios::process::{Process, Spec};
 use scenarios::replacement::QUICK_REPLACEMENT;
-use scenarios::{Client, Cluster, ports};
+use scenarios::{Client, Cluster, Process, Service, ports};
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
@@ -111,25 +110,13 @@ impl Membership for MembershipProxy {
 
 /// A second membership service for the same cluster, with an empty registry.
 fn start_second(directory: &Path, replicas: usize) -> Result<(Process, String)> {
-    let listen = format!("127.0.0.1:{}", ports::free());
-    let data = directory.join("membership").display().to_string();
-    let mut env = vec![
-        ("LISTEN".to_owned(), listen.clone()),
-        ("DATA".to_owned(), data),
-        ("CLUSTER".to_owned(), "scenario".to_owned()),
-        ("REPLICAS".to_owned(), replicas.to_string()),
-    ];
-    env.extend(QUICK_REPLACEMENT.map(|(name, value)| (name.to_owned(), value.to_owned())));
-    let process = Process::start(Spec {
-        name: "membership-2".to_owned(),
-        binary: "membership",
-        env: env
-            .into_iter()
-            .map(|(name, value)| (format!("CHATTERBOX_MEMBERSHIP_{name}"), value))
-            .collect(),
-        log: directory.join("membership-2.log"),
-    })?;
-    Ok((process, format!("http://{listen}")))
+    let (port, data) = (ports::free(), directory.join("membership"));
+    let mut service = Service::membership("membership-2", port, &data, "scenario", replicas);
+    for (name, value) in QUICK_REPLACEMENT {
+        service = service.env(&format!("CHATTERBOX_MEMBERSHIP_{name}"), value);
+    }
+    let process = Process::start(service, directory)?;
+    Ok((process, format!("http://127.0.0.1:{port}")))
 }
 
 /// Two voters die, one after the other. Each is replaced once: the epoch grows by two and no more.

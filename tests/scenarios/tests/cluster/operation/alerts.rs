@@ -6,13 +6,11 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use scenarios::client::GENERAL;
-use scenarios::{Client, Reply, ports};
+use scenarios::{Client, Local, Reply, ports};
 use serde_json::{Value, json};
 use tokio::process::{Child, Command};
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
-
-use super::local::Local;
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 const RULES: &str = concat!(
@@ -97,11 +95,9 @@ fn change_states(local: &Local, sql: &str) -> Result<()> {
 
 /// Stops the cluster, changes all states, and starts it again.
 async fn restart_with(local: &Local, sql: &str) -> Result<()> {
-    let (output, ok) = local.run(&["down"]).await?;
-    ensure!(ok, "{output}");
+    local.succeed(&["down"]).await?;
     change_states(local, sql)?;
-    let (output, ok) = local.run(&["up"]).await?;
-    ensure!(ok, "{output}");
+    local.succeed(&["up"]).await?;
     Ok(())
 }
 
@@ -114,8 +110,9 @@ async fn fires_for_a_failing_command_and_for_a_wrong_check() -> Result<()> {
     }
     // `--metrics` numbers all processes: membership, three replicas, the gateway.
     let metrics = ports::block(5);
+    let directory = tempfile::tempdir()?;
     let local = Local::up_with(&["--metrics", &metrics.to_string()], &[]).await?;
-    let prometheus = Prometheus::start(local.directory.path(), metrics + 1)?;
+    let prometheus = Prometheus::start(directory.path(), metrics + 1)?;
     let mut alice = Client::sign_up(&local.gateway(), "alice").await?;
     alice.send_until_acked(GENERAL, "before", TIMEOUT).await?;
     prometheus.until_silent().await?;
@@ -147,8 +144,7 @@ async fn fires_for_a_failing_command_and_for_a_wrong_check() -> Result<()> {
     alice.send_until_acked(GENERAL, "after", TIMEOUT).await?;
 
     // The deep check at the end then shows that the fault has left nothing else behind.
-    let (output, ok) = local.run(&["down"]).await?;
-    ensure!(ok, "{output}");
+    local.succeed(&["down"]).await?;
     change_states(
         &local,
         "UPDATE dedupe SET place = -place WHERE kind = 1 AND place < 0",

@@ -5,12 +5,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use scenarios::Client;
 use scenarios::client::GENERAL;
 use scenarios::process::chatterctl;
+use scenarios::{Client, Local};
 use tokio::time::{Instant, sleep};
-
-use super::local::Local;
 
 /// The supervisor renews certificates within ten seconds.
 const TIMEOUT: Duration = Duration::from_secs(40);
@@ -41,7 +39,7 @@ async fn wait_until_trusted(local: &Local, expected: &str) -> Result<()> {
 async fn replaces_the_authority_of_a_running_cluster() -> Result<()> {
     let local = Local::up().await?;
     let mut alice = Client::sign_up(&local.gateway(), "alice").await?;
-    let new = local.directory.path().join("new");
+    let new = local.sibling("new");
     let directory = new.display().to_string();
     let made = chatterctl(&["ca", "ensure", "--dir", &directory, "--cluster", "local"]).await?;
     ensure!(made.1, "{}", made.0);

@@ -1,8 +1,7 @@
 //! Every process of a local cluster has a port of its own for metrics.
 
 use anyhow::{Result, ensure};
-
-use super::local::Local;
+use scenarios::Local;
 
 async fn serves(port: u16, service: &str) -> Result<()> {
     let url = format!("http://127.0.0.1:{port}/metrics");

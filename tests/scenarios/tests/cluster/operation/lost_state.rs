@@ -8,9 +8,8 @@ use anyhow::{Result, ensure};
 use rustix::process::Signal;
 use scenarios::Client;
 use scenarios::client::GENERAL;
+use scenarios::local::{Local, is_running, signal};
 use tokio::time::{Instant, sleep};
-
-use super::local::{Local, is_running, signal};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 

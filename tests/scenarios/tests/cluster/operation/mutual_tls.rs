@@ -14,7 +14,7 @@ use proto::v1::{
 };
 use scenarios::client::GENERAL;
 use scenarios::process::chatterctl;
-use scenarios::{Client, Reply};
+use scenarios::{Client, Local, Reply};
 use tls::authority::Authority;
 use tls::{Identity, Mutual, Role};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -23,8 +23,6 @@ use tokio::time::{Instant, sleep, timeout};
 use tonic::Code;
 use tonic::transport::Endpoint;
 
-use super::local::Local;
-
 const TIMEOUT: Duration = Duration::from_secs(40);
 const HOUR: Duration = Duration::from_secs(3600);
 
@@ -32,22 +30,20 @@ fn endpoint(address: &str) -> Result<Endpoint> {
     Ok(Endpoint::from_shared(format!("http://{address}"))?)
 }
 
-impl Local {
-    fn membership(&self) -> Result<Endpoint> {
-        endpoint(&self.services()[0])
-    }
+fn membership_of(local: &Local) -> Result<Endpoint> {
+    endpoint(&local.services()[0])
+}
 
-    fn replica(&self) -> Result<Endpoint> {
-        endpoint(&self.services()[1])
-    }
+fn replica_of(local: &Local) -> Result<Endpoint> {
+    endpoint(&local.services()[1])
+}
 
-    /// A client with a certificate of `authority`, a directory below that of the cluster.
-    fn client(&self, authority: &str, cluster: &str, role: Role) -> Result<Mutual> {
-        let authority = Authority::open_or_create(&self.tls().join(authority), cluster)?;
-        let into = self.directory.path().join(format!("{cluster}-{role}"));
-        authority.issue(&Identity::new(cluster, role)?, HOUR, &into)?;
-        Ok(Mutual::load(&into, &[role])?)
-    }
+/// A client with a certificate of `authority`, a directory below that of the cluster.
+fn client_of(local: &Local, authority: &str, cluster: &str, role: Role) -> Result<Mutual> {
+    let authority = Authority::open_or_create(&local.tls().join(authority), cluster)?;
+    let into = local.sibling(&format!("{cluster}-{role}"));
+    authority.issue(&Identity::new(cluster, role)?, HOUR, &into)?;
+    Ok(Mutual::load(&into, &[role])?)
 }
 
 fn refused<T>(call: &str, answer: Result<T, tonic::Status>) -> Result<()> {
@@ -60,8 +56,10 @@ fn refused<T>(call: &str, answer: Result<T, tonic::Status>) -> Result<()> {
 
 /// A gateway's certificate must permit only the methods that gateways need.
 async fn check_permissions_of_a_gateway(local: &Local) -> Result<()> {
-    let gateway = local.client("ca", "local", Role::Gateway)?;
-    let replica = gateway.connect(&local.replica()?, &[Role::Replica]).await?;
+    let gateway = client_of(local, "ca", "local", Role::Gateway)?;
+    let replica = gateway
+        .connect(&replica_of(local)?, &[Role::Replica])
+        .await?;
     let mut admin = AdminClient::new(replica.clone());
     admin.get_status(GetStatusRequest {}).await?;
     refused("a backup", admin.backup(BackupRequest::default()).await)?;
@@ -82,7 +80,7 @@ async fn check_permissions_of_a_gateway(local: &Local) -> Result<()> {
         "a direct connection: {answer}"
     );
     let channel = gateway
-        .connect(&local.membership()?, &[Role::Membership])
+        .connect(&membership_of(local)?, &[Role::Membership])
         .await?;
     let mut membership = MembershipClient::new(channel);
     let servers = membership
@@ -115,16 +113,16 @@ async fn refuses_clients_without_a_suitable_certificate() -> Result<()> {
         ("without TLS", Mutual::plain()),
         (
             "with a certificate of another authority",
-            local.client("another", "local", Role::Operator)?,
+            client_of(&local, "another", "local", Role::Operator)?,
         ),
         (
             "with a certificate of another cluster",
-            local.client("ca", "elsewhere", Role::Operator)?,
+            client_of(&local, "ca", "elsewhere", Role::Operator)?,
         ),
     ];
     for (description, client) in clients {
         let status = async {
-            let channel = client.connect(&local.replica()?, &Role::ALL).await?;
+            let channel = client.connect(&replica_of(&local)?, &Role::ALL).await?;
             let status = AdminClient::new(channel)
                 .get_status(GetStatusRequest {})
                 .await;
@@ -135,7 +133,7 @@ async fn refuses_clients_without_a_suitable_certificate() -> Result<()> {
             "a replica answers a client {description}"
         );
         let servers = async {
-            let channel = client.connect(&local.membership()?, &Role::ALL).await?;
+            let channel = client.connect(&membership_of(&local)?, &Role::ALL).await?;
             let servers = MembershipClient::new(channel)
                 .get_servers(GetServersRequest {})
                 .await;

@@ -2,10 +2,9 @@
 //! missing instead of reporting that the chat is down.
 
 use anyhow::{Result, ensure};
-use scenarios::process::{binary, chatterctl};
+use scenarios::Local;
+use scenarios::process::{binary, chatterctl, run};
 use tokio::process::Command;
-
-use super::local::Local;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn finds_the_certificate_or_names_what_is_missing() -> Result<()> {
@@ -39,10 +38,9 @@ async fn finds_the_certificate_or_names_what_is_missing() -> Result<()> {
     for command in [vec!["status"], vec!["kill", "r1"], vec!["logs"]] {
         let mut program = Command::new(binary("chatterctl")?);
         program.current_dir(elsewhere.path()).args(&command);
-        let output = program.env_remove("CHATTERBOX_DATA").output().await?;
-        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        let (text, ok) = run(program.env_remove("CHATTERBOX_DATA")).await?;
         // Another cluster may respond at the default port.
-        let found_another = command == ["status"] && output.status.success();
+        let found_another = command == ["status"] && ok;
         ensure!(
             found_another || text.contains(&option),
             "{command:?}: {text}"

@@ -6,9 +6,8 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use rcgen::{CertificateParams, KeyPair};
+use scenarios::Local;
 use tokio::time::{Instant, sleep};
-
-use super::local::Local;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 

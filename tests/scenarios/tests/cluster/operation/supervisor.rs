@@ -6,9 +6,8 @@ use anyhow::{Result, ensure};
 use rustix::process::Signal;
 use scenarios::Client;
 use scenarios::client::GENERAL;
+use scenarios::local::{Local, is_running, signal};
 use tokio::time::{Instant, sleep};
-
-use super::local::{Local, is_running, signal};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -52,11 +51,9 @@ async fn survives_hangups_and_the_death_of_the_supervisor() -> Result<()> {
     ensure!(ok && output.contains("Adopting 5 processes"), "{output}");
     ensure!(local.pids()? == pids, "a service was restarted");
     alice.send_until_acked(GENERAL, "three", TIMEOUT).await?;
-    let (output, ok) = local.run(&["status"]).await?;
-    ensure!(ok, "{output}");
+    local.succeed(&["status"]).await?;
 
-    let (output, ok) = local.run(&["kill", "r2"]).await?;
-    ensure!(ok, "{output}");
+    local.succeed(&["kill", "r2"]).await?;
     let deadline = Instant::now() + TIMEOUT;
     while !local.pids().is_ok_and(|found| found != pids) {
         ensure!(Instant::now() < deadline, "r2 was not restarted");

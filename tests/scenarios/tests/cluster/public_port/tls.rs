@@ -10,7 +10,7 @@ use rcgen::{CertificateParams, KeyPair};
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
 use scenarios::client::GENERAL;
-use scenarios::{Client, Cluster, ports, process};
+use scenarios::{Client, Cluster, Process, Service, ports, process};
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
@@ -114,18 +114,9 @@ async fn serves_https_and_reloads_certificates() -> Result<()> {
     ensure!(hsts.is_none(), "HSTS over plain HTTP");
 
     let port = ports::free();
-    let mut gateway = process::Process::start(process::Spec {
-        name: "encrypted".to_owned(),
-        binary: "gateway",
-        env: [
-            ("LISTEN", format!("127.0.0.1:{port}")),
-            ("MEMBERSHIP", cluster.membership_url.clone()),
-            ("PUBLIC_TLS", directory.path().display().to_string()),
-        ]
-        .map(|(key, value)| (format!("CHATTERBOX_GATEWAY_{key}"), value))
-        .to_vec(),
-        log: directory.path().join("log"),
-    })?;
+    let service = Service::gateway("encrypted", port, &cluster.membership_url)
+        .env("CHATTERBOX_GATEWAY_PUBLIC_TLS", directory.path().display());
+    let mut gateway = Process::start(service, directory.path())?;
     let deadline = Instant::now() + TIMEOUT;
     let mut old = loop {
         match connect(port, &first).await {
@@ -193,19 +184,11 @@ async fn reports_an_expired_certificate_in_log_and_metrics() -> Result<()> {
         params.self_signed(&key)?.pem(),
     )?;
     let metrics = format!("127.0.0.1:{}", ports::free());
-    let mut gateway = process::Process::start(process::Spec {
-        name: "expired".to_owned(),
-        binary: "gateway",
-        env: [
-            ("LISTEN", format!("127.0.0.1:{}", ports::free())),
-            ("METRICS", metrics.clone()),
-            ("MEMBERSHIP", format!("http://127.0.0.1:{}", ports::free())),
-            ("PUBLIC_TLS", directory.path().display().to_string()),
-        ]
-        .map(|(key, value)| (format!("CHATTERBOX_GATEWAY_{key}"), value))
-        .to_vec(),
-        log: directory.path().join("log"),
-    })?;
+    let nowhere = format!("http://127.0.0.1:{}", ports::free());
+    let service = Service::gateway("expired", ports::free(), &nowhere)
+        .env("CHATTERBOX_GATEWAY_METRICS", &metrics)
+        .env("CHATTERBOX_GATEWAY_PUBLIC_TLS", directory.path().display());
+    let mut gateway = Process::start(service, directory.path())?;
     let deadline = Instant::now() + TIMEOUT;
     let figures = loop {
         if let Ok(answer) = reqwest::get(format!("http://{metrics}/metrics")).await {

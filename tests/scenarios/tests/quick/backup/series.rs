@@ -42,19 +42,16 @@ impl Series {
     /// Runs a command in the directory. It has no variable of this process, so it knows no storage but
     /// the test's. Returns its output, and whether it succeeded.
     async fn run(&self, args: &[&str], copy_to: &str) -> Result<(String, bool)> {
-        let output = tokio::process::Command::new(binary("chatterctl")?)
+        let mut command = tokio::process::Command::new(binary("chatterctl")?);
+        command
             .args(args)
             .current_dir(self.directory.path())
             .env_clear()
             .env("AWS_ENDPOINT_URL", self.s3.url())
             .env("AWS_ACCESS_KEY_ID", "id")
             .env("AWS_SECRET_ACCESS_KEY", "secret")
-            .env("CHATTERBOX_COPY_TO", copy_to)
-            .output()
-            .await?;
-        let succeeded = output.status.success();
-        let text = [output.stdout, output.stderr].concat();
-        Ok((String::from_utf8_lossy(&text).into_owned(), succeeded))
+            .env("CHATTERBOX_COPY_TO", copy_to);
+        scenarios::process::run(&mut command).await
     }
 
     async fn back_up(&self, options: &[&str], copy_to: &str) -> Result<(String, bool)> {

@@ -1,38 +1,46 @@
 //! A local cluster, as `chatterbox up` starts it.
 
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use rustix::process::{Pid, Signal, kill_process};
-use scenarios::ports;
-use scenarios::process::binary;
 use serde_json::Value;
+use tempfile::TempDir;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
+
+use crate::cluster::{end_local, permit};
+use crate::ports;
+use crate::process::{self, binary};
 
 /// Ports of one cluster, of which the first is that of the gateway.
 const PORTS: u16 = 40;
 
 /// Dropping it stops the processes, and runs the deep check.
-pub(super) struct Local {
-    _permit: OwnedSemaphorePermit,
-    pub(super) directory: tempfile::TempDir,
-    pub(super) port: u16,
+#[derive(Debug)]
+pub struct Local {
+    data: PathBuf,
+    /// The port of the gateway.
+    pub port: u16,
+    needs_deep_check: bool,
+    /// `None` if the caller owns the data and the permit.
+    _owned: Option<(TempDir, OwnedSemaphorePermit)>,
 }
 
 impl Local {
-    pub(super) async fn up() -> Result<Self> {
+    pub async fn up() -> Result<Self> {
         Self::up_with(&[], &[]).await
     }
 
     /// Starts it with further arguments and variables.
-    pub(super) async fn up_with(args: &[&str], env: &[(&str, &str)]) -> Result<Self> {
+    pub async fn up_with(args: &[&str], env: &[(&str, &str)]) -> Result<Self> {
+        let (permit, directory) = (permit().await?, TempDir::new()?);
         let local = Self {
-            _permit: scenarios::cluster::permit().await?,
-            directory: tempfile::tempdir()?,
+            data: directory.path().join("data"),
             port: ports::block(PORTS),
+            needs_deep_check: true,
+            _owned: Some((directory, permit)),
         };
         let port = local.port.to_string();
         let args = [&["up", "--port", &port][..], args].concat();
@@ -41,30 +49,47 @@ impl Local {
         Ok(local)
     }
 
+    /// Starts a restored cluster, without TLS. It takes no permit, because it succeeds a cluster that
+    /// has one.
+    pub async fn up_from(data: &Path) -> Result<Self> {
+        let mut local = Self {
+            data: data.to_owned(),
+            port: 0,
+            // A finding of the deep check would hide the error of a failed start.
+            needs_deep_check: false,
+            _owned: None,
+        };
+        local.succeed(&["up", "--plain"]).await?;
+        local.port = serde_json::from_value(local.state()?["plan"]["port"].take())?;
+        local.needs_deep_check = true;
+        Ok(local)
+    }
+
+    /// Leaves out the deep check at the end, for a caller that runs its own.
+    pub fn skip_deep_check(&mut self) {
+        self.needs_deep_check = false;
+    }
+
+    /// Like [`Local::run`], but fails unless the command succeeds.
+    pub async fn succeed(&self, args: &[&str]) -> Result<()> {
+        let (output, has_succeeded) = self.run(args).await?;
+        ensure!(has_succeeded, "chatterbox {}: {output}", args.join(" "));
+        Ok(())
+    }
+
     /// Runs a command on its data directory. Returns the output and whether it succeeded.
-    pub(super) async fn run(&self, args: &[&str]) -> Result<(String, bool)> {
+    pub async fn run(&self, args: &[&str]) -> Result<(String, bool)> {
         self.run_with(args, &[]).await
     }
 
-    pub(super) async fn run_with(
-        &self,
-        args: &[&str],
-        env: &[(&str, &str)],
-    ) -> Result<(String, bool)> {
+    pub async fn run_with(&self, args: &[&str], env: &[(&str, &str)]) -> Result<(String, bool)> {
         let mut command = tokio::process::Command::new(binary("chatterctl")?);
-        command
-            .args(args)
-            .args(["--data", &self.data()])
-            .envs(env.iter().copied())
-            .stdin(Stdio::null());
-        let output = command.output().await?;
-        let text = [output.stdout, output.stderr].concat();
-        let text = String::from_utf8_lossy(&text).into_owned();
-        Ok((text, output.status.success()))
+        command.args(args).arg("--data").arg(&self.data);
+        process::run(command.envs(env.iter().copied())).await
     }
 
     /// Waits until `status` succeeds with this text.
-    pub(super) async fn until_shown(&self, within: Duration, text: &str) -> Result<()> {
+    pub async fn until_shown(&self, within: Duration, text: &str) -> Result<()> {
         let deadline = Instant::now() + within;
         loop {
             let (output, ok) = self.run(&["status"]).await?;
@@ -76,38 +101,45 @@ impl Local {
         }
     }
 
-    pub(super) fn data(&self) -> String {
-        self.directory.path().join("data").display().to_string()
+    pub fn data(&self) -> String {
+        self.data.display().to_string()
     }
 
-    pub(super) fn tls(&self) -> PathBuf {
-        Path::new(&self.data()).join("tls")
+    /// A path beside the data directory, for the files of a test.
+    pub fn sibling(&self, name: &str) -> PathBuf {
+        self.data.with_file_name(name)
     }
 
-    pub(super) fn log(&self, name: &str) -> Result<String> {
-        let path = Path::new(&self.data())
-            .join("logs")
-            .join(format!("{name}.log"));
+    pub fn tls(&self) -> PathBuf {
+        self.data.join("tls")
+    }
+
+    pub fn log(&self, name: &str) -> Result<String> {
+        let path = self.data.join("logs").join(format!("{name}.log"));
         std::fs::read_to_string(&path).with_context(|| path.display().to_string())
     }
 
-    pub(super) fn gateway(&self) -> String {
+    pub fn gateway(&self) -> String {
         format!("http://127.0.0.1:{}", self.port)
     }
 
+    pub fn membership_url(&self) -> String {
+        format!("http://{}", self.services()[0])
+    }
+
     /// host:port of membership, and of the first replica.
-    pub(super) fn services(&self) -> [String; 2] {
+    pub fn services(&self) -> [String; 2] {
         [1, 11].map(|offset| format!("127.0.0.1:{}", self.port + offset))
     }
 
     /// The content of `cluster.json`.
-    pub(super) fn state(&self) -> Result<Value> {
-        let path = Path::new(&self.data()).join("cluster.json");
+    pub fn state(&self) -> Result<Value> {
+        let path = self.data.join("cluster.json");
         Ok(serde_json::from_slice(&std::fs::read(path)?)?)
     }
 
     /// Process ids of all services by name.
-    pub(super) fn pids(&self) -> Result<Vec<(String, u32)>> {
+    pub fn pids(&self) -> Result<Vec<(String, u32)>> {
         let state = self.state()?;
         let processes = state["processes"].as_array().context("processes")?;
         let pid = |process: &Value| {
@@ -121,7 +153,7 @@ impl Local {
     }
 
     /// Kills the supervisor alone, and waits until its lock is free.
-    pub(super) async fn kill_supervisor(&self) -> Result<()> {
+    pub async fn kill_supervisor(&self) -> Result<()> {
         let state = self.state()?;
         let pid = state["supervisor"].as_u64().context("a supervisor")?;
         let pid = u32::try_from(pid)?;
@@ -135,13 +167,13 @@ impl Local {
 
 impl Drop for Local {
     fn drop(&mut self) {
-        scenarios::cluster::end_local(Path::new(&self.data()));
+        end_local(&self.data, self.needs_deep_check);
     }
 }
 
 /// Whether the process has not ended. Until its parent notices, a dead one (state Z) still has its id
 /// and accepts signals, but its ports and locks are free.
-pub(super) fn is_running(pid: u32) -> bool {
+pub fn is_running(pid: u32) -> bool {
     let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
     let has_ended = |(_, state): (&str, &str)| state.starts_with(['Z', 'X']);
     // Threads that wait for a disk end later, and hold the ports until then.
@@ -150,7 +182,7 @@ pub(super) fn is_running(pid: u32) -> bool {
         .is_some_and(|stat| !has_ended(stat) || threads > 1)
 }
 
-pub(super) fn signal(pid: u32, signal: Signal) -> Result<()> {
+pub fn signal(pid: u32, signal: Signal) -> Result<()> {
     let Some(process) = Pid::from_raw(i32::try_from(pid)?) else {
         bail!("{pid} is no process id");
     };
