@@ -8,8 +8,7 @@ use ring::signature::{Ed25519KeyPair, KeyPair as _};
 use serde_json::{Value, json};
 use totp_rs::{Builder, Secret};
 use uuid::Uuid;
-
-use crate::upgrade::ask;
+use wire::ask;
 
 /// `token`: a session that was confirmed lately. Returns the recovery codes.
 pub async fn add_app(base: &str, token: &str) -> Result<Vec<String>> {

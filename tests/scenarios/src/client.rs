@@ -42,8 +42,6 @@ pub struct Client {
     socket: Option<Socket>,
     /// All received events, by room and `seq`.
     pub events: BTreeMap<u64, BTreeMap<u64, Value>>,
-    /// The last `cluster` frame.
-    pub cluster: Value,
     /// The `hello` frame of the current connection.
     pub hello: Value,
 }
@@ -65,7 +63,6 @@ impl Client {
             account,
             socket: None,
             events: BTreeMap::new(),
-            cluster: Value::Null,
             hello: Value::Null,
         }
     }
@@ -145,13 +142,22 @@ impl Client {
         self.send(room, cid, body, Duration::from_secs(8)).await
     }
 
-    /// Uploads a file with one request and sends it in a message. Returns its id.
-    pub async fn send_file(&mut self, room: u64, name: &str, content: &[u8]) -> Result<String> {
-        let url = format!("{}/api/v1/files/{name}", self.base);
-        let request = reqwest::Client::new().put(url).bearer_auth(self.token());
+    /// Begins a request as this user, for a path below `/api/v1`.
+    pub fn http(&self, method: &str, path: &str) -> Result<reqwest::RequestBuilder> {
+        wire::request(&self.base, self.token(), method, path)
+    }
+
+    /// Uploads a file with one request, and returns its id.
+    pub async fn upload(&self, name: &str, content: &[u8]) -> Result<String> {
+        let request = self.http("PUT", &format!("files/{name}"))?;
         let answer = request.body(content.to_vec()).send().await?;
         let answer: Value = answer.error_for_status()?.json().await?;
-        let id = answer["file"]["id"].as_str().context("no id")?.to_owned();
+        Ok(answer["file"]["id"].as_str().context("no id")?.to_owned())
+    }
+
+    /// Uploads a file and sends it in a message. Returns its id.
+    pub async fn send_file(&mut self, room: u64, name: &str, content: &[u8]) -> Result<String> {
+        let id = self.upload(name, content).await?;
         let cid = Uuid::now_v7();
         let frame = json!({"t": "send", "cid": cid, "room": room, "body": "", "files": [id]});
         let reply = self.request(frame, cid, Duration::from_secs(10)).await?;
@@ -161,9 +167,7 @@ impl Client {
 
     /// The content of a file, or the status that refuses it.
     pub async fn file(&self, id: &str) -> Result<Result<Vec<u8>, u16>> {
-        let url = format!("{}/api/v1/files/{id}", self.base);
-        let request = reqwest::Client::new().get(url).bearer_auth(self.token());
-        let answer = request.send().await?;
+        let answer = self.http("GET", &format!("files/{id}"))?.send().await?;
         if !answer.status().is_success() {
             return Ok(Err(answer.status().as_u16()));
         }
@@ -301,10 +305,6 @@ impl Client {
                 self.hello = frame.clone();
                 Ok(())
             }
-            Some("cluster") => {
-                self.cluster = frame.clone();
-                Ok(())
-            }
             _ => Ok(()),
         }
     }
@@ -349,7 +349,7 @@ impl Client {
     /// Reads a path of the HTTP interface as this user.
     pub async fn get(&self, path: &str) -> Result<Value> {
         let url = format!("{}{path}", self.base);
-        let body = self.account.get(&reqwest::Client::new(), &url).await?;
+        let body = self.account.get(wire::http(), &url).await?;
         Ok(serde_json::from_slice(&body)?)
     }
 

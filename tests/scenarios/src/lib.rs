@@ -19,7 +19,7 @@ pub mod released;
 pub mod replacement;
 mod service;
 pub mod slack_bot;
-pub mod slack_export;
+mod slack_export;
 pub mod upgrade;
 
 pub use client::{Client, Reply};

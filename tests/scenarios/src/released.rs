@@ -27,8 +27,8 @@ use crate::{Cluster, ports};
 
 pub use commands::{flags, operate};
 pub use grpc::names as grpc;
+pub use outside::Outside;
 pub(crate) use outside::{GIF, PREVIEW_NETWORKS};
-pub use outside::{Outside, Request};
 pub use script::run as run_script;
 pub use settings::{accepts as accepts_settings, of as settings};
 

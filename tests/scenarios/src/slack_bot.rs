@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail, ensure};
-use futures_util::{SinkExt as _, StreamExt as _};
+use anyhow::{Context as _, Result, ensure};
+use futures_util::StreamExt as _;
+use reqwest::header::HeaderMap;
 use serde_json::{Value, json};
-use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::Message;
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
+use wire::Socket;
 
 /// Only a failing test waits that long.
 const TIMEOUT: Duration = Duration::from_secs(25);
@@ -34,7 +34,7 @@ impl SlackBot {
     /// # Errors
     /// When the status is not 200, or the answer is no JSON.
     pub async fn attempt(&self, method: &str, arguments: Value) -> Result<Value> {
-        let request = reqwest::Client::new().post(format!("{}/slack/api/{method}", self.base));
+        let request = wire::http().post(format!("{}/slack/api/{method}", self.base));
         let request = request.bearer_auth(&self.token).json(&arguments);
         Ok(request.send().await?.error_for_status()?.json().await?)
     }
@@ -56,7 +56,7 @@ impl SlackBot {
     pub async fn connect(&self) -> Result<BotSocket> {
         let ticket = self.call("apps.connections.open", json!({})).await?;
         let url = ticket["url"].as_str().context("an address")?;
-        let mut socket = BotSocket(connect_async(url).await?.0);
+        let mut socket = BotSocket(Socket::connect(url, HeaderMap::new()).await?);
         socket.envelope("hello").await?;
         Ok(socket)
     }
@@ -64,36 +64,16 @@ impl SlackBot {
 
 /// A socket of Socket Mode.
 #[derive(Debug)]
-pub struct BotSocket(WebSocketStream<MaybeTlsStream<TcpStream>>);
+pub struct BotSocket(Socket);
 
 impl BotSocket {
     /// The next frame, which must have this `type`.
-    ///
-    /// # Errors
-    /// When another frame arrives, or none.
-    pub async fn envelope(&mut self, kind: &str) -> Result<Value> {
-        let next = async {
-            loop {
-                match self.0.next().await.context("the socket has ended")?? {
-                    Message::Text(text) => return Ok(serde_json::from_str::<Value>(&text)?),
-                    Message::Close(why) => bail!("the socket is closed: {why:?}"),
-                    _ => {}
-                }
-            }
-        };
-        let envelope = timeout(TIMEOUT, next).await;
-        let envelope = envelope.with_context(|| format!("wait for {kind}"))??;
+    async fn envelope(&mut self, kind: &str) -> Result<Value> {
+        let text = timeout(TIMEOUT, self.0.next()).await;
+        let text = text.with_context(|| format!("wait for {kind}"))??;
+        let envelope: Value = serde_json::from_str(&text)?;
         ensure!(envelope["type"] == kind, "expected {kind}, got {envelope}");
         Ok(envelope)
-    }
-
-    /// `payload`: the answer to a slash command, or an empty object.
-    ///
-    /// # Errors
-    /// When the socket has ended.
-    pub async fn acknowledge(&mut self, envelope: &Value, payload: Value) -> Result<()> {
-        let ack = json!({"envelope_id": envelope["envelope_id"], "payload": payload});
-        Ok(self.0.send(Message::text(ack.to_string())).await?)
     }
 
     /// Acknowledges the next event, and returns its payload.
@@ -102,7 +82,8 @@ impl BotSocket {
     /// When the next frame is no event.
     pub async fn event(&mut self) -> Result<Value> {
         let mut envelope = self.envelope("events_api").await?;
-        self.acknowledge(&envelope, json!({})).await?;
+        let ack = json!({"envelope_id": envelope["envelope_id"], "payload": {}});
+        self.0.write(Message::text(ack.to_string())).await?;
         Ok(envelope["payload"].take())
     }
 
@@ -127,8 +108,8 @@ impl BotSocket {
     /// # Errors
     /// When the gateway keeps it open.
     pub async fn close(mut self) -> Result<()> {
-        self.0.close(None).await?;
-        let ended = async { while let Some(Ok(_)) = self.0.next().await {} };
+        self.0.stream.close(None).await?;
+        let ended = async { while let Some(Ok(_)) = self.0.stream.next().await {} };
         timeout(TIMEOUT, ended).await.context("close the socket")
     }
 }

@@ -6,14 +6,12 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
-use crate::Cluster;
-
 /// 13 September 2020, in seconds since 1970.
-pub const BEGIN: u64 = 1_600_000_000;
+pub(crate) const BEGIN: u64 = 1_600_000_000;
 
-/// Each call writes its files at once, so a test can import the export, add to it, and import it again.
+/// Each call writes its files at once.
 #[derive(Debug)]
-pub struct SlackExport {
+pub(crate) struct SlackExport {
     folder: PathBuf,
     /// The messages so far. Each is a second after the one before.
     messages: u64,
@@ -22,7 +20,7 @@ pub struct SlackExport {
 impl SlackExport {
     /// # Errors
     /// When the folder cannot be written, as in all methods that add something.
-    pub fn new(folder: PathBuf) -> Result<Self> {
+    pub(crate) fn new(folder: PathBuf) -> Result<Self> {
         fs::create_dir_all(&folder)?;
         Ok(Self {
             folder,
@@ -30,12 +28,12 @@ impl SlackExport {
         })
     }
 
-    pub fn folder(&self) -> &Path {
+    pub(crate) fn folder(&self) -> &Path {
         &self.folder
     }
 
     /// Adds a person with the address `NAME@example.org`, in lower case.
-    pub fn person(&self, id: &str, name: &str) -> Result<()> {
+    pub(crate) fn person(&self, id: &str, name: &str) -> Result<()> {
         let handle = name.to_lowercase();
         let profile = json!({"display_name": name, "email": format!("{handle}@example.org")});
         self.append(
@@ -44,7 +42,7 @@ impl SlackExport {
         )
     }
 
-    pub fn bot(&self, id: &str, name: &str) -> Result<()> {
+    pub(crate) fn bot(&self, id: &str, name: &str) -> Result<()> {
         self.append(
             "users.json",
             json!({"id": id, "name": name, "is_bot": true}),
@@ -52,21 +50,13 @@ impl SlackExport {
     }
 
     /// Adds a public room, which its first member has created.
-    pub fn channel(&self, id: &str, name: &str, members: &[&str]) -> Result<()> {
+    pub(crate) fn channel(&self, id: &str, name: &str, members: &[&str]) -> Result<()> {
         let channel = json!({"id": id, "name": name, "created": BEGIN, "creator": members.first(), "members": members});
         self.append("channels.json", channel)
     }
 
-    /// Adds a direct room. Its `id` is also the name for [`Self::message`].
-    pub fn direct(&self, id: &str, members: [&str; 2]) -> Result<()> {
-        self.append(
-            "dms.json",
-            json!({"id": id, "created": BEGIN, "members": members}),
-        )
-    }
-
     /// Adds a message with these fields to the room of this name, and returns its `ts`.
-    pub fn message(&mut self, room: &str, mut fields: Value) -> Result<String> {
+    pub(crate) fn message(&mut self, room: &str, mut fields: Value) -> Result<String> {
         self.messages += 1;
         let ts = format!("{}.000100", BEGIN + self.messages);
         (fields["type"], fields["ts"]) = (json!("message"), json!(ts));
@@ -75,7 +65,7 @@ impl SlackExport {
     }
 
     /// Adds the content of a file, and returns its entry for the `files` of a message.
-    pub fn file(&self, id: &str, name: &str, content: &[u8]) -> Result<Value> {
+    pub(crate) fn file(&self, id: &str, name: &str, content: &[u8]) -> Result<Value> {
         self.write(&format!("__uploads/{id}/{name}"), content)?;
         Ok(json!({"id": id, "name": name, "size": content.len(), "mode": "hosted"}))
     }
@@ -95,20 +85,4 @@ impl SlackExport {
         fs::create_dir_all(file.parent().context("a folder")?)?;
         Ok(fs::write(file, content)?)
     }
-}
-
-/// Runs `chatterbox import` with `--json`. Returns the report, and whether the exit status is 0.
-///
-/// # Errors
-/// When the command prints no report.
-pub async fn import(
-    cluster: &Cluster,
-    format: &str,
-    export: &Path,
-    options: &[&str],
-) -> Result<(Value, bool)> {
-    let export = export.to_string_lossy();
-    cluster
-        .ctl_json(&[&["import", format, &export], options].concat())
-        .await
 }

@@ -25,7 +25,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
-use uuid::Uuid;
 
 use crate::Client;
 
@@ -135,42 +134,6 @@ pub fn kept() -> Result<Vec<PathBuf>> {
     }
     found.sort();
     Ok(found)
-}
-
-/// Sends a request below `/api/v1` under a new `cid`, and repeats it after temporary failures.
-/// Returns the JSON of the response, or null if it has no body.
-///
-/// # Errors
-/// When the request is refused.
-pub async fn ask(
-    base: &str,
-    token: &str,
-    method: &str,
-    path: &str,
-    mut body: Value,
-) -> Result<Value> {
-    body["cid"] = json!(Uuid::now_v7());
-    let deadline = Instant::now() + SOON;
-    loop {
-        let request = reqwest::Client::new()
-            .request(method.parse()?, format!("{base}/api/v1/{path}"))
-            .bearer_auth(token)
-            .json(&body);
-        let response = request.send().await?;
-        let (status, text) = (response.status(), response.text().await?);
-        if status.is_success() && text.is_empty() {
-            return Ok(Value::Null);
-        }
-        if status.is_success() {
-            return Ok(serde_json::from_str(&text)?);
-        }
-        let is_temporary = matches!(status.as_u16(), 429 | 503);
-        ensure!(
-            is_temporary && Instant::now() < deadline,
-            "{method} {path}: {status} {text}"
-        );
-        sleep(Duration::from_millis(100)).await;
-    }
 }
 
 /// Waits until a room has a message that ends with this text, and returns the room's history.

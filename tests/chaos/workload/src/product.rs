@@ -6,7 +6,6 @@
 
 mod api;
 mod ledger;
-mod receiver;
 
 mod bots;
 mod incoming_webhooks;

@@ -4,10 +4,11 @@
 use anyhow::{Context as _, Result, ensure};
 use reqwest::Method;
 use serde_json::{Value, json};
+use testkit::http::Request;
 
 use super::Names;
 use super::client::Client;
-use super::outside::{GIF, Outside, Request, path_of_link};
+use super::outside::{GIF, Outside, path_of_link};
 
 const GENERAL: u64 = 1;
 /// The year 2200.
@@ -115,19 +116,18 @@ async fn until_message(client: &mut Client, text: &str) -> Result<()> {
 }
 
 /// Notes the headers and form fields of a request that the gateway sent.
-fn note_request(client: &mut Client, request: &Request) -> Result<()> {
+fn note_request(client: &mut Client, request: &Request) {
     let lines = client
         .names
-        .entry(format!("sent to {}", request.path))
+        .entry(format!("sent to {}", request.target))
         .or_default();
     let known = SENT_HEADERS
         .iter()
-        .filter(|name| request.headers.contains_key(**name));
+        .filter(|name| request.header(name).is_some());
     lines.extend(known.map(|name| format!("header {name}")));
-    if !request.headers.contains_key("content-encoding") {
-        lines.extend(request.form()?.keys().map(|name| format!("field {name}")));
+    if request.header("content-encoding").is_none() {
+        lines.extend(request.form().keys().map(|name| format!("field {name}")));
     }
-    Ok(())
 }
 
 async fn profiles(olga: &mut Client, paul: &mut Client) -> Result<()> {
@@ -259,7 +259,7 @@ async fn tokens(olga: &mut Client) -> Result<()> {
     let bot = json!({"name": "Robot", "secret": secret});
     for (path, body) in [("me/tokens", token), ("bots", bot)] {
         let token = string(&send(olga, Method::POST, path, 201, body).await?["token"])?;
-        let me = reqwest::Client::new().get(format!("{}/api/v1/me", olga.base()));
+        let me = wire::http().get(format!("{}/api/v1/me", olga.base()));
         let topic = format!("GET me with a token of {path}");
         olga.exchange(&topic, 200, me.bearer_auth(token)).await?;
     }
@@ -270,7 +270,7 @@ async fn tokens(olga: &mut Client) -> Result<()> {
 
 /// Posts without a session, as other programs do, and expects the word that Slack's clients know.
 async fn post_as_program(olga: &mut Client, topic: &str, path: &str, payload: Value) -> Result<()> {
-    let request = reqwest::Client::new().post(format!("{}{path}", olga.base()));
+    let request = wire::http().post(format!("{}{path}", olga.base()));
     let (_, body) = olga.exchange(topic, 200, request.json(&payload)).await?;
     ensure!(body == b"ok", "{topic}: {body:?}");
     until_message(olga, &string(&payload["text"])?).await
@@ -314,7 +314,7 @@ async fn outgoing_hook(olga: &mut Client, outside: &mut Outside) -> Result<()> {
         json!({"body": "build it"}),
     )
     .await?;
-    note_request(olga, &outside.request("/hook").await?)?;
+    note_request(olga, &outside.request("/hook").await?);
     until_message(olga, "answer of /hook").await
 }
 
@@ -333,10 +333,10 @@ async fn slash_command(olga: &mut Client, outside: &mut Outside) -> Result<()> {
     let run = run.json(&json!({"text": "/deploy now"}));
     olga.exchange("POST rooms/ID/commands", 200, run).await?;
     let request = outside.request("/command").await?;
-    note_request(olga, &request)?;
+    note_request(olga, &request);
     let later = path_of_link(
         request
-            .form()?
+            .form()
             .get("response_url")
             .context("a response_url")?,
     )?;
@@ -384,7 +384,7 @@ async fn notifications(olga: &mut Client, paul: &mut Client, outside: &mut Outsi
         json!({"body": "a rocket"}),
     )
     .await?;
-    note_request(olga, &outside.request("/push").await?)?;
+    note_request(olga, &outside.request("/push").await?);
 
     let address = json!({"email": "paul@chat.invalid", "language": "en"});
     let request = paul.http(Method::PUT, "/api/v1/me/email").json(&address);
@@ -392,7 +392,7 @@ async fn notifications(olga: &mut Client, paul: &mut Client, outside: &mut Outsi
     let link = format!("{}{}", paul.base(), outside.mailed_link().await?);
     for method in [Method::GET, Method::POST] {
         let topic = format!("{method} mail/LINK");
-        paul.exchange(&topic, 200, reqwest::Client::new().request(method, &link))
+        paul.exchange(&topic, 200, wire::http().request(method, &link))
             .await?;
     }
     get(paul, "me/notifications").await?;

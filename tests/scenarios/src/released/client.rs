@@ -1,20 +1,17 @@
 //! A client as it could have been written on the day of the first release, from docs/protocol.md.
-//! What it sends stays as it is, and it shares nothing with the other clients of the tests.
+//! What it sends stays as it is, so it shares only the transport with the other clients of the tests.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail, ensure};
-use futures_util::{SinkExt as _, StreamExt as _};
+use anyhow::{Context as _, Result, ensure};
 use reqwest::header::HeaderMap;
 use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};
-use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::Message;
-use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 use uuid::Uuid;
+use wire::Socket;
 
 use super::{Names, shape};
 
@@ -41,7 +38,7 @@ pub(super) struct Client {
     http: reqwest::Client,
     token: String,
     pub(super) user: u64,
-    socket: Option<WebSocketStream<MaybeTlsStream<TcpStream>>>,
+    socket: Option<Socket>,
     /// The shapes of all answers and frames so far.
     pub(super) names: Names,
 }
@@ -147,12 +144,10 @@ impl Client {
 
     /// Opens the socket, and reads until all rooms are live.
     pub(super) async fn connect(&mut self) -> Result<()> {
-        let url = format!("{}/ws", self.base.replacen("http", "ws", 1));
-        let mut request = url.into_client_request()?;
-        let headers = request.headers_mut();
+        let mut headers = HeaderMap::new();
         headers.insert("authorization", format!("Bearer {}", self.token).parse()?);
         headers.insert("sec-websocket-protocol", "chatterbox.v1.json".parse()?);
-        self.socket = Some(Box::pin(connect_async(request)).await?.0);
+        self.socket = Some(Socket::connect(&format!("{}/ws", self.base), headers).await?);
         let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}, "focus": 1});
         self.write(&start).await?;
         let ready = self.until(|frame| frame["t"] == "ready").await?;
@@ -172,21 +167,15 @@ impl Client {
 
     pub(super) async fn write(&mut self, frame: &Value) -> Result<()> {
         let socket = self.socket.as_mut().context("not connected")?;
-        socket.send(Message::text(frame.to_string())).await?;
-        Ok(())
+        socket.write(Message::text(frame.to_string())).await
     }
 
     /// Reads and notes frames until one is wanted.
     pub(super) async fn until(&mut self, wanted: impl Fn(&Value) -> bool) -> Result<Value> {
         loop {
             let socket = self.socket.as_mut().context("not connected")?;
-            let message = timeout(WITHIN, socket.next()).await;
-            let message = message.context("the frame that is wanted does not come")?;
-            let text = match message.context("the socket ended")?? {
-                Message::Text(text) => text,
-                Message::Close(reason) => bail!("closed: {reason:?}"),
-                _ => continue,
-            };
+            let text = timeout(WITHIN, socket.next()).await;
+            let text = text.context("the frame that is wanted does not come")??;
             let frame: Value = serde_json::from_str(&text)?;
             let kind = frame["ev"]["kind"].as_str().unwrap_or("");
             let topic = format!("frame {} {kind}", frame["t"].as_str().unwrap_or("?"));

@@ -1,14 +1,14 @@
 //! The servers that a gateway calls, on loopback: a program with webhooks and slash commands, a push
 //! service, a site with images, an identity provider's discovery document and a mail server.
 
-use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
+use testkit::http::{Request, Response, Server};
+use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
@@ -30,38 +30,17 @@ const WITHIN: Duration = Duration::from_secs(30);
 const TURN_TIMEOUT: Duration = Duration::from_secs(120);
 const UNREAD_MAX: usize = 64;
 
-/// A request that a gateway has sent.
-#[derive(Debug)]
-pub struct Request {
-    pub path: String,
-    /// By their names in lower case.
-    pub headers: BTreeMap<String, String>,
-    pub body: Vec<u8>,
-}
-
-impl Request {
-    /// The fields of the body as a form.
-    ///
-    /// # Errors
-    /// When the body is no text.
-    pub fn form(&self) -> Result<BTreeMap<String, String>> {
-        let mut url = reqwest::Url::parse(PUBLIC_URL)?;
-        url.set_query(Some(std::str::from_utf8(&self.body)?));
-        Ok(url.query_pairs().into_owned().collect())
-    }
-}
-
 /// Answers each webhook with the text "answer of PATH", and accepts each mail, until it is
 /// dropped.
 #[derive(Debug)]
 pub struct Outside {
     http: SocketAddr,
     smtp: SocketAddr,
-    requests: mpsc::Receiver<Request>,
+    server: Server,
     /// Received, but at another path than the test was waiting for.
     passed_over: Vec<Request>,
     mails: mpsc::Receiver<String>,
-    _servers: JoinSet<()>,
+    _smtp_server: JoinSet<()>,
 }
 
 impl Outside {
@@ -74,7 +53,7 @@ impl Outside {
         ensure!(address.ip().is_loopback(), "{address} is not on loopback");
         let deadline = Instant::now() + TURN_TIMEOUT;
         let http = loop {
-            match TcpListener::bind(address).await {
+            match std::net::TcpListener::bind(address) {
                 Err(error) if error.kind() == ErrorKind::AddrInUse && Instant::now() < deadline => {
                     sleep(Duration::from_millis(50)).await;
                 }
@@ -83,16 +62,11 @@ impl Outside {
         };
         let smtp = TcpListener::bind("127.0.0.1:0").await?;
         let addresses = (http.local_addr()?, smtp.local_addr()?);
-        let (request_sender, requests) = mpsc::channel(UNREAD_MAX);
+        let server = Server::start_on(http, move |request| respond(request, addresses.0))?;
         let (mail_sender, mails) = mpsc::channel(UNREAD_MAX);
-        let mut servers = JoinSet::new();
-        // A connection that breaks shows in the test as a request or a mail that does not arrive.
-        servers.spawn(async move {
-            while let Ok((stream, _)) = http.accept().await {
-                let _ = serve_http(stream, &request_sender).await;
-            }
-        });
-        servers.spawn(async move {
+        let mut smtp_server = JoinSet::new();
+        // A connection that breaks shows in the test as an email that does not arrive.
+        smtp_server.spawn(async move {
             let mut connections = JoinSet::new();
             while let Ok((stream, _)) = smtp.accept().await {
                 connections.spawn(serve_smtp(stream, mail_sender.clone()));
@@ -101,10 +75,10 @@ impl Outside {
         Ok(Self {
             http: addresses.0,
             smtp: addresses.1,
-            requests,
+            server,
             passed_over: Vec::new(),
             mails,
-            _servers: servers,
+            _smtp_server: smtp_server,
         })
     }
 
@@ -142,13 +116,14 @@ impl Outside {
     /// # Errors
     /// When none arrives.
     pub async fn request(&mut self, path: &str) -> Result<Request> {
+        let deadline = Instant::now() + WITHIN;
         loop {
-            if let Some(index) = self.passed_over.iter().position(|one| one.path == path) {
+            self.passed_over.extend(self.server.take_requests());
+            if let Some(index) = self.passed_over.iter().position(|one| one.target == path) {
                 return Ok(self.passed_over.remove(index));
             }
-            let next = timeout(WITHIN, self.requests.recv()).await.ok().flatten();
-            let next = next.with_context(|| format!("no request arrives at {path}"))?;
-            self.passed_over.push(next);
+            ensure!(Instant::now() < deadline, "no request arrives at {path}");
+            sleep(Duration::from_millis(10)).await;
         }
     }
 
@@ -172,48 +147,18 @@ pub(super) fn path_of_link(text: &str) -> Result<String> {
         .to_owned())
 }
 
-async fn serve_http(stream: TcpStream, requests: &mpsc::Sender<Request>) -> Result<()> {
-    let mut stream = BufReader::new(stream);
-    let mut line = String::new();
-    stream.read_line(&mut line).await?;
-    let path = line.split(' ').nth(1).context("a path")?.to_owned();
-    let mut headers = BTreeMap::new();
-    loop {
-        line.clear();
-        stream.read_line(&mut line).await?;
-        let Some((name, value)) = line.split_once(':') else {
-            break;
-        };
-        headers.insert(name.to_ascii_lowercase(), value.trim().to_owned());
+fn respond(request: &Request, address: SocketAddr) -> Response {
+    let path = &request.target;
+    if path.ends_with(".gif") {
+        return Response::ok("image/gif", GIF);
     }
-    let length = headers.get("content-length").map_or("0", String::as_str);
-    let mut body = vec![0; length.parse()?];
-    stream.read_exact(&mut body).await?;
     let answer = if path == "/.well-known/openid-configuration" {
-        let url = format!("http://{}", stream.get_ref().local_addr()?);
+        let url = format!("http://{address}");
         json!({"issuer": url, "authorization_endpoint": url, "token_endpoint": url, "jwks_uri": url})
     } else {
         json!({"text": format!("answer of {path}")})
     };
-    let (media_type, answer) = match path.ends_with(".gif") {
-        true => ("image/gif", GIF.to_vec()),
-        false => ("application/json", serde_json::to_vec(&answer)?),
-    };
-    let head = format!(
-        "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-type: {media_type}\r\n\
-         content-length: {}\r\n\r\n",
-        answer.len()
-    );
-    stream
-        .write_all(&[head.into_bytes(), answer].concat())
-        .await?;
-    Ok(requests
-        .send(Request {
-            path,
-            headers,
-            body,
-        })
-        .await?)
+    Response::ok("application/json", answer.to_string())
 }
 
 async fn serve_smtp(stream: TcpStream, mails: mpsc::Sender<String>) -> Result<()> {

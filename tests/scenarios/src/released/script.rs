@@ -20,16 +20,13 @@ use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
 use anyhow::{Context as _, Result, ensure};
-use futures_util::{SinkExt as _, StreamExt as _};
 use reqwest::header::HeaderMap;
 use reqwest::redirect::Policy;
 use serde_json::{Value, json};
-use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::Message;
-use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 use uuid::Uuid;
+use wire::Socket;
 
 use super::client::{WITHIN, exchange};
 use super::outside::{GIF, Outside, PREVIEW_NETWORKS, PUBLIC_URL};
@@ -77,7 +74,7 @@ struct Script {
     variables: Value,
     /// `name=value` by actor and name.
     cookies: BTreeMap<String, BTreeMap<String, String>>,
-    sockets: BTreeMap<String, WebSocketStream<MaybeTlsStream<TcpStream>>>,
+    sockets: BTreeMap<String, Socket>,
     names: Names,
 }
 
@@ -92,7 +89,7 @@ impl Script {
             ("open", path) => self.open(actor, path).await?,
             ("send", frame) => {
                 let socket = self.sockets.get_mut(actor).context("not connected")?;
-                socket.send(Message::text(frame.to_owned())).await?;
+                socket.write(Message::text(frame.to_owned())).await?;
                 Value::Null
             }
             ("until", text) => timeout(WITHIN, self.until(topic, actor, text)).await??,
@@ -191,16 +188,12 @@ impl Script {
     }
 
     async fn open(&mut self, actor: &str, path: &str) -> Result<Value> {
-        let mut request = self
-            .url(path)?
-            .replacen("http", "ws", 1)
-            .into_client_request()?;
+        let mut headers = HeaderMap::new();
         if path.starts_with("/ws") {
-            let headers = request.headers_mut();
             headers.extend(self.credentials(actor)?);
             headers.insert("sec-websocket-protocol", "chatterbox.v1.json".parse()?);
         }
-        let (socket, _) = Box::pin(connect_async(request)).await?;
+        let socket = Socket::connect(&self.url(path)?, headers).await?;
         self.sockets.insert(actor.to_owned(), socket);
         Ok(Value::Null)
     }
@@ -209,9 +202,8 @@ impl Script {
     async fn until(&mut self, topic: &str, actor: &str, text: &str) -> Result<Value> {
         loop {
             let socket = self.sockets.get_mut(actor).context("not connected")?;
-            if let Message::Text(frame) = socket.next().await.context("the socket ended")??
-                && frame.contains(text)
-            {
+            let frame = socket.next().await?;
+            if frame.contains(text) {
                 return self.note(topic, &frame);
             }
         }

@@ -6,9 +6,9 @@ use anyhow::{Context, Result, bail, ensure};
 use serde_json::json;
 use tokio::time::sleep;
 use uuid::Uuid;
-use wire::Account;
+use wire::{Account, ask};
 
-use super::{SOON, ask};
+use super::SOON;
 use crate::client::GENERAL;
 use crate::{Client, Reply};
 

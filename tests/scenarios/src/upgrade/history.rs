@@ -6,10 +6,10 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
-use wire::Account;
+use wire::{Account, ask};
 
 use super::make::run_cli;
-use super::{EXPORT, SOON, ask};
+use super::{EXPORT, SOON};
 use crate::slack_export::{BEGIN, SlackExport};
 use crate::{Client, Cluster};
 

@@ -5,9 +5,9 @@ use anyhow::{Context, Result, bail, ensure};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant, sleep};
-use wire::Account;
+use wire::{Account, ask};
 
-use super::{SOON, ask, until_posted};
+use super::{SOON, until_posted};
 use crate::Client;
 use crate::client::GENERAL;
 use crate::released::Outside;
@@ -83,7 +83,7 @@ pub(super) async fn add(
     let hook_path = format!("/hooks/{secret}");
     let alert =
         json!({"text": "The disk is *full*", "username": "Monitor", "icon_emoji": ":fire:"});
-    let request = reqwest::Client::new().post(format!("{base}{hook_path}"));
+    let request = wire::http().post(format!("{base}{hook_path}"));
     request.json(&alert).send().await?.error_for_status()?;
 
     // A webhook that has delivered keeps its lease until a time of day. A test on a machine whose
@@ -174,7 +174,7 @@ async fn subscribe(base: &str, anna: &Account, ben: &Account, outside: &mut Outs
     let address = json!({"email": "anna@chat.invalid", "language": "de"});
     ask(base, &anna.token, "PUT", "me/email", address).await?;
     let link = format!("{base}{}", outside.mailed_link().await?);
-    let confirmed = reqwest::Client::new().post(link).send().await?;
+    let confirmed = wire::http().post(link).send().await?;
     confirmed.error_for_status()?;
     Ok(())
 }

@@ -3,18 +3,17 @@
 
 use anyhow::{Context as _, Result};
 use serde_json::json;
-use wire::Account;
+use wire::{Account, ask};
 
-use super::{SOON, ask};
+use super::SOON;
 use crate::Client;
 use crate::client::GENERAL;
 use crate::released::{GIF, Outside};
 
 pub(super) async fn add(base: &str, owner: &Account, outside: &Outside) -> Result<()> {
     for path in ["me/picture", "settings/logo", "emoji/our_logo/picture"] {
-        let request = reqwest::Client::new().put(format!("{base}/api/v1/{path}"));
-        let response = request.bearer_auth(&owner.token).body(GIF).send().await?;
-        response.error_for_status()?;
+        let request = wire::request(base, &owner.token, "PUT", path)?;
+        request.body(GIF).send().await?.error_for_status()?;
     }
     let mut socket = Client::with(base, owner.clone());
     socket.connect().await?;

@@ -14,11 +14,11 @@ use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use uuid::Uuid;
-use wire::Account;
+use wire::{Account, ask};
 
+use super::SOON;
 use super::conversation::PASSWORD;
 use super::make::submit;
-use super::{SOON, ask};
 use crate::released::Outside;
 use crate::{Cluster, authenticator};
 

@@ -3,9 +3,8 @@
 use anyhow::{Context as _, Result};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use wire::Account;
+use wire::{Account, ask};
 
-use super::ask;
 use crate::Client;
 use crate::client::GENERAL;
 use crate::slack_bot::SlackBot;

@@ -12,11 +12,11 @@ use anyhow::{Context, Result, ensure};
 use proto::v1::get_status_response::Phase;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
-use wire::Account;
+use wire::{Account, ask};
 
 use super::conversation::{NAMES, PASSWORD, arrive, said};
 use super::make::{pack, read_view};
-use super::{REPLICAS, SOON, Seen, ask, folder, integrations};
+use super::{REPLICAS, SOON, Seen, folder, integrations};
 use crate::client::GENERAL;
 use crate::{Client, Cluster};
 

@@ -6,9 +6,9 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
-use wire::Account;
+use wire::{Account, ask};
 
-use super::{SOON, ask};
+use super::SOON;
 use crate::Client;
 use crate::client::GENERAL;
 
@@ -37,9 +37,8 @@ pub(super) async fn add(base: &str, people: &[(Client, Account)]) -> Result<()> 
     let broadcast = json!({"body": "@here, or red", "reply_to": root, "also_in_room": true});
     post(base, owner, broadcast).await?;
 
-    let save = format!("{base}/api/v1/later/saved/{GENERAL}/{root}");
-    let response = reqwest::Client::new().put(save).bearer_auth(&ben.token);
-    response.send().await?.error_for_status()?;
+    let save = ben_client.http("PUT", &format!("later/saved/{GENERAL}/{root}"))?;
+    save.send().await?.error_for_status()?;
     let cancelled = json!({"at_ms": FAR_MS, "text": "Cancelled"});
     ask(base, &ben.token, "POST", "reminders", cancelled).await?;
     let id = ben_client.get("/api/v1/reminders").await?["reminders"][0]["id"].take();

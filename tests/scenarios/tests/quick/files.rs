@@ -89,14 +89,6 @@ impl<'a> Uploader<'a> {
     }
 }
 
-/// Uploads a file with one request, and returns its id.
-async fn put(gateway: &str, client: &Client, content: &[u8]) -> Result<String> {
-    let request = Http::new().put(format!("{gateway}/api/v1/files/plan"));
-    let request = request.bearer_auth(client.token()).body(content.to_vec());
-    let created: serde_json::Value = request.send().await?.error_for_status()?.json().await?;
-    Ok(created["file"]["id"].as_str().context("no id")?.to_owned())
-}
-
 fn tus(http: &Http, client: &Client, method: Method, url: &str) -> RequestBuilder {
     let request = http.request(method, url).bearer_auth(client.token());
     request.header("Tus-Resumable", "1.0.0")

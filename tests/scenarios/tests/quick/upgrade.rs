@@ -14,7 +14,7 @@ use anyhow::{Context, Result, ensure};
 use scenarios::process::chatterctl;
 use scenarios::released::Outside;
 use scenarios::upgrade::{self, Formats, Seen};
-use scenarios::{Cluster, ports, slack_export};
+use scenarios::{Cluster, ports};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -150,7 +150,8 @@ async fn uses_everything(cluster: &mut Cluster, seen: &Seen) -> Result<Option<Ou
     sign_in::works(&base, seen).await?;
     let export = cluster.directory().join(upgrade::EXPORT);
     if export.exists() {
-        let (report, is_done) = slack_export::import(cluster, "slack", &export, &[]).await?;
+        let import = ["import", "slack", &export.to_string_lossy()];
+        let (report, is_done) = cluster.ctl_json(&import).await?;
         let added = report["added"].as_object().context("what was added")?;
         ensure!(
             is_done && added.values().all(|count| *count == 0),

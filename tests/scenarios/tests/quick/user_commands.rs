@@ -3,10 +3,9 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use scenarios::upgrade::ask;
 use scenarios::{Client, Cluster, authenticator};
 use serde_json::{Value, json};
-use wire::Account;
+use wire::{Account, ask};
 
 const TIMEOUT: Duration = Duration::from_secs(40);
 const OLD: &str = "forgotten for good";

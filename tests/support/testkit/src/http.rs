@@ -1,5 +1,6 @@
 //! An HTTP server on the loopback address whose answers a test writes, broken ones included.
 
+use std::collections::BTreeMap;
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -28,6 +29,12 @@ impl Request {
     pub fn header(&self, name: &str) -> Option<&str> {
         value_of(&self.headers, name)
     }
+
+    /// The fields of the body as a form.
+    #[must_use]
+    pub fn form(&self) -> BTreeMap<String, String> {
+        pairs(&String::from_utf8_lossy(&self.body).replace('+', " ")).collect()
+    }
 }
 
 fn value_of<'a>(pairs: &'a [(String, String)], name: &str) -> Option<&'a str> {
@@ -54,6 +61,15 @@ impl Response {
             breaks_off: false,
         }
     }
+
+    /// A response with status 200.
+    #[must_use]
+    pub fn ok(media_type: &str, body: impl Into<Vec<u8>>) -> Self {
+        Self {
+            headers: vec![("content-type", media_type.to_owned())],
+            ..Self::new(200, body)
+        }
+    }
 }
 
 /// Serves one request per connection, until it is dropped.
@@ -71,7 +87,14 @@ impl Server {
     pub fn start(
         answer: impl Fn(&Request) -> Response + Send + Sync + 'static,
     ) -> io::Result<Self> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+        Self::start_on(TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?, answer)
+    }
+
+    /// Like [`Server::start`], for a test that needs a certain address.
+    pub fn start_on(
+        listener: TcpListener,
+        answer: impl Fn(&Request) -> Response + Send + Sync + 'static,
+    ) -> io::Result<Self> {
         let address = listener.local_addr()?;
         let server = Self {
             address,
@@ -109,6 +132,12 @@ impl Server {
     pub fn requests(&self) -> Vec<Request> {
         lock(&self.requests).clone()
     }
+
+    /// Like [`Server::requests`], but also forgets them.
+    #[must_use]
+    pub fn take_requests(&self) -> Vec<Request> {
+        std::mem::take(&mut *lock(&self.requests))
+    }
 }
 
 impl Drop for Server {
@@ -134,7 +163,10 @@ fn read(stream: &TcpStream) -> io::Result<Request> {
     let mut headers = Vec::new();
     loop {
         let mut line = String::new();
-        reader.read_line(&mut line)?;
+        // A client that was killed within its headers has sent no request.
+        if reader.read_line(&mut line)? == 0 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
         let Some((name, value)) = line.split_once(':') else {
             break;
         };
@@ -144,17 +176,20 @@ fn read(stream: &TcpStream) -> io::Result<Request> {
     let mut body = vec![0; length.unwrap_or(0)];
     reader.read_exact(&mut body)?;
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
-    let query = query.split('&').map(|pair| {
-        let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-        (decode(name), decode(value))
-    });
     Ok(Request {
         method: method.to_owned(),
         target: target.to_owned(),
         path: decode(path),
-        query: query.collect(),
+        query: pairs(query).collect(),
         headers,
         body,
+    })
+}
+
+fn pairs(query: &str) -> impl Iterator<Item = (String, String)> {
+    query.split('&').map(|pair| {
+        let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
+        (decode(name), decode(value))
     })
 }
 

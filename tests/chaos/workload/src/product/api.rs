@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use anyhow::{Context as _, Result, ensure};
 use frames::ClientFrame;
 use frames::ids::Cid;
-use reqwest::{Client, Method};
+use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
@@ -56,7 +56,6 @@ pub(super) struct Answer {
 #[derive(Clone, Debug)]
 pub(super) struct Api {
     pub(super) owner: Account,
-    http: Client,
     gateways: Vec<String>,
     /// Counts requests, so that consecutive ones go to different gateways.
     turn: Arc<AtomicUsize>,
@@ -70,7 +69,6 @@ impl Api {
         let barriers = setup::create_room(&gateways, &owner, "barriers").await?;
         Ok(Self {
             owner,
-            http: Client::builder().no_proxy().timeout(READ_TIMEOUT).build()?,
             gateways,
             turn: Arc::default(),
             barriers,
@@ -113,7 +111,7 @@ impl Api {
         let (deadline, mut attempts) = (Deadline::start(), 0);
         loop {
             let url = format!("{}{path}", self.next_gateway());
-            let mut request = self.http.request(method.clone(), url);
+            let mut request = wire::http().request(method.clone(), url);
             if let Some(token) = token {
                 request = request.bearer_auth(token);
             }
@@ -121,12 +119,7 @@ impl Api {
                 request = request.json(body);
             }
             attempts += 1;
-            let exchange = async move {
-                let response = request.send().await?;
-                let status = response.status().as_u16();
-                Ok::<_, reqwest::Error>((status, response.text().await?))
-            };
-            let problem = match exchange.await {
+            let problem = match wire::exchange(request.timeout(READ_TIMEOUT)).await {
                 Ok((status, text)) if status < 500 && status != 408 && status != 429 => {
                     let json = serde_json::from_str::<Value>(&text);
                     return Ok(Answer {

@@ -3,17 +3,17 @@
 
 use anyhow::{Context as _, Result, ensure};
 use reqwest::Url;
-use serde_json::{Value, json};
+use serde_json::json;
+use testkit::http::{Request, Response, Server};
 
 use super::Feature;
 use super::api::{Api, secret};
 use super::ledger::Ledger;
-use super::receiver::Receiver;
 
 pub(super) struct OutgoingWebhooks {
     api: Api,
     room: u64,
-    program: Receiver,
+    program: Server,
     /// The texts of the posted messages, in order.
     posted: Vec<String>,
     /// These texts, and the answers of the program.
@@ -25,8 +25,9 @@ impl Feature for OutgoingWebhooks {
 
     async fn prepare(api: Api) -> Result<Self> {
         let room = api.create_room("outgoing", &[]).await?;
-        let program = Receiver::start(respond).await?;
-        let hook = json!({"name": "Program", "room": room, "url": program.url, "secret": secret()});
+        let program = Server::start(respond)?;
+        let hook =
+            json!({"name": "Program", "room": room, "url": program.url(), "secret": secret()});
         api.succeed(&api.owner.token, "POST outgoing-hooks", hook)
             .await?;
         Ok(Self {
@@ -53,16 +54,18 @@ impl Feature for OutgoingWebhooks {
         let last = answer_to(self.posted.last().context("nothing was posted")?);
         let texts = api.texts_up_to(&api.owner.token, self.room, &last).await?;
         let mut received = Vec::new();
-        for form in self.program.take() {
-            received.push(text_of(&form));
+        for request in self.program.take_requests() {
+            ensure!(request.method == "POST", "{request:?}");
+            received.push(text_of(&request.body));
         }
         require_in_order(&self.posted, &received)?;
         self.messages.judge(&texts)
     }
 }
 
-fn respond(form: &[u8]) -> Value {
-    json!({"text": answer_to(&text_of(form))})
+fn respond(request: &Request) -> Response {
+    let answer = json!({"text": answer_to(&text_of(&request.body))});
+    Response::ok("application/json", answer.to_string())
 }
 
 fn answer_to(text: &str) -> String {

@@ -3,17 +3,17 @@
 //!
 //! A round waits for its notification, because a gateway merges those that wait for one browser.
 
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use serde_json::{Value, json};
+use testkit::http::{Response, Server};
 use web_push_native::p256::SecretKey;
 use web_push_native::p256::elliptic_curve::sec1::ToEncodedPoint as _;
 
 use super::Feature;
 use super::api::{Api, Deadline, NO_BODY};
 use super::ledger::Ledger;
-use super::receiver::Receiver;
 
 /// The user who is notified. The account opens no socket, so it never counts as present.
 const USER: &str = "Absent";
@@ -21,7 +21,7 @@ const USER: &str = "Absent";
 pub(super) struct Push {
     api: Api,
     room: u64,
-    service: Receiver,
+    service: Server,
     /// The keys of the browser.
     private_key: SecretKey,
     auth: [u8; 16],
@@ -33,8 +33,10 @@ pub(super) struct Push {
 impl Push {
     /// Decrypts the notifications that the push service has received.
     fn collect(&mut self) -> Result<()> {
-        for body in self.service.take() {
-            let plain = web_push_native::decrypt(body, &self.private_key, &self.auth.into());
+        for request in self.service.take_requests() {
+            ensure!(request.method == "POST", "{request:?}");
+            let plain =
+                web_push_native::decrypt(request.body, &self.private_key, &self.auth.into());
             let plain = plain.map_err(|error| anyhow!("decrypt a notification: {error}"))?;
             let payload: Value = serde_json::from_slice(&plain)?;
             let text = payload["body"]
@@ -52,12 +54,12 @@ impl Feature for Push {
     async fn prepare(api: Api) -> Result<Self> {
         let user = api.sign_up(USER).await?;
         let room = api.create_room("notifications", &[user.user]).await?;
-        let service = Receiver::start(|_| Value::Null).await?;
+        let service = Server::start(|_| Response::new(200, ""))?;
         let (private_key, auth): ([u8; 32], [u8; 16]) = (rand::random(), rand::random());
         let private_key = SecretKey::from_slice(&private_key).map_err(|_| anyhow!("no key"))?;
         let public_key = BASE64.encode(private_key.public_key().to_encoded_point(false).as_bytes());
         let subscription = json!({
-            "endpoint": service.url,
+            "endpoint": service.url(),
             "keys": {"p256dh": public_key, "auth": BASE64.encode(auth)},
         });
         // A browser asks for the key of the cluster before it subscribes.

@@ -19,10 +19,8 @@ use tokio_tungstenite::tungstenite::Message;
 
 use scenarios::client::GENERAL;
 use scenarios::{Client, Cluster, Reply};
-use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 use uuid::Uuid;
-use wire::Account;
+use wire::{Account, Socket, Stream};
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -51,14 +49,6 @@ async fn check_unharmed(cluster: &mut Cluster) -> Result<()> {
     ensure!(matches!(reply, Reply::Ack { .. }), "{reply:?}");
     // A process that had ended before could not stop with status 0.
     cluster.stop()
-}
-
-async fn connect(base: &str, token: &str) -> Result<WebSocketStream<MaybeTlsStream<TcpStream>>> {
-    let mut request = (base.replacen("http", "ws", 1) + "/ws").into_client_request()?;
-    let headers = request.headers_mut();
-    headers.insert("authorization", format!("Bearer {token}").parse()?);
-    headers.insert("sec-websocket-protocol", "chatterbox.v1.json".parse()?);
-    Ok(connect_async(request).await?.0)
 }
 
 const FRAMES: usize = 3_000;
@@ -195,7 +185,7 @@ async fn survives_fuzzed_frames() -> Result<()> {
     let mut random = random();
     let (mut sent, mut sockets, mut errors) = (0, 0, 0);
     while sent < FRAMES {
-        let mut socket = connect(&base, &account.token).await?;
+        let mut socket = Socket::open_at(&base, "/ws", &account).await?.stream;
         sockets += 1;
         let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}});
         socket.send(Message::text(start.to_string())).await?;
@@ -218,10 +208,7 @@ async fn survives_fuzzed_frames() -> Result<()> {
 }
 
 /// Reads answers and counts errors until there are no more. Returns whether the socket is open.
-async fn read_answers(
-    socket: &mut WebSocketStream<MaybeTlsStream<TcpStream>>,
-    errors: &mut usize,
-) -> Result<bool> {
+async fn read_answers(socket: &mut Stream, errors: &mut usize) -> Result<bool> {
     loop {
         match timeout(Duration::from_millis(20), socket.next()).await {
             Ok(Some(Ok(Message::Text(text)))) => {

@@ -9,7 +9,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{MIB, TIMEOUT, Uploader, chunks, content, header, put, require_content, until};
+use super::{MIB, TIMEOUT, Uploader, chunks, content, header, require_content, until};
 
 /// Sends the head of a request, such as `GET files/1`. Each of `headers` ends with its line break.
 async fn send_head(
@@ -50,11 +50,11 @@ async fn gives_back_quota_and_disk_of_a_broken_upload() -> Result<()> {
     let directory = cluster.replicas[0].data.join("files");
     let stored = || std::fs::read_dir(&directory).map_or(0, Iterator::count);
     until("a part is stored", || stored() == 1).await?;
-    ensure!(put(gateway, &alice, b"no").await.is_err(), "no quota");
+    ensure!(alice.upload("plan", b"no").await.is_err(), "no quota");
 
     drop(broken);
     until("the part is deleted", || stored() == 0).await?;
-    put(gateway, &alice, &content(4 * MIB)).await?;
+    alice.upload("plan", &content(4 * MIB)).await?;
     Ok(())
 }
 
@@ -98,9 +98,9 @@ async fn serves_others_while_one_user_stalls_downloads() -> Result<()> {
     let gateway = &cluster.gateway_urls[0];
     let alice = Client::sign_up(gateway, "alice").await?;
     let bob = Client::sign_up(gateway, "bob").await?;
-    let note = put(gateway, &alice, b"hello").await?;
+    let note = alice.upload("plan", b"hello").await?;
     // More than the buffers of a connection take.
-    let film = put(gateway, &bob, &vec![0; 32 * MIB]).await?;
+    let film = bob.upload("plan", &vec![0; 32 * MIB]).await?;
     let route = format!("GET files/{film}");
     let mut stalled = Vec::new();
     for _ in 0..64 {
@@ -138,12 +138,12 @@ async fn answers_ranges_that_are_longer_than_the_file() -> Result<()> {
             .header("Range", range)
             .send()
     };
-    let empty = put(gateway, &alice, b"").await?;
+    let empty = alice.upload("plan", b"").await?;
     let whole = get(&empty, "bytes=0-").await?;
     ensure!(whole.status() == StatusCode::OK, "{whole:?}");
     ensure!(whole.text().await?.is_empty());
 
-    let short = put(gateway, &alice, b"0123456789").await?;
+    let short = alice.upload("plan", b"0123456789").await?;
     let end = get(&short, "bytes=-500").await?;
     ensure!(end.status() == StatusCode::PARTIAL_CONTENT, "{end:?}");
     ensure!(header(end.headers(), "content-range")? == "bytes 0-9/10");

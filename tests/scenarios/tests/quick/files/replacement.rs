@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use scenarios::{Client, Cluster};
 use serde_json::Value;
 
-use super::{TIMEOUT, chunks, put};
+use super::{TIMEOUT, chunks};
 
 /// Enough to be fetched as one batch, and fewer than membership allows for uploads in progress.
 const FILES: usize = 40;
@@ -20,7 +20,7 @@ async fn promotes_a_standby_only_when_it_has_stored_every_chunk() -> Result<()> 
     std::fs::write(data.join("files"), "")?;
     let mut files = Vec::new();
     for number in 0..FILES {
-        files.push(put(&gateway, &alice, number.to_string().as_bytes()).await?);
+        files.push(alice.upload("plan", number.to_string().as_bytes()).await?);
     }
     cluster
         .until(standby, TIMEOUT, |status| {

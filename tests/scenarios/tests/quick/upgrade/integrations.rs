@@ -3,10 +3,11 @@
 use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
 use scenarios::released::Outside;
-use scenarios::upgrade::{Integrations, ask, until_posted};
+use scenarios::upgrade::{Integrations, until_posted};
 use scenarios::{Client, Cluster};
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant, sleep};
+use wire::ask;
 
 use super::SOON;
 
@@ -62,13 +63,8 @@ async fn post(base: &str, token: &str, text: &str) -> Result<Value> {
 }
 
 async fn tokens_authenticate(base: &str, owner: &Client, stored: &Integrations) -> Result<()> {
-    let request = reqwest::Client::new().get(format!("{base}/api/v1/me"));
-    let me: Value = request
-        .bearer_auth(&stored.read_token)
-        .send()
-        .await?
-        .json()
-        .await?;
+    let request = wire::request(base, &stored.read_token, "GET", "me")?;
+    let me: Value = request.send().await?.json().await?;
     ensure!(me["user"]["id"] == owner.user, "the token is answered {me}");
     let written = post(base, &stored.read_token, "beyond its scope").await;
     ensure!(
@@ -102,12 +98,12 @@ async fn tokens_end_with_their_parent(base: &str, chain: &[String]) -> Result<()
 }
 
 async fn status_of(base: &str, token: &str) -> Result<u16> {
-    let request = reqwest::Client::new().get(format!("{base}/api/v1/me"));
-    Ok(request.bearer_auth(token).send().await?.status().as_u16())
+    let request = wire::request(base, token, "GET", "me")?;
+    Ok(request.send().await?.status().as_u16())
 }
 
 async fn the_hook_posts(base: &str, owner: &Client, stored: &Integrations) -> Result<()> {
-    let request = reqwest::Client::new().post(format!("{base}{}", stored.hook_path));
+    let request = wire::http().post(format!("{base}{}", stored.hook_path));
     let response = request.json(&json!({"text": "all clear"})).send().await?;
     response.error_for_status()?;
     ensure!(author_of(owner, "all clear").await? == "Alerts");
@@ -125,7 +121,7 @@ async fn programs_are_called(
     let answer = ask(base, owner.token(), "POST", "rooms/1/commands", command).await?;
     ensure!(answer["text"] == "answer of /command", "{answer}");
     for (path, text) in [("/hook", "build it"), ("/command", "it")] {
-        let form = outside.request(path).await?.form()?;
+        let form = outside.request(path).await?.form();
         let field = |name| form.get(name).map(String::as_str);
         ensure!(
             field("token") == Some(stored.signing_secret.as_str()),
@@ -146,7 +142,7 @@ async fn the_subscription_is_notified(
 ) -> Result<()> {
     post(base, owner.token(), "a rocket").await?;
     let request = outside.request("/push").await?;
-    let proof = request.headers.get("authorization").context("a proof")?;
+    let proof = request.header("authorization").context("a proof")?;
     ensure!(
         proof.ends_with(&format!("k={}", stored.push_key)),
         "{proof}"

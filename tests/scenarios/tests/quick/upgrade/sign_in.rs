@@ -2,9 +2,9 @@
 
 use anyhow::{Context as _, Result, ensure};
 use scenarios::authenticator;
-use scenarios::upgrade::{Protected, Seen, ask};
+use scenarios::upgrade::{Protected, Seen};
 use serde_json::json;
-use wire::Account;
+use wire::{Account, ask};
 
 use super::SOON;
 use super::people::with_session;

@@ -4,8 +4,9 @@ use anyhow::Result;
 use scenarios::Client;
 use scenarios::client::GENERAL;
 use scenarios::slack_bot::SlackBot;
-use scenarios::upgrade::{Assistant, ask, until_posted};
+use scenarios::upgrade::{Assistant, until_posted};
 use serde_json::json;
+use wire::ask;
 
 pub(super) async fn goes_on(base: &str, owner: &Client, stored: &Assistant) -> Result<()> {
     let bot = SlackBot::new(base, &stored.token);
