@@ -26,7 +26,8 @@ fn main() -> ExitCode {
     }
 }
 
-/// tests/cli replaces the services with scripts. A release build ignores the variable.
+/// The scenario `supervisor_commands` replaces the services with scripts.
+/// A release build ignores the variable.
 fn services() -> Services {
     if cfg!(feature = "shared-build") && std::env::var_os("TEST_SERVICES_BESIDE").is_some() {
         Services::Beside

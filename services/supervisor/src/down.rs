@@ -29,10 +29,9 @@ pub async fn run(args: &DataArgs, output: &mut Output) -> anyhow::Result<ExitCod
         .data
         .canonicalize()
         .context("cannot find the data directory")?;
-    if !Lock::is_held(&data)? {
+    let Some(pid) = supervisor(&data).await? else {
         return stop_orphans(&data, &state, output).await;
-    }
-    let pid = supervisor(&data).await?;
+    };
     if !signal(pid, Signal::TERM) {
         bail!("cannot signal the supervisor (pid {pid}): it belongs to another user");
     }
@@ -54,19 +53,20 @@ pub async fn run(args: &DataArgs, output: &mut Output) -> anyhow::Result<ExitCod
     Ok(ExitCode::SUCCESS)
 }
 
-/// The process id of the supervisor. It writes `cluster.json` soon after its start, and again within
-/// seconds if the file is lost.
-async fn supervisor(data: &Path) -> anyhow::Result<u32> {
+/// The process id of the supervisor, if one runs. It writes `cluster.json` soon after its start, and again
+/// within seconds if the file is lost. An exiting supervisor removes its id before it releases the lock.
+async fn supervisor(data: &Path) -> anyhow::Result<Option<u32>> {
     let deadline = Instant::now() + STOP_TIMEOUT;
-    loop {
+    while Lock::is_held(data)? {
         if let Some(pid) = State::load(data)?.and_then(|state| state.supervisor) {
-            return Ok(pid);
+            return Ok(Some(pid));
         }
         if Instant::now() > deadline {
             bail!("the supervisor has not written cluster.json; see logs/supervisor.log");
         }
         tokio::time::sleep(PAUSE).await;
     }
+    Ok(None)
 }
 
 async fn stop_orphans(data: &Path, state: &State, output: &mut Output) -> anyhow::Result<ExitCode> {

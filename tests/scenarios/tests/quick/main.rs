@@ -8,5 +8,6 @@ mod failpoints;
 mod files;
 mod promises;
 mod restart;
+mod supervisor_commands;
 mod upgrade;
 mod user_commands;

@@ -344,3 +344,24 @@ fn names_the_place_that_was_asked() {
         );
     }
 }
+
+/// An exiting supervisor has removed its id from cluster.json, but still holds its lock.
+#[test]
+fn down_succeeds_while_the_supervisor_exits() {
+    let sandbox = Sandbox::new(&ALL);
+    sandbox.run(&["up", "--port", &ports().to_string(), "--timeout", "1"]);
+    assert!(sandbox.run(&["down"]).status.success());
+    assert_eq!(sandbox.state()["supervisor"], Value::Null);
+
+    let lock = sandbox.directory.path().join("data/supervisor.lock");
+    let lock = fs::File::open(lock).expect("the lock file");
+    lock.lock().expect("not locked");
+    let output = std::thread::scope(|scope| {
+        let down = scope.spawn(|| sandbox.run(&["down"]));
+        // `down` prints nothing while it waits for the lock.
+        std::thread::sleep(Duration::from_secs(1));
+        lock.unlock().expect("unlocked");
+        down.join().expect("no panic")
+    });
+    assert!(output.status.success(), "{output:?}");
+}
