@@ -1,6 +1,6 @@
 //! Generates `openapi.json` from what the routes declare, in the shape that generators of clients
 //! handle best. The test fails if the committed file differs;
-//! `UPDATE=1 cargo test -p gateway openapi` writes it.
+//! `UPDATE=1 cargo test -p gateway --lib --features openapi openapi` writes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -287,7 +287,7 @@ fn description() -> Value {
 #[test]
 fn description_is_up_to_date() {
     let wanted = format!("{:#}\n", description());
-    let update = "UPDATE=1 cargo test -p gateway --lib openapi";
+    let update = "UPDATE=1 cargo test -p gateway --lib --features openapi openapi";
     testkit::assert_generated("src/openapi.json", &wanted, update);
 }
 

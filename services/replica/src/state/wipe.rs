@@ -3,7 +3,7 @@
 //! The state erases a text at once. But the log keeps the command that posted it, each write-ahead log
 //! keeps old pages, and a snapshot keeps an old state. [`WIPE_AFTER`] a deletion, the log is compacted up
 //! to it, and the others are emptied. The delay lets replicas that lag catch up without a snapshot.
-//! Tests: quick/product/deleted_text.rs in tests/scenarios.
+//! Tests: deleted-text.test.mjs in tests/api/features.
 
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;

@@ -3,7 +3,7 @@
 //! In: `TailResponse.team_changes`. Out: an `Update` for all subscribers, at most one per
 //! `TEAM_UPDATE_INTERVAL`.
 //! Must hold: the log never waits for this. The changed people are read once per gateway, however
-//! many sockets it has. Tests: `product::team_changes` of the quick scenarios.
+//! many sockets it has. Tests: team-changes.test.mjs in tests/api/features.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 

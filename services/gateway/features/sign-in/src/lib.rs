@@ -3,7 +3,7 @@
 //! In: what a visitor proves. Out: a session, or a refusal that does not tell whether an account exists.
 //! Must hold: any gateway can continue a sign-in that another one began. So what lies between two steps
 //! travels with the browser in an encrypted token, and the state machine makes each proof count once
-//! (docs/adr/0027). Tests: `product::sign_in` of the quick scenarios, and tests/{api,browser}/sign-in.
+//! (docs/adr/0027). Tests: tests/api/features/team and tests/{api,browser}/sign-in.
 
 mod accounts;
 mod admission;

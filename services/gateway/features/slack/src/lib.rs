@@ -4,7 +4,7 @@
 //! name of the token's account.
 //! Must hold: this crate only translates. The state machine decides what an account may see and do, and
 //! holds the position of each bot, so any gateway can continue after another.
-//! Tests: tests/api/bots, and `product::slack` of the quick scenarios.
+//! Tests: tests/api/bots and tests/api/features/delivery.
 
 pub mod actions;
 mod actor;

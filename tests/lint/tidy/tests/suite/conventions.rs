@@ -299,7 +299,7 @@ fn planted_bugs_match_the_sources() -> Result<()> {
 /// Where each program declares its settings.
 const SETTINGS: [(&str, &str); 3] = [
     ("REPLICA", "services/replica/src/config.rs"),
-    ("GATEWAY", "services/gateway/core/src/config.rs"),
+    ("GATEWAY", "services/gateway/config/src/lib.rs"),
     ("MEMBERSHIP", "services/membership/src/config.rs"),
 ];
 

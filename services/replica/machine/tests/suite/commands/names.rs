@@ -39,8 +39,10 @@ fn newest(fixture: &Fixture) -> MessageEvent {
 /// Property: people are mentioned as the page shows it.
 #[test]
 fn mentions_people_like_the_page() {
-    let cases: serde_json::Value =
-        serde_json::from_str(include_str!("../../../../../../tests/support/cases/text.json")).unwrap();
+    let cases: serde_json::Value = serde_json::from_str(include_str!(
+        "../../../../../../tests/support/cases/text.json"
+    ))
+    .unwrap();
     let people: Vec<String> = serde_json::from_value(cases["people"].clone()).unwrap();
     let mentions: Vec<(String, Vec<String>)> =
         serde_json::from_value(cases["mentions"].clone()).unwrap();

@@ -201,8 +201,10 @@ fn leaves_a_keyword_to_an_account_that_has_had_it_as_its_name() {
 
 #[test]
 fn mentions_groups_like_the_page() {
-    let cases: serde_json::Value =
-        serde_json::from_str(include_str!("../../../../../../tests/support/cases/text.json")).unwrap();
+    let cases: serde_json::Value = serde_json::from_str(include_str!(
+        "../../../../../../tests/support/cases/text.json"
+    ))
+    .unwrap();
     let people: Vec<String> = serde_json::from_value(cases["people"].clone()).unwrap();
     let groups: BTreeMap<String, Vec<String>> =
         serde_json::from_value(cases["groups"].clone()).unwrap();
