@@ -25,9 +25,6 @@ use crate::settings::Settings;
 use crate::writer::Writer;
 use crate::{chunks, prune};
 
-/// A released name, which `RUST_LOG` filters and log searches use.
-const LOG_TARGET: &str = "chatterctl::archiving::archiver::base";
-
 /// A large copy takes minutes to start, so a hung replica is recognised by its missing status instead.
 const SILENCE_MAX: Duration = Duration::from_secs(3);
 
@@ -84,7 +81,7 @@ impl Job {
             .store
             .put_file(&timeline.path(&name), &packed)
             .await?;
-        tracing::info!(target: LOG_TARGET, slot = name.slot, bytes, "stored a base backup");
+        tracing::info!(slot = name.slot, bytes, "stored a base backup");
         record::backup(&self.settings.cluster, bytes).await;
         Ok(name)
     }

@@ -16,9 +16,6 @@ use crate::layout::names::{ChunkKind, ChunkName};
 use crate::replicas::Cluster;
 use crate::writer::Writer;
 
-/// A released name, which `RUST_LOG` filters and log searches use.
-const LOG_TARGET: &str = "chatterctl::archiving::archiver::chunks";
-
 /// Chunks in transit, of at most 1 MiB each.
 const PARALLEL: usize = 8;
 /// How long a replica may take before the next one is asked as well.
@@ -53,7 +50,6 @@ async fn copy_one(
         Err(Gap::Deleted) => (ChunkKind::Deleted, Bytes::new()),
         Err(Gap::Lost) => {
             tracing::warn!(
-                target: LOG_TARGET,
                 file,
                 start,
                 "skipping a chunk that the replicas lack until the next base backup: run `chatterbox verify --deep`"

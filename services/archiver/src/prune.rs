@@ -15,9 +15,6 @@ use crate::layout::names::{BaseName, ChunkKind, ChunkName, Name};
 use crate::layout::store::{PARTIAL, Store};
 use crate::layout::timeline::Timeline;
 
-/// A released name, which `RUST_LOG` filters and log searches use.
-const LOG_TARGET: &str = "chatterctl::archiving::archiver::prune";
-
 /// Concurrent requests that carry almost no data.
 pub(crate) const PARALLEL: usize = 16;
 
@@ -113,7 +110,7 @@ async fn trim(timeline: &Timeline, mut bases: Vec<BaseName>, cutoff_ms: u64) -> 
         delete(timeline, markers).await?;
     }
     if expired > 0 {
-        tracing::info!(target: LOG_TARGET, %timeline, "deleted the history before slot {slot}");
+        tracing::info!(%timeline, "deleted the history before slot {slot}");
     }
     Ok(())
 }
@@ -140,7 +137,7 @@ async fn delete_timeline(timeline: &Timeline, bases: Vec<BaseName>) -> anyhow::R
         delete(timeline, timeline.chunks(group).await?).await?;
     }
     delete(timeline, bases).await?;
-    tracing::info!(target: LOG_TARGET, %timeline, "deleted a timeline that ended before the window");
+    tracing::info!(%timeline, "deleted a timeline that ended before the window");
     Ok(())
 }
 

@@ -20,9 +20,6 @@ use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 use uuid::Uuid;
 
-/// A released name, which `RUST_LOG` filters and log searches use.
-const LOG_TARGET: &str = "chatterctl::archiving::archiver::replicas";
-
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A replica that takes longer to report its status is not used until it responds again.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -103,7 +100,7 @@ impl Replicas {
                 warn_at = Some(now + WARN_AFTER);
             } else if warn_at.take_if(|at| *at <= now).is_some() {
                 let last_error = self.known().last_error.clone();
-                tracing::warn!(target: LOG_TARGET, last_error, "cannot reach the cluster's leader, will retry");
+                tracing::warn!(last_error, "cannot reach the cluster's leader, will retry");
             }
             if !has_leader || now >= discover_at {
                 discover_at = now + DISCOVERY_INTERVAL;

@@ -18,9 +18,6 @@ use crate::settings::Settings;
 use crate::writer::Writer;
 use crate::{base, prune};
 
-/// A released name, which `RUST_LOG` filters and log searches use.
-const LOG_TARGET: &str = "chatterctl::archiving::archiver::session";
-
 const TICK: Duration = Duration::from_millis(250);
 /// How long the next entry must be unavailable before the archiver accepts a gap. A replica that has
 /// just installed a snapshot may report its status before the replicas that still have the entry.
@@ -54,7 +51,6 @@ pub(crate) async fn run(settings: &Arc<Settings>, cluster: Cluster, stop: &Token
         sleep(TICK).await;
     };
     tracing::info!(
-        target: LOG_TARGET,
         after_slot = log.slot(),
         "archiving to {}/{timeline}",
         timeline.store
@@ -178,7 +174,6 @@ impl Session {
             && stored.iter().all(|stored| stored.slot < base.slot)
         {
             tracing::warn!(
-                target: LOG_TARGET,
                 "the newest base backup has disappeared from {}, so the archiver makes a new one",
                 timeline.store
             );
@@ -225,7 +220,6 @@ impl Session {
             && let Some(slot) = base.or_else(|| self.cluster.decided())
         {
             tracing::warn!(
-                target: LOG_TARGET,
                 after_slot = self.log.written.slot,
                 "the replicas no longer have the next log entries, so the archive continues from a new base backup"
             );
@@ -309,12 +303,12 @@ impl Retry {
                 .is_none_or(|at| at.elapsed() >= WARNING_INTERVAL)
             {
                 self.warned = Some(Instant::now());
-                tracing::warn!(target: LOG_TARGET, "cannot {}, will retry: {error:#}", self.operation);
+                tracing::warn!("cannot {}, will retry: {error:#}", self.operation);
             }
         } else {
             self.pause = Duration::ZERO;
             if self.warned.take().is_some() {
-                tracing::info!(target: LOG_TARGET, "able to {} again", self.operation);
+                tracing::info!("able to {} again", self.operation);
             }
         }
         result.ok()

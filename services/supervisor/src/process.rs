@@ -20,9 +20,6 @@ use tokio::time::{sleep, timeout};
 
 use crate::spec::Spec;
 
-/// A released name, which `RUST_LOG` filters and log searches use.
-const LOG_TARGET: &str = "chatterctl::local::process";
-
 /// First pause before a restart. A process that fails immediately must not occupy a whole core.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(5);
@@ -71,14 +68,14 @@ impl SharedState {
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
         change(&mut state);
         if let Err(error) = state.save(&self.data) {
-            tracing::warn!(target: LOG_TARGET, error = format!("{error:#}"), "cannot save cluster.json");
+            tracing::warn!(error = format!("{error:#}"), "cannot save cluster.json");
         }
     }
 
     /// Saves the state again if the file was lost or damaged.
     pub(crate) fn restore_file(&self) {
         if !State::is_saved(&self.data) {
-            tracing::warn!(target: LOG_TARGET, "cluster.json is missing or corrupt; writing it again");
+            tracing::warn!("cluster.json is missing or corrupt; writing it again");
             self.change(|_| {});
         }
     }
@@ -160,10 +157,10 @@ impl Running {
         // A paused process handles the first signal only after SIGCONT.
         signal(pid, Signal::CONT);
         if timeout(STOP_TIMEOUT, self.wait()).await.is_ok() {
-            tracing::info!(target: LOG_TARGET, name, "stopped");
+            tracing::info!(name, "stopped");
             return;
         }
-        tracing::warn!(target: LOG_TARGET, name, "did not stop in time and was killed");
+        tracing::warn!(name, "did not stop in time and was killed");
         signal(pid, Signal::KILL);
         self.wait().await;
     }
@@ -195,7 +192,7 @@ pub(crate) async fn run_process(
             Ok(mut running) => {
                 let is_adopted = matches!(running, Running::Adopted { .. });
                 let pid = running.pid();
-                tracing::info!(target: LOG_TARGET, name, pid, restarted, adopted = is_adopted, "running");
+                tracing::info!(name, pid, restarted, adopted = is_adopted, "running");
                 state.set_pid(name, pid, restarted);
                 let ended = shutdown.run_until_cancelled(running.wait()).await;
                 let Some(status) = ended else {
@@ -204,10 +201,10 @@ pub(crate) async fn run_process(
                     return;
                 };
                 state.set_pid(name, None, false);
-                tracing::warn!(target: LOG_TARGET, name, status, "exited unexpectedly");
+                tracing::warn!(name, status, "exited unexpectedly");
             }
             Err(error) => {
-                tracing::error!(target: LOG_TARGET, name, error = format!("{error:#}"), "cannot start")
+                tracing::error!(name, error = format!("{error:#}"), "cannot start")
             }
         }
         restarted = true;
@@ -224,7 +221,7 @@ fn certify(spec: &Spec) {
     if let Some(directory) = &spec.certificates
         && let Err(error) = ca::ensure(directory, LOCAL_CLUSTER, CERTIFICATE_LIFETIME)
     {
-        tracing::debug!(target: LOG_TARGET, error = format!("{error:#}"), "certificates");
+        tracing::debug!(error = format!("{error:#}"), "certificates");
     }
 }
 

@@ -11,9 +11,6 @@ use std::time::Duration;
 
 use ops::shutdown::Token;
 
-/// A released name, which `RUST_LOG` filters and log searches use.
-const LOG_TARGET: &str = "chatterctl::local::rotate";
-
 /// Size of one file. With the previous one, a process has at most twice as much.
 pub(crate) const BYTES_MAX: u64 = 16 * 1024 * 1024;
 
@@ -73,7 +70,7 @@ pub(crate) async fn watch(paths: Vec<PathBuf>, shutdown: Token) {
     while shutdown.run_until_cancelled(pause.tick()).await.is_some() {
         for path in &paths {
             if let Err(error) = rotate(path, BYTES_MAX, SPACE_MIN) {
-                tracing::warn!(target: LOG_TARGET, file = %path.display(), %error, "cannot rotate the log file");
+                tracing::warn!(file = %path.display(), %error, "cannot rotate the log file");
             }
         }
     }

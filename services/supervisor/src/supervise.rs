@@ -20,9 +20,6 @@ use crate::programs::{Programs, Services};
 use crate::rotate;
 use crate::spec::Spec;
 
-/// A released name, which `RUST_LOG` filters and log searches use.
-const LOG_TARGET: &str = "chatterctl::local::supervisor";
-
 /// The archiver stops after the gateways and before the replicas, so that it can archive the last
 /// messages.
 pub(crate) const STOP_ORDER: [Kind; 4] = [
@@ -71,7 +68,7 @@ pub(crate) async fn run(data: &Path, services: Services, shutdown: Token) -> any
     if let Some(renewing) = renewing {
         renewing.abort();
     }
-    tracing::info!(target: LOG_TARGET, "all processes have stopped");
+    tracing::info!("all processes have stopped");
     Ok(())
 }
 
@@ -96,7 +93,7 @@ async fn renew(data: PathBuf) {
         let error = match renewed {
             Ok(made) => {
                 for (identity, _) in made {
-                    tracing::info!(target: LOG_TARGET, %identity, "certificate renewed");
+                    tracing::info!(%identity, "certificate renewed");
                 }
                 String::new()
             }
@@ -104,7 +101,7 @@ async fn renew(data: PathBuf) {
         };
         // Log each error once, not at every check.
         if !error.is_empty() && error != last_error {
-            tracing::error!(target: LOG_TARGET, error, "cannot renew the certificates");
+            tracing::error!(error, "cannot renew the certificates");
         }
         last_error = error;
     }

@@ -6,7 +6,7 @@
 //! follow from the state and from the progress that is reported after an attempt. A gateway starts
 //! attempts only while it holds the one `lease`. Neither a quiet chat nor a message that makes no
 //! work causes a read or a write.
-//! Tests: the modules `jobs` of tests/scenarios.
+//! Tests: tests/api/jobs and tests/api/features/delivery.
 
 mod freshness;
 mod lease;
