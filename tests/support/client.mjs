@@ -24,6 +24,9 @@ import { until } from "./waiting.mjs";
 /** The id of #general. */
 export const GENERAL = 1;
 
+/** The query of the web app's socket. With `markers=wait`, a read marker may share the slot of a later message. */
+export const WEB_APP_QUERY = "cluster=changes&markers=wait";
+
 /** Routes that change nothing, and reject a `cid`. */
 const WITHOUT_CID = /^\/(providers\/test|sign-in\/providers\/)/;
 
@@ -56,9 +59,10 @@ export class Client {
    * @param {boolean} [options.retries] retry after status 503 and after transient errors on a WebSocket
    * @param {string[]} [options.received] collects the headers and body of each reply
    * @param {http.RequestOptions} [options.connection] for every connection, such as `localAddress`
+   * @param {string} [options.query] the default query of a WebSocket
    */
-  constructor(url, { token, retries = false, received, connection } = {}) {
-    Object.assign(this, { url, token, retries, received, connection });
+  constructor(url, { token, retries = false, received, connection, query = "cluster=changes" } = {}) {
+    Object.assign(this, { url, token, retries, received, connection, query });
   }
 
   /** A client that starts with the current credentials of this one. */
@@ -153,7 +157,7 @@ export class Client {
   // WebSocket
 
   /** Opens a socket, and sends nothing. @param {{onText?: (text: string) => void, query?: string}} [options] */
-  openSocket({ onText, query = "cluster=changes" } = {}) {
+  openSocket({ onText, query = this.query } = {}) {
     const raw = new WebSocket(`${this.url}/ws?${query}`, "chatterbox.v1.json", {
       ...this.connection,
       headers: this.headers,
@@ -185,7 +189,7 @@ export class Client {
 
   /** Opens `socket` for a load generator: with the web app's deferred read markers, and without recording. */
   async connectForLoad() {
-    this.socket = await this.connect({ query: "cluster=changes&markers=wait" });
+    this.socket = await this.connect({ query: WEB_APP_QUERY });
     this.socket.stopRecording();
     return this;
   }

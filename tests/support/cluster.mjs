@@ -10,6 +10,9 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { waitForExit, waitForStop } from "./processes.mjs";
+import { until } from "./waiting.mjs";
+
 const run = promisify(execFile);
 const root = path.resolve(import.meta.dirname, "../..");
 const profile = process.env.CHATTERBOX_PROFILE ?? "debug";
@@ -104,9 +107,13 @@ export class Cluster {
     const { stdout } = await run(this.program, [...words, "--data", this.data], {
       timeout: this.production ? 3_600_000 : 60_000,
       maxBuffer: 2 ** 28,
-      env: { ...process.env, ...(!this.production && TEST_SETTINGS), ...this.env },
+      env: this.#environment(),
     });
     return stdout;
+  }
+
+  #environment() {
+    return { ...process.env, ...(!this.production && TEST_SETTINGS), ...this.env };
   }
 
   /** Runs `chatterbox node`. */
@@ -158,11 +165,51 @@ export class Cluster {
   async pauseRestarts() {
     this.paused_supervisor = (await this.state()).supervisor;
     process.kill(this.paused_supervisor, "SIGSTOP");
+    await waitForStop(this.paused_supervisor);
   }
 
   resumeRestarts() {
     if (this.paused_supervisor !== undefined) process.kill(this.paused_supervisor, "SIGCONT");
     this.paused_supervisor = undefined;
+  }
+
+  /**
+   * Ends processes and keeps them down until `revive`.
+   * @type {(names: string[], signal?: NodeJS.Signals) => Promise<void>}
+   */
+  async halt(names, signal = "SIGKILL") {
+    await this.pauseRestarts();
+    const { processes } = await this.state();
+    const pids = names.map((name) => processes.find((one) => one.name === name).pid);
+    for (const pid of pids) process.kill(pid, signal);
+    for (const pid of pids) await waitForExit(pid);
+  }
+
+  /** Lets the supervisor restart what `halt` has ended, and waits until each gateway is ready. */
+  async revive() {
+    this.resumeRestarts();
+    for (const url of this.urls)
+      await until(`${url} to be ready`, async () => {
+        const response = await fetch(`${url}/health/ready`).catch(() => undefined);
+        await response?.body?.cancel();
+        return response?.status === 200;
+      });
+  }
+
+  /** Stops all processes gracefully, and starts them with the current `env`. */
+  async restart() {
+    await this.ctl("down");
+    await this.ctl("up", "--port", String(this.port));
+  }
+
+  /** Kills all processes, including the supervisor, and starts them again. */
+  async crash() {
+    const { supervisor, processes } = await this.state();
+    await this.halt(processes.map(({ name }) => name));
+    process.kill(supervisor, "SIGKILL");
+    this.paused_supervisor = undefined;
+    await waitForExit(supervisor);
+    await this.ctl("up", "--port", String(this.port));
   }
 
   /** The processes of the cluster, from the supervisor's state file. */
@@ -195,6 +242,27 @@ export class Cluster {
       },
       stdio: "ignore",
     });
+  }
+
+  /**
+   * Starts a gateway outside the supervisor, which competes for the lease on jobs. Returns a function that kills it.
+   * @returns {Promise<() => Promise<void>>}
+   */
+  async addGateway() {
+    const gateway = spawn(this.program, ["gateway"], {
+      env: {
+        ...this.#environment(),
+        CHATTERBOX_GATEWAY_LISTEN: `127.0.0.1:${this.port + 18}`,
+        CHATTERBOX_GATEWAY_MEMBERSHIP: `http://${(await this.state()).membership}`,
+        CHATTERBOX_GATEWAY_TLS: path.join(this.data, "tls", "gateway"),
+      },
+      stdio: "ignore",
+    });
+    const ended = once(gateway, "exit");
+    return async () => {
+      gateway.kill("SIGKILL");
+      await ended;
+    };
   }
 
   /** Stops the cluster and deletes its data. Fails if the deep check finds damage or a difference. */

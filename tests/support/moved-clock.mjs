@@ -7,6 +7,10 @@ import path from "node:path";
 import { CHATTERBOX } from "./cluster.mjs";
 import { skipFile } from "./not-run.mjs";
 
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 60 * MINUTE_MS;
+export const DAY_MS = 24 * HOUR_MS;
+
 const LIBRARY = path.join(path.dirname(CHATTERBOX), "deps", "libinterpose.so");
 
 export class MovedClock {
@@ -15,10 +19,15 @@ export class MovedClock {
   env = {};
   #file = 0;
 
-  /** Call it before anything is started. */
-  static async create() {
+  /** Skips the test file without the library. Call it before the first test is declared. */
+  static async requireLibrary() {
     if (!existsSync(LIBRARY))
       await skipFile("libinterpose.so is not built (cargo test --test quick --no-run)");
+  }
+
+  /** Call it before anything is started. */
+  static async create() {
+    await MovedClock.requireLibrary();
     const clock = new MovedClock();
     const folder = mkdtempSync(path.join(tmpdir(), "chatterbox-clock-"));
     // The dynamic linker would split a path of the project that has a space.
@@ -42,7 +51,7 @@ export class MovedClock {
 
   /** @param {number} minutes */
   advance(minutes) {
-    this.aheadMs += minutes * 60_000;
+    this.aheadMs += Math.round(minutes * MINUTE_MS);
     const offset = Buffer.alloc(8);
     offset.writeBigInt64LE(BigInt(this.aheadMs));
     // In place, because the processes have mapped the file.

@@ -13,6 +13,8 @@ export class Socket {
   /** @type {Json[]} */
   frames = [];
   isClosed = false;
+  /** @type {number | undefined} */
+  closeCode;
   #pings = 0;
   /** The calls of `find` that wait, once recording has stopped. @type {Set<{matches: Function, resolve: Function}> | undefined} */
   #waiting;
@@ -31,8 +33,9 @@ export class Socket {
     // `close` follows every error.
     raw
       .on("error", () => {})
-      .on("close", () => {
+      .on("close", (code) => {
         this.isClosed = true;
+        this.closeCode = code;
         for (const { resolve } of this.#waiting ?? []) resolve(undefined);
       });
   }

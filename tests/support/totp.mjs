@@ -1,11 +1,25 @@
-// An authenticator app, whose codes come from oathtool.
+// The codes of an authenticator app.
 
 import { execFile } from "node:child_process";
+import { createHmac } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
-const STEP_MS = 30_000;
+export const STEP_MS = 30_000;
 
+/** RFC 6238, so that `make test` does not need oathtool. @type {(key: string, nowMs: number) => string} */
+export function totpCode(key, nowMs) {
+  const digits = key.match(/\w/g).map((letter) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(letter));
+  const bits = digits.map((digit) => digit.toString(2).padStart(5, "0")).join("");
+  const secret = Buffer.from(bits.match(/.{8}/g).map((byte) => parseInt(byte, 2)));
+  const step = Math.floor(nowMs / STEP_MS)
+    .toString(16)
+    .padStart(16, "0");
+  const hash = createHmac("sha1", secret).update(step, "hex").digest();
+  return String((hash.readUInt32BE(hash[19] & 15) & 0x7fffffff) % 1e6).padStart(6, "0");
+}
+
+/** Gets its codes from oathtool, an independent implementation. */
 export class TotpApp {
   #key;
   #clock;

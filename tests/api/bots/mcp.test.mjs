@@ -1,5 +1,5 @@
 // Assistants on both official SDKs of the Model Context Protocol: the tools, and who may see what. The rules of
-// the transport are in product/mcp.rs of the quick scenarios.
+// the transport are in tests/api/features/team/shared-cluster/mcp.test.mjs.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";

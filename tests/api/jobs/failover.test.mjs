@@ -6,18 +6,12 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { newCid } from "../../support/credentials.mjs";
-import {
-  call,
-  column,
-  directRoom,
-  get,
-  soon,
-  texts,
-  waitForMessage,
-} from "../features/delivery/src/checks.mjs";
-import { halt, revive } from "../features/delivery/src/processes.mjs";
+import { MINUTE_MS } from "../../support/moved-clock.mjs";
+import { directRoom, waitForMessage } from "../features/delivery/src/arrivals.mjs";
 import { Browser, Integration } from "../features/delivery/src/recipients.mjs";
-import { MINUTE_MS, Scene } from "../features/delivery/src/scene.mjs";
+import { Scene } from "../features/delivery/src/scene.mjs";
+import { column, expectStatus, soon } from "../features/src/checks.mjs";
+import { bodies } from "../features/src/steps.mjs";
 
 /** Each round makes 200 jobs of each kind, and kills processes while they are under way. */
 const ROUNDS = [0, 1, 2, 3, 4];
@@ -56,7 +50,7 @@ async function write(user, room, signal) {
 /** Sends the same request as each user, 20 at a time. */
 async function callAsEach(users, route, body) {
   for (let first = 0; first < users.length; first += 20)
-    await Promise.all(users.slice(first, first + 20).map((user) => call(user, 204, route, body)));
+    await Promise.all(users.slice(first, first + 20).map((user) => expectStatus(user, 204, route, body)));
 }
 
 /** `mention` causes an email and a push notification for each user. */
@@ -122,9 +116,10 @@ test("delivers a thousand jobs of each kind while gateways and leaders die", asy
     // No request has been answered yet. Either gateway may hold the lease, so both die in the even rounds.
     // In the odd rounds, one lives through the change of leader.
     const gateways = { 1: ["gateway-2"], 3: ["gateway-1"] }[round] ?? ["gateway-1", "gateway-2"];
-    await halt(cluster, [await cluster.leader(), ...gateways]);
-    await revive(cluster);
+    await cluster.halt([await cluster.leader(), ...gateways]);
+    // Respond without waiting for the restart: a gateway that has survived gives up on a webhook after 10 s.
     await Promise.all([
+      cluster.revive(),
       ...browsers.map((browser) => receivePush(browser, mention)),
       ...integrations.map((integration) => receiveCalls(integration, round)),
       receiveEmails(scene, mention),
@@ -138,10 +133,10 @@ test("delivers a thousand jobs of each kind while gateways and leaders die", asy
   for (const user of users) {
     const direct = await directRoom(user, "Reminders");
     await waitForMessage(user, direct, reminders.at(-1));
-    assert.deepEqual(await texts(user, direct), reminders, user.name);
+    assert.deepEqual(await bodies(user, direct), reminders, user.name);
   }
   for (const user of users)
-    await soon(async () => assert.deepEqual((await get(user, "/later")).scheduled, []));
+    await soon(async () => assert.deepEqual((await user.ok("GET", "/later")).scheduled, []));
   const history = await scene.owner.messages(room);
   const entries = ROUNDS.map((round) => `entry ${round}`);
   for (const user of users) {

@@ -3,11 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { sendAndAwaitPresence, soon } from "../features/delivery/src/checks.mjs";
-import { addGateway, crash, halt } from "../features/delivery/src/processes.mjs";
+import { sendAndAwaitPresence } from "../features/delivery/src/arrivals.mjs";
 import { Browser } from "../features/delivery/src/recipients.mjs";
 import { countNotifications } from "../features/delivery/src/replica.mjs";
 import { Scene } from "../features/delivery/src/scene.mjs";
+import { soon } from "../features/src/checks.mjs";
+import { connect } from "../features/src/steps.mjs";
 
 /** Waits until the recorded progress has passed all notifications, and lists this many as delayed. */
 const waitForDelayed = ({ cluster }, delayed) =>
@@ -15,9 +16,9 @@ const waitForDelayed = ({ cluster }, delayed) =>
 
 /** Ends the gateway, lets its lease expire, and starts another. */
 async function replaceGateway(scene, signal) {
-  await halt(scene.cluster, ["gateway-1"], signal);
+  await scene.cluster.halt(["gateway-1"], signal);
   scene.clock.advance(1);
-  scene.onEnd(await addGateway(scene.cluster));
+  scene.onEnd(await scene.cluster.addGateway());
 }
 
 for (const signal of ["SIGKILL", "SIGTERM"])
@@ -26,7 +27,7 @@ for (const signal of ["SIGKILL", "SIGTERM"])
     const cy = await scene.member("Cy");
     const browser = await Browser.subscribe(scene, cy);
     const notified = await Browser.subscribe(scene, await scene.member("Wes"));
-    await sendAndAwaitPresence(await scene.connect(cy), { t: "watch", people: [cy.id] }, "online");
+    await sendAndAwaitPresence(await connect(t, cy), { t: "watch", people: [cy.id] }, "online");
     await scene.post("@Cy @Wes hello");
     await notified.expect("@Cy @Wes hello");
     await waitForDelayed(scene, 1);
@@ -50,10 +51,10 @@ test("retries a push only for the browser whose service was failing", async (t) 
   await waitForDelayed(scene, 1);
 
   // The second crash interrupts the gateway that has taken over.
-  await crash(scene.cluster);
+  await scene.cluster.crash();
   scene.clock.advance(1);
   await failing.hold("@Cy hello");
-  await crash(scene.cluster);
+  await scene.cluster.crash();
   scene.clock.advance(1);
   await failing.expect("@Cy hello");
   await waitForDelayed(scene, 0);

@@ -1,8 +1,7 @@
 // The accounts, credentials and sockets that the leak test reads with.
 
-import { createHmac } from "node:crypto";
-
 import { newSecret, PASSWORD } from "../../support/credentials.mjs";
+import { totpCode } from "../../support/totp.mjs";
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {import("../../support/client.mjs").Client} Client */
@@ -46,18 +45,6 @@ export const isAccepted = async (client) => (await client.send("GET", "/team")).
  */
 export const connectIdle = (client, onText, start) =>
   client.connect({ onText, start: { changes: true, ...start }, away: true });
-
-/** RFC 6238, so that `make test` does not need oathtool. @type {(key: string, nowMs: number) => string} */
-function totpCode(key, nowMs) {
-  const digits = key.match(/\w/g).map((letter) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(letter));
-  const bits = digits.map((digit) => digit.toString(2).padStart(5, "0")).join("");
-  const secret = Buffer.from(bits.match(/.{8}/g).map((byte) => parseInt(byte, 2)));
-  const step = Math.floor(nowMs / 30_000)
-    .toString(16)
-    .padStart(16, "0");
-  const hash = createHmac("sha1", secret).update(step, "hex").digest();
-  return String((hash.readUInt32BE(hash[19] & 15) & 0x7fffffff) % 1e6).padStart(6, "0");
-}
 
 /** @param {Client} device */
 export async function addSecondFactor(team, device) {

@@ -5,7 +5,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { soon } from "./src/checks.mjs";
+import { soon } from "../src/checks.mjs";
+import { connect } from "../src/steps.mjs";
 import { Browser, Integration } from "./src/recipients.mjs";
 import { Scene } from "./src/scene.mjs";
 
@@ -54,7 +55,7 @@ test("reads nothing after plain messages and while idle", async (t) => {
   await expectCheapMessages(scene);
 
   // The messages that were passed without a read are not sent later, and hide no later one.
-  const socket = await scene.connect(ann);
+  const socket = await connect(t, ann);
   socket.send({ t: "away", away: true });
   await socket.request({ t: "wish", room, level: "all", favourite: false });
   await scene.post("build it");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { assertIncludes, call } from "./src/checks.mjs";
+import { assertIncludes, expectStatus } from "../src/checks.mjs";
 import { addressOf, enterAddress, follow } from "./src/emails.mjs";
 import { Scene } from "./src/scene.mjs";
 
@@ -11,12 +11,12 @@ test("accepts an address only through a valid link that was sent to it", async (
   const scene = await Scene.alone(t);
   const [ann, bob] = [await scene.member("ann"), await scene.member("bob")];
   const other = { email: "other@example.org" };
-  await call(ann, 400, "PUT /me/email", { email: "nobody" });
-  await call(await scene.bot("Robot"), 403, "PUT /me/email", other);
+  await expectStatus(ann, 400, "PUT /me/email", { email: "nobody" });
+  await expectStatus(await scene.bot("Robot"), 403, "PUT /me/email", other);
 
   const link = await enterAddress(scene, ann);
   // The chat must not be a way to flood other people's mailboxes.
-  await call(ann, 429, "PUT /me/email", other);
+  await expectStatus(ann, 429, "PUT /me/email", other);
   const bobsLink = await enterAddress(scene, bob);
 
   // Email filters open every link, so opening one changes nothing.

@@ -4,39 +4,37 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { refusingUrl } from "./src/addresses.mjs";
+import { MINUTE_MS } from "../../../support/moved-clock.mjs";
 import {
   assertFields,
   assertIncludes,
   assertLacks,
   assertStarts,
-  call,
   column,
-  directRoom,
-  get,
-  texts,
-  waitForJob,
-} from "./src/checks.mjs";
-import { halt, restart, revive } from "./src/processes.mjs";
+  expectStatus,
+} from "../src/checks.mjs";
+import { bodies, expectAdminOnly } from "../src/steps.mjs";
+import { refusingUrl } from "./src/addresses.mjs";
+import { directRoom, waitForJob } from "./src/arrivals.mjs";
 import { Browser, Integration } from "./src/recipients.mjs";
 import { readLease } from "./src/replica.mjs";
-import { MINUTE_MS, Scene } from "./src/scene.mjs";
+import { Scene } from "./src/scene.mjs";
 
 const OLGA = { email: "olga@example.org" };
 
 const sendTestEmail = ({ owner }, language) =>
-  call(owner, 200, "POST /jobs/test-mail", { ...OLGA, language });
+  expectStatus(owner, 200, "POST /jobs/test-mail", { ...OLGA, language });
 
 function setSmtpUrl({ cluster }, url) {
   cluster.env.CHATTERBOX_GATEWAY_SMTP_URL = url;
-  return restart(cluster);
+  return cluster.restart();
 }
 
 /** Stops the gateway gracefully, reads the lease from the replica, and starts the gateway again. */
 async function leaseAfterStop({ cluster }) {
-  await halt(cluster, ["gateway-1"], "SIGTERM");
+  await cluster.halt(["gateway-1"], "SIGTERM");
   const lease = await readLease(cluster);
-  await revive(cluster);
+  await cluster.revive();
   return lease;
 }
 
@@ -70,27 +68,35 @@ test("delays no other job while the mail server is silent", async (t) => {
   clock.advance(11);
   await scene.expectEmails(greylisted);
 
-  await call(owner, 204, "POST /reminders", { at_ms: clock.now() + MINUTE_MS, text: "tea" });
+  await expectStatus(owner, 204, "POST /reminders", { at_ms: clock.now() + MINUTE_MS, text: "tea" });
   await scene.post("build for @ann");
   await browser.expect("build for @ann");
   await integration.expect("build for @ann");
   clock.advance(11);
   await scene.expectEmails(ann);
   for (const kind of ["push", "mail", "webhook", "reminder"])
-    assertFields(await waitForJob(owner, kind, "succeeded_ms"), { enabled: true, error: null });
-  assert.deepEqual(await texts(owner, await directRoom(owner, "Reminders")), ["⏰ tea"]);
+    assertFields(await waitForJob(owner, kind, "succeeded_ms"), { enabled: true, error: undefined });
+  assert.deepEqual(await bodies(owner, await directRoom(owner, "Reminders")), ["⏰ tea"]);
 });
 
 test("shows admins the last error without addresses or messages", async (t) => {
   const scene = await Scene.alone(t, { mail: false });
   const { owner } = scene;
-  await scene.requireAdminFor(["GET /jobs"], ["POST /jobs/test-mail", { ...OLGA, language: "en" }]);
-  assert.deepEqual(column((await get(owner, "/jobs")).jobs, "error"), Array(6).fill(null));
+  await expectAdminOnly(
+    scene.team,
+    scene.room,
+    ["GET /jobs"],
+    ["POST /jobs/test-mail", { ...OLGA, language: "en" }],
+  );
+  assert.deepEqual(column((await owner.ok("GET", "/jobs")).jobs, "error"), Array(6).fill(undefined));
   assert.equal((await waitForJob(owner, "mail", "enabled")).enabled, false);
 
   const cy = await scene.member("Cy");
   const { subscription } = await Browser.subscribe(scene, cy);
-  await call(cy, 204, "PUT /me/push", { ...subscription, endpoint: `${await refusingUrl(t)}/secret` });
+  await expectStatus(cy, 204, "PUT /me/push", {
+    ...subscription,
+    endpoint: `${await refusingUrl(t)}/secret`,
+  });
   const integration = await Integration.register(scene, "CI", { room: scene.room.id });
   await scene.post("@Cy secret");
   (await integration.hold("@Cy secret")).respond(503, {}, "secret");
@@ -104,7 +110,7 @@ test("shows admins the last error without addresses or messages", async (t) => {
   assertLacks(error, "secret");
   assertIncludes(scene.log("gateway-1"), cause);
 
-  await restart(scene.cluster);
+  await scene.cluster.restart();
   assert.equal((await waitForJob(owner, "webhook", "error")).error, expected);
 });
 

@@ -3,12 +3,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { assertFields, assertIncludes, call, column, get, soon } from "./src/checks.mjs";
+import { assertFields, assertIncludes, column, expectStatus, soon } from "../src/checks.mjs";
+import { expectAdminOnly } from "../src/steps.mjs";
+import { startTeam } from "../src/team.mjs";
 import { enablePreviews, startSite, waitForFailure } from "./src/previews.mjs";
-import { crash, halt } from "./src/processes.mjs";
-import { Scene, startTeam } from "./src/scene.mjs";
+import { Scene } from "./src/scene.mjs";
 
-const team = await startTeam({ mail: false, env: { CHATTERBOX_GATEWAY_LINK_PREVIEW_NETWORKS: "127.0.0.1" } });
+const team = await startTeam({ env: { CHATTERBOX_GATEWAY_LINK_PREVIEW_NETWORKS: "127.0.0.1" } });
 const { owner, clock, cluster } = team;
 
 async function startEnabled(t) {
@@ -18,7 +19,8 @@ async function startEnabled(t) {
 }
 
 const previewsPath = ({ room }, seq) => `/rooms/${room.id}/messages/${seq}/previews`;
-const previews = async (scene, seq, user = owner) => (await get(user, previewsPath(scene, seq))).previews;
+const previews = async (scene, seq, user = owner) =>
+  (await user.ok("GET", previewsPath(scene, seq))).previews;
 
 function waitForPreviews(scene, seq) {
   return soon(async () => {
@@ -31,7 +33,7 @@ function waitForPreviews(scene, seq) {
 test("shows a preview live and in history until its author removes it", async (t) => {
   const scene = await Scene.on(t, team);
   const site = await startSite(t);
-  await scene.requireAdminFor(["GET /link-previews"], ["PUT /link-previews", { enabled: true }]);
+  await expectAdminOnly(team, scene.room, ["GET /link-previews"], ["PUT /link-previews", { enabled: true }]);
   const ann = await scene.member("Ann");
   await scene.post(`${site.url}/before`, { as: ann });
   await enablePreviews(scene);
@@ -48,17 +50,17 @@ test("shows a preview live and in history until its author removes it", async (t
   assert.deepEqual(site.requests, ["/redirect?/page", "/page", "/picture"]);
 
   const remove = `POST ${previewsPath(scene, seq)}/remove`;
-  await call(owner, 403, remove, { url });
-  await call(ann, 204, remove, { url });
+  await expectStatus(owner, 403, remove, { url });
+  await expectStatus(ann, 204, remove, { url });
   assert.deepEqual(await previews(scene, seq, ann), []);
-  await call(ann, 404, `GET ${image}`);
+  await expectStatus(ann, 404, `GET ${image}`);
 });
 
 test("fetches no link of a call", async (t) => {
   const { scene, site } = await startEnabled(t);
   const calls = `${site.url.replace("http:", "https:")}/call`;
-  await call(owner, 204, "PATCH /team", { call_url: `${calls}/{room}` });
-  scene.onEnd(() => call(owner, 204, "PATCH /team", { call_url: "" }));
+  await expectStatus(owner, 204, "PATCH /team", { call_url: `${calls}/{room}` });
+  scene.onEnd(() => expectStatus(owner, 204, "PATCH /team", { call_url: "" }));
   // Only the first three links of a message are fetched.
   const seq = await scene.post(`${calls}/a ${calls}/b ${calls}/c ${site.url}`);
   assert.equal((await waitForPreviews(scene, seq))[0].url, site.url);
@@ -71,8 +73,8 @@ test("checks each redirect and reads only the beginning of a page", async (t) =>
     `${site.url}/redirect?${unlisted.url}/page ${site.url}/long ${site.url}/picture`,
   );
   const found = await waitForPreviews(scene, seq);
-  assert.deepEqual(column(found, "title"), ["Long", null]);
-  assert.deepEqual(column(found, "description"), [null, null]);
+  assert.deepEqual(column(found, "title"), ["Long", undefined]);
+  assert.deepEqual(column(found, "description"), [undefined, undefined]);
   assertFields(found[1].picture, { width: 1, height: 1 });
   assertIncludes((await waitForFailure(scene, start)).error, "link_preview_networks");
   assert.equal(unlisted.connections, 0);
@@ -104,10 +106,10 @@ test("makes a preview that a crash has interrupted", async (t) => {
   const { scene, site } = await startEnabled(t);
   const seq = await scene.post(`${site.url}/held`);
   await soon(() => assert.deepEqual(site.requests, ["/held"]));
-  await halt(cluster, ["gateway-1"]);
+  await cluster.halt(["gateway-1"]);
   site.release();
   // The lease of the killed gateway expires.
   clock.advance(2);
-  await crash(cluster);
+  await cluster.crash();
   assert.deepEqual(column(await waitForPreviews(scene, seq), "title"), ["Plan <B>"]);
 });

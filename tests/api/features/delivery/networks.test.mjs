@@ -11,7 +11,7 @@ import { newSecret } from "../../../support/credentials.mjs";
 import { serverCertificate } from "../../../support/servers/certificate.mjs";
 import { ForwardProxy } from "../../../support/servers/forward-proxy.mjs";
 import { Program } from "../../../support/servers/program.mjs";
-import { assertIncludes, assertLacks, call } from "./src/checks.mjs";
+import { assertIncludes, assertLacks, expectStatus } from "../src/checks.mjs";
 import { run } from "./src/commands.mjs";
 import { Scene } from "./src/scene.mjs";
 
@@ -46,7 +46,7 @@ async function start(t, { proxyHost, networks }) {
 }
 
 const register = ({ owner }, status, command, url) =>
-  call(owner, status, "POST /outgoing-hooks", { name: command, command, url, secret: SECRET });
+  expectStatus(owner, status, "POST /outgoing-hooks", { name: command, command, url, secret: SECRET });
 
 /** Registers and runs a command, and responds as the integration. */
 async function expectResponse(scene, program, command, url) {

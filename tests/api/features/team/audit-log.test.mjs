@@ -5,21 +5,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { newSecret, PASSWORD } from "../../../support/credentials.mjs";
-import { MovedClock } from "../../../support/moved-clock.mjs";
-import {
-  changeAccount,
-  column,
-  createBot,
-  createHook,
-  createToken,
-  expectAdminOnly,
-  expectStatus,
-  GENERAL,
-  restart,
-  startTeam,
-} from "./steps.mjs";
-
-const clock = await MovedClock.create();
+import { column, expectStatus } from "../src/checks.mjs";
+import { changeAccount, createBot, createToken, expectAdminOnly } from "../src/steps.mjs";
+import { GENERAL, startTeam } from "../src/team.mjs";
+import { createHook } from "./src/steps.mjs";
 
 /** The entries of a page, the oldest first, each as its author, action, user, room and role. */
 const summary = (page) =>
@@ -32,7 +21,8 @@ const summary = (page) =>
 const entries = async (admin, query) => summary(await admin.ok("GET", `/audit?${query}`));
 
 test("records changes over HTTP and the socket with time and address", async (t) => {
-  const team = await startTeam({ t, env: clock.env });
+  const team = await startTeam({ t });
+  const { clock } = team;
   const ada = await team.signUp("Ada", { role: "admin" });
   const mia = await team.signUp("Mia");
   assert.equal(await team.visitor().signIn("Mia", PASSWORD), "signed_in");
@@ -62,7 +52,7 @@ test("records changes over HTTP and the socket with time and address", async (t)
   await changeAccount(team, mia, { active: false });
   await changeAccount(team, mia, { active: true });
 
-  await restart(team);
+  await team.cluster.restart();
   clock.advance(24 * 60);
   const beforeMs = clock.now();
   await expectStatus(team.owner, 204, "PATCH /settings", { sign_up: "closed" });
@@ -130,7 +120,7 @@ test("filters, pages and exports the log for admins only", async (t) => {
   assert.match(time, /T.*Z"$/);
   assert.equal(cells.join(), `"'=1+1","3","signed_up","","","","","127.0.0.1","","","",""`);
 
-  await expectAdminOnly(team, ["GET /audit"], ["GET /audit.csv"]);
+  await expectAdminOnly(team, GENERAL, ["GET /audit"], ["GET /audit.csv"]);
   await changeAccount(team, ada, { role: "member" });
   await expectStatus(ada, 403, "GET /audit");
 });

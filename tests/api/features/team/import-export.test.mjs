@@ -7,16 +7,10 @@ import { test } from "node:test";
 import { SlackExport, START } from "../../../support/exports/slack.mjs";
 import { runExport } from "../../../support/exports/steps.mjs";
 import { slackId } from "../../bots/src/ids.mjs";
-import {
-  assertFields,
-  bodies,
-  callSlack,
-  column,
-  createToken,
-  exportFolder,
-  importReport,
-  startTeam,
-} from "./steps.mjs";
+import { assertFields, column } from "../src/checks.mjs";
+import { bodies, createToken, slackApi } from "../src/steps.mjs";
+import { startTeam } from "../src/team.mjs";
+import { exportFolder, importReport } from "./src/commands.mjs";
 
 const CONTENT = Buffer.from("Berths four and five\n\xff\x00", "latin1");
 
@@ -93,8 +87,7 @@ test("an imported mention keeps its person through an export", async (t) => {
     assert.deepEqual(await bodies(owner, "harbour"), ["@Ann\u2063 2 tickets are open, @Ann 2"]);
     const mention = async (name) => `<@${slackId("U", (await owner.person(name)).id)}>`;
     const reader = await createToken(team, owner, "read");
-    const { ok, messages } = await callSlack(reader, "conversations.history", { channel: "harbour" });
-    assert.equal(ok, true);
+    const { messages } = await slackApi(reader).ok("conversations.history", { channel: "harbour" });
     assert.equal(messages[0].text, `${await mention("Ann")} 2 tickets are open, ${await mention("Ann 2")}`);
     source = (await runExport(team)).file;
   }

@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { newSecret, PASSWORD } from "../../../support/credentials.mjs";
-import { MovedClock } from "../../../support/moved-clock.mjs";
+import { HOUR_MS } from "../../../support/moved-clock.mjs";
 import { upTo } from "../../../support/waiting.mjs";
-import { assertFields, column, createToken, expectStatus, GENERAL, HOUR_MS, startTeam } from "./steps.mjs";
+import { assertFields, column, expectStatus } from "../src/checks.mjs";
+import { createToken } from "../src/steps.mjs";
+import { GENERAL, startTeam } from "../src/team.mjs";
 
-const clock = await MovedClock.create();
 const team = await startTeam({
   env: {
-    ...clock.env,
     CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE_ADDRESS: "10",
     CHATTERBOX_GATEWAY_SENDS_PER_SECOND: "1",
     CHATTERBOX_GATEWAY_SENDS_BURST: "3",
@@ -21,7 +21,7 @@ const team = await startTeam({
 const sender = await team.signUp();
 
 test("tells a visitor that an invitation has expired", async () => {
-  const { owner } = team;
+  const { owner, clock } = team;
   const visitor = team.visitor();
   const check = async (invitation) => {
     const { status, body } = await visitor.http("POST", "/api/v1/check-invitation", { invitation });

@@ -6,21 +6,20 @@ import { test } from "node:test";
 
 import { PASSWORD } from "../../../support/credentials.mjs";
 import { SlackExport } from "../../../support/exports/slack.mjs";
-import { MovedClock } from "../../../support/moved-clock.mjs";
-import { eventually } from "../../../support/waiting.mjs";
-import { untilStored, untilWiped } from "./disk.mjs";
-import { bodies, column, expectStatus, exportFolder, GENERAL, importReport, startTeam } from "./steps.mjs";
-
-const clock = await MovedClock.create();
+import { column, expectStatus, soon } from "../src/checks.mjs";
+import { bodies } from "../src/steps.mjs";
+import { GENERAL, startTeam } from "../src/team.mjs";
+import { exportFolder, importReport } from "./src/commands.mjs";
+import { untilStored, untilWiped } from "./src/disk.mjs";
 
 /** Waits until the messages in #general have these bodies. That of an expired message is empty. */
 const untilLeft = (user, expected) =>
-  eventually(async () => assert.deepEqual(await bodies(user, GENERAL), expected));
+  soon(async () => assert.deepEqual(await bodies(user, GENERAL), expected));
 
 const attachment = (slack) => ({ files: [slack.upload("bassoonist.txt", Buffer.from("harpsichordist"))] });
 
 test("removes expired texts and files from all replicas", async (t) => {
-  const team = await startTeam({ t, replicas: 3, env: clock.env });
+  const team = await startTeam({ t, replicas: 3 });
   const { owner } = team;
   const slack = new SlackExport();
   const hanna = slack.user("Hanna", { email: "hanna@example.org" });
@@ -36,17 +35,17 @@ test("removes expired texts and files from all replicas", async (t) => {
   assert.deepEqual(column((await owner.ok("GET", "/retention?days=2")).rooms, "due"), [1, 0]);
   await expectStatus(owner, 204, "PUT /retention", { days: 2 });
   await untilLeft(owner, ["", "percussionist"]);
-  await untilWiped(team, clock, expired);
+  await untilWiped(team, expired);
 
   // Here only the time makes a message due.
-  clock.advance(2 * 24 * 60);
+  team.clock.advance(2 * 24 * 60);
   await untilLeft(owner, ["", ""]);
-  await untilWiped(team, clock, ["percussionist"]);
+  await untilWiped(team, ["percussionist"]);
   await untilStored(team, ["trombonist"]);
 });
 
 test("removes an erased account from all replicas", async (t) => {
-  const team = await startTeam({ t, replicas: 3, env: clock.env });
+  const team = await startTeam({ t, replicas: 3 });
   const { owner } = team;
   const slack = new SlackExport();
   const zebulon = slack.user("Zebulon", { email: "zebulon@example.org" });
@@ -63,7 +62,7 @@ test("removes an erased account from all replicas", async (t) => {
   // No message is deleted, so the erasure alone has to start the wipe.
   const { id } = await owner.person("Zebulon");
   await expectStatus(owner, 204, `POST /people/${id}/erase`, { messages: false });
-  await untilWiped(team, clock, names);
+  await untilWiped(team, names);
   const message = (await owner.messages(GENERAL)).find(({ body }) => body === "xylophonist");
   assert.equal(message.author.name, `Former member ${id}`);
   assert.deepEqual(column(await owner.people(), "erased"), [undefined, true, undefined]);
@@ -71,5 +70,5 @@ test("removes an erased account from all replicas", async (t) => {
   assert.equal(await owner.signIn("Olga", PASSWORD), "signed_in");
   await expectStatus(owner, 204, `POST /people/${id}/erase`, { messages: true });
   await untilLeft(owner, ["", "kept"]);
-  await untilWiped(team, clock, texts);
+  await untilWiped(team, texts);
 });

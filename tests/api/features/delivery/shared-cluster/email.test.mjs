@@ -5,10 +5,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { PASSWORD } from "../../../../support/credentials.mjs";
-import { assertIncludes, assertStarts, call, postTo, soon } from "../src/checks.mjs";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../../support/moved-clock.mjs";
+import { assertIncludes, assertStarts, expectStatus, soon } from "../../src/checks.mjs";
+import { changeAccount, connect, createToken, postRaw } from "../../src/steps.mjs";
+import { localUrl, PUBLIC_URL } from "../../src/team.mjs";
 import { addressOf, enterAddress, follow } from "../src/emails.mjs";
-import { halt, restart } from "../src/processes.mjs";
-import { DAY_MS, HOUR_MS, MINUTE_MS, PUBLIC_URL, Scene } from "../src/scene.mjs";
+import { Scene } from "../src/scene.mjs";
 import { team } from "./team.mjs";
 
 const { owner, clock, cluster } = team;
@@ -22,24 +24,24 @@ test("ends a link with the address, the password or the session", async (t) => {
   const annsLink = await enterAddress(scene, ann);
   assert.equal(await follow(annsLink), 200);
   assert.equal(await follow(annsLink), 200, "a second click");
-  await call(ann, 204, "DELETE /me/email");
+  await expectStatus(ann, 204, "DELETE /me/email");
   assert.equal(await follow(annsLink), 404);
   assert.equal(await addressOf(ann), null);
 
   const bob = await scene.member("bob");
   const bobsLink = await enterAddress(scene, bob);
   assert.equal(await follow(bobsLink), 200);
-  await call(owner, 204, `POST /people/${bob.id}/password`, { password: PASSWORD });
+  await expectStatus(owner, 204, `POST /people/${bob.id}/password`, { password: PASSWORD });
   assert.equal(await follow(bobsLink), 404);
   assert.equal(await addressOf(await scene.signIn(bob)), null);
 
   const cy = await scene.member("cy");
   const cysLink = await enterAddress(scene, cy);
-  await call(cy, 204, "POST /sign-out");
+  await expectStatus(cy, 204, "POST /sign-out");
   assert.equal(await follow(cysLink), 404);
 
-  const expiring = await scene.token(owner, "all", { until_ms: clock.now() + HOUR_MS });
-  await call(expiring, 403, "PUT /me/email", { email: "olga@example.org" });
+  const expiring = await createToken(team, owner, "all", { until_ms: clock.now() + HOUR_MS });
+  await expectStatus(expiring, 403, "PUT /me/email", { email: "olga@example.org" });
 });
 
 /** Adds users who have preferences, or whose mail server greylists, and mentions them. */
@@ -61,7 +63,7 @@ async function mentionSpecialCases(scene) {
     ],
     [users.hidden, { hide_text: true }],
   ])
-    await call(user, 204, "PUT /me/notifications", { preferences });
+    await expectStatus(user, 204, "PUT /me/notifications", { preferences });
   await scene.post(`${mentions(...Object.values(users))} the secret plan`);
   return users;
 }
@@ -84,15 +86,15 @@ test("mails messages that stay unread for ten minutes", async (t) => {
   const seq = await scene.post(`${mentions(unconfirmed, reader, removed, deactivated, online)} hello`);
   await scene.post(`@${ann.name} the **bücher** are here`);
   await reader.request({ t: "read", room: scene.room.id, seq });
-  await call(removed, 204, "DELETE /me/email");
-  await scene.change(deactivated, { active: false });
+  await expectStatus(removed, 204, "DELETE /me/email");
+  await changeAccount(team, deactivated, { active: false });
   clock.advance(3);
   await scene.post(`${mentions(later, busy)} hello`);
   // These are more events than the gateway examines, and must not hide the mentions before them.
   for (let count = 0; count < 101; count += 1) await scene.post("chatter");
 
-  await restart(cluster);
-  const socket = await scene.connect(online);
+  await cluster.restart();
+  const socket = await connect(t, online);
   clock.advance(7);
   const [toHidden, , toBusy, toAnn] = await scene.expectEmails(hidden, greylisted, busy, ann);
   assert.equal(toHidden.body.trimEnd(), `You have an unread message\n\n${footer(toHidden.link)}`);
@@ -121,10 +123,10 @@ test("mails messages that stay unread for ten minutes", async (t) => {
   assert.equal(toLast.header("Subject"), "You have 2 unread messages");
   assertStarts(toLast.body, "Direct messages (2)\n  Olga: one\n  Olga: two\n");
 
-  const unsubscribe = scene.localUrl(toAnn.link);
-  await scene.change(ann, { active: false });
-  assert.match(await postTo(unsubscribe), /^409 .*deactivated/s);
-  await scene.change(ann, { active: true });
+  const unsubscribe = localUrl(team, toAnn.link);
+  await changeAccount(team, ann, { active: false });
+  assert.match(await postRaw(unsubscribe), /^409 .*deactivated/s);
+  await changeAccount(team, ann, { active: true });
   const annAgain = await scene.signIn(ann);
   assert.equal(await addressOf(annAgain), ann.email);
   assert.equal(await follow(unsubscribe), 200);
@@ -146,9 +148,9 @@ test("keeps a refused mail and its link through an outage of the replicas", asyn
   );
   clock.advance(10);
   const [refused] = await scene.expectEmails(user);
-  const unsubscribe = scene.localUrl(refused.link);
+  const unsubscribe = localUrl(team, refused.link);
 
-  await halt(cluster, ["r1"]);
+  await cluster.halt(["r1"]);
   refuse();
   await soon(() => assertIncludes(scene.log("gateway-1"), "transient error (451)"));
   const status = await follow(unsubscribe);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { assertFields } from "../src/checks.mjs";
+import { assertFields } from "../../src/checks.mjs";
 import { enablePreviews, startSite, waitForFailure } from "../src/previews.mjs";
 import { Scene } from "../src/scene.mjs";
 import { team } from "./team.mjs";

@@ -4,18 +4,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { newSecret } from "../../../../support/credentials.mjs";
+import { assertFields, assertLacks, assertStarts, column, expectStatus } from "../../src/checks.mjs";
+import { bodies, expectAdminOnly } from "../../src/steps.mjs";
 import { forbiddenUrls } from "../src/addresses.mjs";
-import {
-  assertFields,
-  assertLacks,
-  assertStarts,
-  call,
-  column,
-  get,
-  texts,
-  waitForMessage,
-} from "../src/checks.mjs";
-import { addGateway, crash } from "../src/processes.mjs";
+import { waitForMessage } from "../src/arrivals.mjs";
 import { Integration } from "../src/recipients.mjs";
 import { Scene } from "../src/scene.mjs";
 import { team } from "./team.mjs";
@@ -23,7 +15,7 @@ import { team } from "./team.mjs";
 const { owner, clock, cluster } = team;
 
 const register = (scene, name, hook) => Integration.register(scene, name, { room: scene.room.id, ...hook });
-const listHooks = async () => (await get(owner, "/outgoing-hooks")).hooks;
+const listHooks = async () => (await owner.ok("GET", "/outgoing-hooks")).hooks;
 
 test("sends messages with a trigger word until an admin deletes the webhook", async (t) => {
   const scene = await Scene.on(t, team);
@@ -36,14 +28,16 @@ test("sends messages with a trigger word until an admin deletes the webhook", as
 
   const remove = `DELETE /hooks/${ci.id}`;
   const hook = (url) => ({ name: "New", room: room.id, url, secret: newSecret() });
-  await scene.requireAdminFor(
+  await expectAdminOnly(
+    team,
+    scene.room,
     ["GET /outgoing-hooks"],
     ["POST /outgoing-hooks", hook(ci.server.url)],
     [remove],
   );
   for (const url of await forbiddenUrls(t))
-    assertStarts((await call(owner, 400, "POST /outgoing-hooks", hook(url))).error.message, "url: ");
-  const list = await get(owner, "/outgoing-hooks");
+    assertStarts((await expectStatus(owner, 400, "POST /outgoing-hooks", hook(url))).error.message, "url: ");
+  const list = await owner.ok("GET", "/outgoing-hooks");
   assert.deepEqual(column(list.hooks, "words"), [["build", "test"]]);
   assertLacks(JSON.stringify(list), ci.secret);
 
@@ -68,7 +62,7 @@ test("sends messages with a trigger word until an admin deletes the webhook", as
   const last = await ci.hold("test it");
 
   // The deleted webhook would be retried after one second. The witness is retried after two.
-  await call(owner, 204, remove);
+  await expectStatus(owner, 204, remove);
   last.respond(500);
   await post("test more");
   (await witness.hold("test it")).respond(429, { "retry-after": "2" });
@@ -95,7 +89,7 @@ test("retries in order when a program is busy but not when it refuses or hangs",
 
   // The gateway gives up after 10 s on a monotonic timer, which the test cannot move.
   await hanging.expect("two");
-  assert.deepEqual(await texts(owner, scene.room), ["one", "two", "three"], "`ok` is not posted");
+  assert.deepEqual(await bodies(owner, scene.room), ["one", "two", "three"], "`ok` is not posted");
 });
 
 test("loses no message in a crash and posts one answer to a repeated one", async (t) => {
@@ -106,7 +100,7 @@ test("loses no message in a crash and posts one answer to a repeated one", async
   const interrupted = await ci.hold("two");
 
   // Each move of the clock ends the lease of the gateway that was sending.
-  await crash(cluster);
+  await cluster.crash();
   clock.advance(1);
   assert.equal((await ci.expect("two")).content.post_id, interrupted.content.post_id);
 
@@ -115,7 +109,7 @@ test("loses no message in a crash and posts one answer to a repeated one", async
   await cluster.pause("gateway-1");
   scene.onEnd(() => cluster.resume("gateway-1"));
   clock.advance(1);
-  const killSecond = await addGateway(cluster);
+  const killSecond = await cluster.addGateway();
   scene.onEnd(killSecond);
   const fromSecond = await ci.hold("three");
   await cluster.resume("gateway-1");
@@ -130,7 +124,7 @@ test("loses no message in a crash and posts one answer to a repeated one", async
   await scene.post("five");
   await ci.expect("four");
   await ci.expect("five");
-  assert.deepEqual(await texts(owner, scene.room), ["one", "two", "three", "Done", "four", "five"]);
+  assert.deepEqual(await bodies(owner, scene.room), ["one", "two", "three", "Done", "four", "five"]);
 });
 
 test("sends nothing that was written while the bot was not in the room", async (t) => {
@@ -141,7 +135,7 @@ test("sends nothing that was written while the bot was not in the room", async (
   await owner.request({ t: "remove", ...membership });
   await scene.post("without CI");
   await witness.expect("without CI");
-  assert.deepEqual(column(await listHooks(), "suspended"), [null, true]);
+  assert.deepEqual(column(await listHooks(), "suspended"), [undefined, true]);
 
   await owner.request({ t: "invite", ...membership });
   await scene.post("with CI");

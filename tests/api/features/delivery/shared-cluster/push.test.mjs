@@ -3,17 +3,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { HOUR_MS } from "../../../../support/moved-clock.mjs";
+import { assertFields, assertStarts, column, expectStatus, soon } from "../../src/checks.mjs";
+import { changeAccount, connect, createToken } from "../../src/steps.mjs";
 import { forbiddenUrls } from "../src/addresses.mjs";
-import { assertFields, assertStarts, call, column, get, sendAndAwaitPresence, soon } from "../src/checks.mjs";
-import { crash } from "../src/processes.mjs";
+import { sendAndAwaitPresence } from "../src/arrivals.mjs";
 import { Browser } from "../src/recipients.mjs";
-import { HOUR_MS, Scene } from "../src/scene.mjs";
+import { Scene } from "../src/scene.mjs";
 import { team } from "./team.mjs";
 
 const { owner, clock, cluster } = team;
 
-const isSubscribed = async (user) => (await get(user, "/me/notifications")).subscribed === true;
-const setPreferences = (user, preferences) => call(user, 204, "PUT /me/notifications", { preferences });
+const isSubscribed = async (user) => (await user.ok("GET", "/me/notifications")).subscribed === true;
+const setPreferences = (user, preferences) =>
+  expectStatus(user, 204, "PUT /me/notifications", { preferences });
 
 /** A scene with one subscribed user. `atCy` mentions that user. */
 async function start(t) {
@@ -62,7 +65,7 @@ test("notifies of what concerns the user and follows the preferences", async (t)
   await browser.expect(`${atCy} after the pause`);
 
   // An open web app notifies by itself, unless its user is away.
-  const socket = await scene.connect(cy);
+  const socket = await connect(t, cy);
   await sendAndAwaitPresence(socket, { t: "watch", people: [cy.id] }, "online");
   const seq = await scene.post(`${atBoth} on the page`);
   await witness.expect(`${atBoth} on the page`);
@@ -85,11 +88,14 @@ test("retries a busy service and stops for ended subscriptions", async (t) => {
   const { scene, cy, browser } = await start(t);
   const { subscription } = browser;
   for (const endpoint of await forbiddenUrls(t)) {
-    const { error } = await call(cy, 400, "PUT /me/push", { ...subscription, endpoint });
+    const { error } = await expectStatus(cy, 400, "PUT /me/push", { ...subscription, endpoint });
     assertStarts(error.message, "endpoint: ");
   }
-  await call(cy, 400, "PUT /me/push", { ...subscription, keys: { ...subscription.keys, p256dh: "AAAA" } });
-  await call(await scene.bot("Robot"), 403, "PUT /me/push", subscription);
+  await expectStatus(cy, 400, "PUT /me/push", {
+    ...subscription,
+    keys: { ...subscription.keys, p256dh: "AAAA" },
+  });
+  await expectStatus(await scene.bot("Robot"), 403, "PUT /me/push", subscription);
 
   const [unsubscribed, signedOut] = [await scene.signIn(cy), await scene.signIn(cy)];
   const deactivated = await scene.member("Dan");
@@ -97,9 +103,9 @@ test("retries a busy service and stops for ended subscriptions", async (t) => {
   for (const user of [unsubscribed, signedOut, deactivated]) ended.push(await Browser.subscribe(scene, user));
   await scene.post("@room first");
   for (const one of [...ended, browser]) await one.expect("@room first");
-  await call(unsubscribed, 204, "DELETE /me/push");
-  await call(signedOut, 204, "POST /sign-out");
-  await scene.change(deactivated, { active: false });
+  await expectStatus(unsubscribed, 204, "DELETE /me/push");
+  await expectStatus(signedOut, 204, "POST /sign-out");
+  await changeAccount(team, deactivated, { active: false });
 
   await scene.post("@room second");
   (await browser.hold("@room second")).respond(429, { "retry-after": "1" });
@@ -117,7 +123,7 @@ test("repeats a notification that a crash interrupted so that it replaces the fi
   const interrupted = await browser.hold(`${atCy} one`);
 
   // Moving the clock ends the lease of the gateway that was sending.
-  await crash(cluster);
+  await cluster.crash();
   clock.advance(1);
   const repeated = await browser.expect(`${atCy} one`);
   assert.deepEqual(repeated.content.payload, interrupted.content.payload);
@@ -162,12 +168,12 @@ test("does not retry after a deletion, a sign-out or the end of a token", async 
   await browser.expect(`${atCy} corrected`);
 
   const session = await scene.signIn(cy);
-  const token = await scene.token(cy, "all", { until_ms: clock.now() + HOUR_MS });
+  const token = await createToken(team, cy, "all", { until_ms: clock.now() + HOUR_MS });
   const ended = [await Browser.subscribe(scene, session), await Browser.subscribe(scene, token)];
   await scene.post(`${atCy} everywhere`);
   const requests = await Promise.all(ended.map((one) => one.hold(`${atCy} everywhere`)));
   const witnessed = await browser.hold(`${atCy} everywhere`);
-  await call(session, 204, "POST /sign-out");
+  await expectStatus(session, 204, "POST /sign-out");
   clock.advance(60);
   // With their jitter, the others would be retried within one second. This one is retried after two.
   for (const request of requests) request.respond(503, { "retry-after": "0" });

@@ -4,19 +4,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { slackId } from "../../../bots/src/ids.mjs";
-import { SlackClient } from "../../../bots/src/slack-client.mjs";
-import {
-  assertFields,
-  assertStarts,
-  call,
-  column,
-  get,
-  postTo,
-  soon,
-  waitForMessage,
-} from "../src/checks.mjs";
+import { assertFields, assertStarts, column, expectStatus, soon } from "../../src/checks.mjs";
+import { expectAdminOnly, postJson, slackApi } from "../../src/steps.mjs";
+import { waitForMessage } from "../src/arrivals.mjs";
 import { run } from "../src/commands.mjs";
-import { restart } from "../src/processes.mjs";
 import { Scene } from "../src/scene.mjs";
 import { team } from "./team.mjs";
 
@@ -28,7 +19,7 @@ async function start(t) {
   const { room } = scene;
   const account = await scene.bot("Deploy");
   await owner.request({ t: "invite", room: room.id, user: account.id });
-  const bot = new SlackClient(cluster.url, `xoxb-${account.token}`);
+  const bot = slackApi(account);
   return { scene, room, channel: slackId("C", room.id), account, bot };
 }
 
@@ -70,7 +61,7 @@ test("delivers events in order, also those that a bot has missed", async (t) => 
   await first.close();
 
   await scene.post("missed");
-  await restart(cluster);
+  await cluster.restart();
   await scene.post("missed, too");
   const second = await connect(t, bot);
   // Events that the gateway had not recorded as delivered come again, with the same ids.
@@ -94,9 +85,9 @@ test("passes a slash command and a click to the bot", async (t) => {
     commands: [{ name: "ship", description: "Ships a version" }],
     without_events: ["message"],
   };
-  await call(owner, 204, configure, settings);
-  await scene.requireAdminFor([configure, settings]);
-  assert.deepEqual((await get(ann, "/commands")).commands, settings.commands);
+  await expectStatus(owner, 204, configure, settings);
+  await expectAdminOnly(team, scene.room, [configure, settings]);
+  assert.deepEqual((await ann.ok("GET", "/commands")).commands, settings.commands);
   assert.equal((await team.lastAudit("bot_configured")).user.name, account.name);
 
   assert.equal((await run(scene, ann, "/ship v7")).failure, "unreachable");
@@ -104,7 +95,7 @@ test("passes a slash command and a click to the bot", async (t) => {
   const running = run(scene, ann, "/ship v7");
   const command = await next(socket, "slash_commands", { text: "On it" });
   assertFields(command, { command: "/ship", text: "v7", user_id: slackId("U", ann.id) });
-  assertFields(await running, { text: "On it", failure: null });
+  assertFields(await running, { text: "On it", failure: undefined });
 
   const approve = { action_id: "approve", value: "v7" };
   const button = { type: "button", ...approve, text: { type: "plain_text", text: "Approve" } };
@@ -112,7 +103,7 @@ test("passes a slash command and a click to the bot", async (t) => {
   const posted = await bot.ok("chat.postMessage", { channel, text: "Ship v7?", blocks });
   const [shown] = await ann.messages(room);
   const action = { seq: shown.seq, id: shown.blocks[0].elements[0].id };
-  const clicking = call(ann, 200, `POST /rooms/${room.id}/actions`, action);
+  const clicking = expectStatus(ann, 200, `POST /rooms/${room.id}/actions`, action);
   const click = await next(socket, "interactive");
   assert.deepEqual(await clicking, {});
   assert.equal(click.user.id, slackId("U", ann.id));
@@ -120,7 +111,7 @@ test("passes a slash command and a click to the bot", async (t) => {
   assertFields(click.actions[0], approve);
 
   assertStarts(click.response_url, cluster.url);
-  assertStarts(await postTo(click.response_url, { replace_original: true, text: "Shipped" }), "200");
-  assertFields(await waitForMessage(ann, room, "Shipped"), { seq: shown.seq, blocks: null });
-  await call(ann, 404, `POST /rooms/${room.id}/actions`, action);
+  assertStarts(await postJson(click.response_url, { replace_original: true, text: "Shipped" }), "200");
+  assertFields(await waitForMessage(ann, room, "Shipped"), { seq: shown.seq, blocks: undefined });
+  await expectStatus(ann, 404, `POST /rooms/${room.id}/actions`, action);
 });

@@ -4,10 +4,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { newSecret } from "../../../../support/credentials.mjs";
+import { assertFields, column, expectStatus } from "../../src/checks.mjs";
+import { bodies, changeAccount, createToken, postJson } from "../../src/steps.mjs";
+import { localUrl } from "../../src/team.mjs";
 import { refusingUrl } from "../src/addresses.mjs";
-import { assertFields, call, column, directRoom, get, postTo, texts } from "../src/checks.mjs";
+import { directRoom } from "../src/arrivals.mjs";
 import { run } from "../src/commands.mjs";
-import { restart } from "../src/processes.mjs";
 import { Integration } from "../src/recipients.mjs";
 import { Scene } from "../src/scene.mjs";
 import { team } from "./team.mjs";
@@ -31,15 +33,17 @@ async function responseUrl(scene, deploy, user = owner) {
   const request = await deploy.next();
   request.respond();
   assert.deepEqual(await running, { name: deploy.name });
-  return scene.localUrl(request.content.response_url);
+  return localUrl(team, request.content.response_url);
 }
 
-const directTexts = async (user, bot) => texts(user, await directRoom(user, bot.name));
+const directTexts = async (user, bot) => bodies(user, await directRoom(user, bot.name));
 
 test("shows the answer to the caller or posts it for the room", async (t) => {
   const { scene, room, deploy } = await start(t);
   const [zoe, guest] = [await scene.member("Zoë"), await scene.member("Gus", "guest")];
-  assert.deepEqual(await get(guest, "/commands"), { commands: [{ name: "deploy", description: "Deploys" }] });
+  assert.deepEqual(await guest.ok("GET", "/commands"), {
+    commands: [{ name: "deploy", description: "Deploys" }],
+  });
 
   const asking = run(scene, zoe, "/deploy größe & <b>*4*</b>  now");
   const request = await deploy.hold("größe & <b>*4*</b>  now");
@@ -59,7 +63,7 @@ test("shows the answer to the caller or posts it for the room", async (t) => {
   const asGuest = run(scene, guest, "/deploy web");
   (await deploy.hold("web")).reply(forRoom("Deploying *web*"));
   assertFields(await asGuest, { text: "Deploying **web**", not_posted: "forbidden" });
-  assert.deepEqual(await texts(zoe, room), []);
+  assert.deepEqual(await bodies(zoe, room), []);
 
   const asMember = run(scene, zoe, "/deploy web");
   (await deploy.hold("web")).reply(forRoom("Deploying *web*"));
@@ -82,62 +86,62 @@ test("gives each extra response to its own audience", async (t) => {
     (await deploy.next()).reply(response);
     assert.equal((await running).text, privateText);
   }
-  assert.deepEqual(await texts(guest, room), ["**one** `**`", "two"]);
+  assert.deepEqual(await bodies(guest, room), ["**one** `**`", "two"]);
 });
 
 test("accepts five later answers for half an hour while the command exists", async (t) => {
   const { scene, room, deploy } = await start(t);
   const [url, unused] = [await responseUrl(scene, deploy), await responseUrl(scene, deploy)];
 
-  const atOnce = [1, 2, 3].map((step) => postTo(url, forRoom(`step ${step}`)));
+  const atOnce = [1, 2, 3].map((step) => postJson(url, forRoom(`step ${step}`)));
   assert.deepEqual(await Promise.all(atOnce), Array(3).fill("200 ok"));
-  assert.equal(await postTo(url, {}), "400 no_text");
-  assert.equal(await postTo(url, { text: "for Olga" }), "200 ok");
+  assert.equal(await postJson(url, {}), "400 no_text");
+  assert.equal(await postJson(url, { text: "for Olga" }), "200 ok");
   assert.deepEqual(await directTexts(owner, deploy), ["for Olga"]);
 
   // The last character belongs to the signature.
   const altered = unused.slice(0, -1) + (unused.endsWith("A") ? "Q" : "A");
-  assert.equal(await postTo(altered, forRoom("x")), "404 expired_url");
+  assert.equal(await postJson(altered, forRoom("x")), "404 expired_url");
 
-  await restart(cluster);
+  await cluster.restart();
   clock.advance(25);
-  assert.equal(await postTo(url, forRoom("step 5")), "200 ok");
-  assert.equal(await postTo(url, forRoom("x")), "404 expired_url");
+  assert.equal(await postJson(url, forRoom("step 5")), "200 ok");
+  assert.equal(await postJson(url, forRoom("x")), "404 expired_url");
   clock.advance(5);
-  assert.equal(await postTo(unused, forRoom("x")), "404 expired_url");
+  assert.equal(await postJson(unused, forRoom("x")), "404 expired_url");
 
   const fresh = await responseUrl(scene, deploy);
-  await call(owner, 204, `DELETE /hooks/${deploy.id}`);
-  assert.equal(await postTo(fresh, forRoom("x")), "404 expired_url");
-  await call(owner, 404, `POST /rooms/${room.id}/commands`, { text: "/deploy" });
-  assert.deepEqual(await get(owner, "/commands"), { commands: [] });
-  assert.deepEqual((await texts(owner, room)).sort(), ["step 1", "step 2", "step 3", "step 5"]);
+  await expectStatus(owner, 204, `DELETE /hooks/${deploy.id}`);
+  assert.equal(await postJson(fresh, forRoom("x")), "404 expired_url");
+  await expectStatus(owner, 404, `POST /rooms/${room.id}/commands`, { text: "/deploy" });
+  assert.deepEqual(await owner.ok("GET", "/commands"), { commands: [] });
+  assert.deepEqual((await bodies(owner, room)).sort(), ["step 1", "step 2", "step 3", "step 5"]);
 });
 
 test("posts later answers only while the caller is in the room", async (t) => {
   const { scene, room, deploy } = await start(t);
   const zoe = await scene.member("Zoe");
   const url = await responseUrl(scene, deploy, zoe);
-  assert.equal(await postTo(url, forRoom("as a member")), "200 ok");
+  assert.equal(await postJson(url, forRoom("as a member")), "200 ok");
 
   await owner.request({ t: "remove", room: room.id, user: zoe.id });
-  assert.equal(await postTo(url, forRoom("removed")), "200 ok");
+  assert.equal(await postJson(url, forRoom("removed")), "200 ok");
   assert.deepEqual(await directTexts(zoe, deploy), ["removed"]);
 
   await owner.request({ t: "invite", room: room.id, user: zoe.id });
-  await scene.change(zoe, { active: false });
-  assert.equal(await postTo(url, forRoom("deactivated")), "404 expired_url");
-  assert.deepEqual(await texts(owner, room), ["as a member"]);
+  await changeAccount(team, zoe, { active: false });
+  assert.equal(await postJson(url, forRoom("deactivated")), "404 expired_url");
+  assert.deepEqual(await bodies(owner, room), ["as a member"]);
 });
 
 test("answers a guest later once the bot shares a room", async (t) => {
   const { scene, deploy } = await start(t);
   const guest = await scene.member("Gus", "guest");
   const url = await responseUrl(scene, deploy, guest);
-  assert.equal(await postTo(url, { text: "for Gus" }), "403 action_prohibited");
+  assert.equal(await postJson(url, { text: "for Gus" }), "403 action_prohibited");
 
-  assert.equal(await postTo(await responseUrl(scene, deploy), forRoom("for all")), "200 ok");
-  assert.equal(await postTo(url, { text: "for Gus" }), "200 ok");
+  assert.equal(await postJson(await responseUrl(scene, deploy), forRoom("for all")), "200 ok");
+  assert.equal(await postJson(url, { text: "for Gus" }), "200 ok");
   assert.deepEqual(await directTexts(guest, deploy), ["for Gus"]);
 });
 
@@ -161,14 +165,14 @@ test("reports how a program failed and does not call it again", async (t) => {
 
   await scene.addHook({ name: scene.name("Down"), command: "down", url: `${await refusingUrl(t)}/` });
   assert.equal((await run(scene, owner, "/down")).failure, "unreachable");
-  assert.deepEqual(await texts(owner, room), []);
+  assert.deepEqual(await bodies(owner, room), []);
 });
 
 test("refuses taken names and callers who cannot write in the room", async (t) => {
   const { scene, room, deploy } = await start(t);
   const create = (user, status, fields) => {
     const hook = { name: "New", url: deploy.server.url, secret: newSecret(), command: null, room: null };
-    return call(user, status, "POST /outgoing-hooks", { ...hook, ...fields });
+    return expectStatus(user, status, "POST /outgoing-hooks", { ...hook, ...fields });
   };
   const { error } = await create(owner, 409, { command: "/Topic" });
   assert.equal(error.message, "command: /topic is built in; choose another name");
@@ -180,14 +184,14 @@ test("refuses taken names and callers who cannot write in the room", async (t) =
 
   const lab = await owner.create(scene.name("lab"));
   const deactivated = await scene.member("Dan");
-  await scene.change(deactivated, { active: false });
+  await changeAccount(team, deactivated, { active: false });
   const errorCode = async (user, status) =>
-    (await call(user, status, `POST /rooms/${lab.id}/commands`, { text: "/deploy" })).error.code;
+    (await expectStatus(user, status, `POST /rooms/${lab.id}/commands`, { text: "/deploy" })).error.code;
   for (const [user, status, code] of [
     [member, 403, "not_member"],
     [await scene.member("Gus", "guest"), 404, "not_found"],
     [await scene.bot("Robot"), 404, "not_found"],
-    [await scene.token(owner, "read"), 403, "forbidden"],
+    [await createToken(team, owner, "read"), 403, "forbidden"],
     [deactivated, 401, "unauthenticated"],
   ])
     assert.equal(await errorCode(user, status), code, user.name);

@@ -1,6 +1,6 @@
 // Runs slash commands.
 
-import { call } from "./checks.mjs";
+import { expectStatus } from "../../src/checks.mjs";
 
 /**
  * Returns what only the caller sees. Respond as the integration before awaiting the result.
@@ -8,4 +8,5 @@ import { call } from "./checks.mjs";
  * @param {import("../../../../support/client.mjs").Client} user
  * @param {string} text
  */
-export const run = (scene, user, text) => call(user, 200, `POST /rooms/${scene.room.id}/commands`, { text });
+export const run = (scene, user, text) =>
+  expectStatus(user, 200, `POST /rooms/${scene.room.id}/commands`, { text });

@@ -2,7 +2,9 @@
 
 import assert from "node:assert/strict";
 
-import { call, get, postTo } from "./checks.mjs";
+import { expectStatus } from "../../src/checks.mjs";
+import { postRaw } from "../../src/steps.mjs";
+import { localUrl } from "../../src/team.mjs";
 
 /** @typedef {import("../../../../support/client.mjs").Client} Client */
 
@@ -12,7 +14,7 @@ import { call, get, postTo } from "./checks.mjs";
  */
 export async function enterAddress(scene, user) {
   const address = `${user.name}@example.org`;
-  await call(user, 204, "PUT /me/email", { email: address });
+  await expectStatus(user, 204, "PUT /me/email", { email: address });
   const email = await scene.nextEmail();
   assert.deepEqual([email.recipient, email.header("To")], [address, address]);
   assert.equal(email.header("From"), "Chat <chat@example.org>");
@@ -20,11 +22,11 @@ export async function enterAddress(scene, user) {
   assert.equal(email.header("Content-Type"), "text/plain; charset=utf-8");
   assert.equal(email.header("Auto-Submitted"), "auto-generated");
   assert.match(email.header("Message-ID"), /^<.*@example\.org>$/);
-  return scene.localUrl(email.link);
+  return localUrl(scene.team, email.link);
 }
 
 /** Presses the button on a link's page, and returns the status. @param {string} link */
-export const follow = async (link) => Number.parseInt(await postTo(link), 10);
+export const follow = async (link) => Number.parseInt(await postRaw(link), 10);
 
 /** The confirmed address, or `null`. @param {Client} user */
-export const addressOf = async (user) => (await get(user, "/me/notifications")).email ?? null;
+export const addressOf = async (user) => (await user.ok("GET", "/me/notifications")).email ?? null;

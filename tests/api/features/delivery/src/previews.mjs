@@ -3,15 +3,11 @@
 import assert from "node:assert/strict";
 
 import { FileServer } from "../../../../support/servers/file-server.mjs";
-import { call, get, soon } from "./checks.mjs";
+import { expectStatus, soon } from "../../src/checks.mjs";
+import { GIF } from "../../src/images.mjs";
 
 /** @typedef {import("./scene.mjs").Scene} Scene */
 
-/** One pixel. */
-const GIF = Buffer.from(
-  "GIF89a\x01\0\x01\0\x80\0\0\xff\0\0\0\0\0\x21\xfe\x06secret\0\x2c\0\0\0\0\x01\0\x01\0\0\x02\x02\x44\x01\0\x3b",
-  "latin1",
-);
 const HTML = "text/html; charset=utf-8";
 const PAGE =
   "<title>Plan &lt;B&gt;</title><meta name=description content='For May'><meta property=og:image content=/picture>";
@@ -52,7 +48,7 @@ export async function startSite(t, host) {
 
 /** Turns previews on until the end of the test. @param {Scene} scene */
 export async function enablePreviews(scene) {
-  const set = (enabled) => call(scene.owner, 204, "PUT /link-previews", { enabled });
+  const set = (enabled) => expectStatus(scene.owner, 204, "PUT /link-previews", { enabled });
   await set(true);
   scene.onEnd(() => set(false));
 }
@@ -63,7 +59,7 @@ export async function enablePreviews(scene) {
  */
 export function waitForFailure({ owner }, sinceMs) {
   return soon(async () => {
-    const entry = (await get(owner, "/jobs")).jobs.find((job) => job.kind === "link_preview");
+    const entry = (await owner.ok("GET", "/jobs")).jobs.find((job) => job.kind === "link_preview");
     assert.ok(entry.failed_ms >= sinceMs, `no new failure in ${JSON.stringify(entry)}`);
     return entry;
   });

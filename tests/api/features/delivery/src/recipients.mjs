@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { newSecret } from "../../../../support/credentials.mjs";
 import { Program } from "../../../../support/servers/program.mjs";
 import { PushService } from "../../../../support/servers/push-service.mjs";
-import { assertFields, assertStarts, call, get } from "./checks.mjs";
+import { assertFields, assertStarts, expectStatus } from "../../src/checks.mjs";
 
 /** @typedef {import("../../../../support/servers/held-request.mjs").HeldRequest} HeldRequest */
 /** @typedef {import("./scene.mjs").Scene} Scene */
@@ -18,9 +18,9 @@ export class Browser {
   static async subscribe(scene, user) {
     const service = await PushService.start({ manual: true, now: () => scene.clock.now() });
     scene.t.after(() => service.stop());
-    const serverKey = (await get(user, "/me/notifications")).push_key;
+    const serverKey = (await user.ok("GET", "/me/notifications")).push_key;
     const subscription = service.subscription("browser");
-    await call(user, 204, "PUT /me/push", subscription);
+    await expectStatus(user, 204, "PUT /me/push", subscription);
     return Object.assign(new Browser(), { service, serverKey, subscription });
   }
 

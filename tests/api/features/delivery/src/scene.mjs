@@ -8,46 +8,21 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 
 import { newSecret, PASSWORD } from "../../../../support/credentials.mjs";
-import { MovedClock } from "../../../../support/moved-clock.mjs";
-import { Team } from "../../../../support/team.mjs";
-import { assertStarts, call, column, postTo } from "./checks.mjs";
-import { revive } from "./processes.mjs";
+import { assertStarts, column, expectStatus } from "../../src/checks.mjs";
+import { changeAccount, createBot, postRaw } from "../../src/steps.mjs";
+import { GENERAL, localUrl, startTeam } from "../../src/team.mjs";
 
 /** @typedef {import("../../../../support/client.mjs").Client} Client */
+/** @typedef {import("../../../../support/moved-clock.mjs").MovedClock} MovedClock */
+/** @typedef {import("../../../../support/team.mjs").Team} Team */
 /** @typedef {import("node:test").TestContext} TestContext */
 /** @typedef {Record<string, any>} Json */
-
-export const MINUTE_MS = 60_000;
-export const HOUR_MS = 60 * MINUTE_MS;
-export const DAY_MS = 24 * HOUR_MS;
-
-/** The base of the gateway's links. No request goes there, because `localUrl` replaces it. */
-export const PUBLIC_URL = "http://chat.example.org/team";
 
 /** Sends the session as a bearer token, which a response cannot clear. @param {Client} client */
 const withBearer = (client) => Object.assign(client, { token: client.cookies.get("chatterbox_session") });
 
-/** Starts a team with a `clock`, a mail server and the owner Olga. Takes the options of `Team.start`. @param {Json} [options] */
-export async function startTeam({ env = {}, ...options } = {}) {
-  const clock = await MovedClock.create();
-  const team = await Team.start({
-    owner: "Olga",
-    mail: true,
-    clients: { retries: true },
-    env: (cluster) => ({
-      ...clock.env,
-      CHATTERBOX_GATEWAY_PUBLIC_URL: PUBLIC_URL,
-      CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1",
-      ...(typeof env === "function" ? env(cluster) : env),
-    }),
-    ...options,
-  });
-  withBearer(team.owner);
-  return Object.assign(team, { clock });
-}
-
 export class Scene {
-  room = { id: 1, name: "general" };
+  room = GENERAL;
   #isShared = false;
   /** @type {Client[]} */
   #accounts = [];
@@ -61,12 +36,12 @@ export class Scene {
   /** @param {TestContext} t @param {Team & {clock: MovedClock}} team */
   constructor(t, team) {
     const { cluster, clock, owner, mail } = team;
-    Object.assign(this, { t, team, cluster, clock, owner, mail });
+    Object.assign(this, { t, team, cluster, clock, owner: withBearer(owner), mail });
   }
 
   /** A scene in `general` on a cluster of its own. @type {(t: TestContext, options?: Json) => Promise<Scene>} */
   static async alone(t, options) {
-    const scene = new Scene(t, await startTeam({ t, ...options }));
+    const scene = new Scene(t, await startTeam({ t, mail: true, ...options }));
     scene.team.onStop(() => scene.#end());
     return scene;
   }
@@ -90,10 +65,10 @@ export class Scene {
     if (this.t.passed === false) this.t.diagnostic(this.log("gateway-1").slice(-3000));
     for (const cleanup of this.#cleanups) await cleanup();
     if (!this.#isShared) return;
-    await revive(this.cluster);
+    await this.cluster.revive();
     // The test may have deleted a webhook itself.
     for (const id of this.#hooks) await this.owner.send("DELETE", `/hooks/${id}`);
-    await Promise.all(this.#accounts.map((account) => this.change(account, { active: false })));
+    await Promise.all(this.#accounts.map((account) => changeAccount(this.team, account, { active: false })));
     this.mail?.emails.items.splice(0);
   }
 
@@ -112,7 +87,7 @@ export class Scene {
     const user = withBearer(await this.team.signUp(this.name(prefix)));
     this.#accounts.push(user);
     if (this.#isShared) await this.owner.request({ t: "invite", room: this.room.id, user: user.id });
-    if (role !== undefined) await this.change(user, { role });
+    if (role !== undefined) await changeAccount(this.team, user, { role });
     return user;
   }
 
@@ -120,8 +95,8 @@ export class Scene {
   async memberWithEmail(prefix) {
     const user = await this.member(prefix);
     const email = `${user.name}@example.org`;
-    await call(user, 204, "PUT /me/email", { email });
-    assertStarts(await postTo(this.localUrl((await this.nextEmail()).link)), "200 ");
+    await expectStatus(user, 204, "PUT /me/email", { email });
+    assertStarts(await postRaw(localUrl(this.team, (await this.nextEmail()).link)), "200 ");
     return Object.assign(user, { email });
   }
 
@@ -132,61 +107,31 @@ export class Scene {
     return Object.assign(withBearer(client), { id, name });
   }
 
-  /** A client with a new access token of this user. @type {(user: Client, scope: string, fields?: Json) => Promise<Client>} */
-  async token(user, scope, fields) {
-    const request = { name: scope, scope, secret: newSecret(), ...fields };
-    return this.team.withToken((await call(user, 201, "POST /me/tokens", request)).token);
-  }
-
   /** A bot, which is in no room. @param {string} prefix */
   async bot(prefix) {
-    const request = { name: this.name(prefix), secret: newSecret() };
-    const bot = await this.team.withToken((await call(this.owner, 201, "POST /bots", request)).token);
+    const bot = await createBot(this.team, this.name(prefix));
     this.#accounts.push(bot);
     return bot;
   }
 
   /** Creates an outgoing webhook or a slash command, and returns its id. @param {Json} hook */
   async addHook(hook) {
-    const { id } = await call(this.owner, 201, "POST /outgoing-hooks", { secret: newSecret(), ...hook });
+    const { id } = await expectStatus(this.owner, 201, "POST /outgoing-hooks", {
+      secret: newSecret(),
+      ...hook,
+    });
     this.#hooks.push(id);
     return id;
   }
 
-  /** Changes an account's `role`, or whether it is `active`. @type {(user: Client, change: Json) => Promise<void>} */
-  async change(user, change) {
-    await call(this.owner, 204, `PATCH /people/${user.id}`, change);
-  }
-
   /** Returns the message's `seq`. @type {(text: string, options?: {as?: Client, room?: Json}) => Promise<number>} */
   async post(text, { as = this.owner, room = this.room } = {}) {
-    return (await call(as, 201, `POST /rooms/${room.id}/messages`, { body: text })).seq;
+    return (await expectStatus(as, 201, `POST /rooms/${room.id}/messages`, { body: text })).seq;
   }
 
   /** Opens the owner's direct room with this user. @param {Client} user */
   async directRoomWith(user) {
     return { id: (await this.owner.request({ t: "direct", people: [user.id] })).room };
-  }
-
-  /** Opens a socket until the end of the test. @param {Client} user */
-  async connect(user) {
-    const socket = await user.connect();
-    this.onEnd(() => socket.close());
-    return socket;
-  }
-
-  /** Checks that only an active admin may send these requests. @param {[route: string, body?: Json][]} requests */
-  async requireAdminFor(...requests) {
-    const deactivated = await this.member("Former", "admin");
-    await this.change(deactivated, { active: false });
-    for (const [user, status] of [
-      [await this.member("Moderator", "moderator"), 403],
-      [await this.member("Member"), 403],
-      [await this.member("Guest", "guest"), 403],
-      [await this.bot("Bot"), 403],
-      [deactivated, 401],
-    ])
-      for (const [route, body] of requests) await call(user, status, route, body);
   }
 
   nextEmail() {
@@ -203,12 +148,6 @@ export class Scene {
       emails.set(email.recipient, email);
     }
     return recipients.map(({ email }) => emails.get(email));
-  }
-
-  /** The URL at which the first gateway serves a public link. @param {string} link */
-  localUrl(link) {
-    assertStarts(link, PUBLIC_URL);
-    return this.cluster.url + link.slice(PUBLIC_URL.length);
   }
 
   /** The processes that have a log. */

@@ -5,21 +5,11 @@ import { test } from "node:test";
 
 import { CHATTERBOX } from "../../../../support/cluster.mjs";
 import { newSecret, PASSWORD } from "../../../../support/credentials.mjs";
-import {
-  assertFields,
-  changeAccount,
-  column,
-  connect,
-  createBot,
-  createHook,
-  createToken,
-  expectAdminOnly,
-  expectStatus,
-  GENERAL,
-  restart,
-  runAsUser,
-  watchList,
-} from "../steps.mjs";
+import { assertFields, column, expectStatus } from "../../src/checks.mjs";
+import { changeAccount, connect, createBot, createToken, expectAdminOnly } from "../../src/steps.mjs";
+import { GENERAL } from "../../src/team.mjs";
+import { runAsUser } from "../src/commands.mjs";
+import { createHook, watchList } from "../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
 
 test("lets a bot take part in its rooms until it is deactivated", async (t) => {
@@ -31,6 +21,7 @@ test("lets a bot take part in its rooms until it is deactivated", async (t) => {
   assert.deepEqual(column(await newBots(), "id"), [bot.id], "a webhook is no bot");
   const other = await expectAdminOnly(
     team,
+    GENERAL,
     ["GET /bots"],
     ["POST /bots", { name: "New", secret: newSecret() }],
   );
@@ -40,7 +31,7 @@ test("lets a bot take part in its rooms until it is deactivated", async (t) => {
   await expectStatus(bot, 404, `GET /rooms/${room.id}/events`);
   await admin.request({ t: "invite", room: room.id, user: bot.id });
 
-  await restart(team);
+  await team.cluster.restart();
   const socket = await connect(t, bot);
   await admin.post(room, `@${bot.name} status?`);
   assert.deepEqual((await socket.find((frame) => frame.ev?.kind === "message")).ev.mentions, [bot.id]);

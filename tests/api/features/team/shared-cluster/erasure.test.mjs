@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { connect, expectStatus } from "../steps.mjs";
+import { expectStatus } from "../../src/checks.mjs";
+import { connect } from "../../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
 
 test("replays no erased name to a socket that resumes", async (t) => {

@@ -3,17 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import {
-  assertFields,
-  column,
-  connect,
-  crash,
-  createHook,
-  expectAdminOnly,
-  expectStatus,
-  GENERAL,
-  postJson,
-} from "../steps.mjs";
+import { assertFields, column, expectStatus } from "../../src/checks.mjs";
+import { connect, expectAdminOnly, postJson } from "../../src/steps.mjs";
+import { GENERAL } from "../../src/team.mjs";
+import { createHook } from "../src/steps.mjs";
 import { adminWithRoom, restoreTeamAfter, team } from "./team.mjs";
 
 test("calls those who are online from sockets, HTTP and webhooks", async (t) => {
@@ -59,13 +52,14 @@ test("lets admins manage groups and settings that survive a crash", async (t) =>
     await expectStatus(admin, 400, "PATCH /team", { call_url });
   await expectAdminOnly(
     team,
+    GENERAL,
     ["POST /groups", group],
     [`PATCH /groups/${id}`, { name: "mine" }],
     [`DELETE /groups/${id}`],
     ["PATCH /team", settings],
   );
 
-  await crash(team);
+  await team.cluster.crash();
   const newcomer = await team.signUp();
   assert.deepEqual(await newcomer.ok("GET", "/team"), { ...settings, public_rooms_readable: true });
   assert.deepEqual(await newcomer.ok("GET", "/settings"), { sign_up: "open", has_accounts: true });

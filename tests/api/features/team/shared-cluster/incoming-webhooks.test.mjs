@@ -5,20 +5,9 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { newSecret } from "../../../../support/credentials.mjs";
-import {
-  assertFields,
-  bodies,
-  column,
-  connect,
-  createHook,
-  expectAdminOnly,
-  expectStatus,
-  GENERAL,
-  postJson,
-  postRaw,
-  restart,
-  watchList,
-} from "../steps.mjs";
+import { assertFields, column, expectStatus } from "../../src/checks.mjs";
+import { bodies, connect, expectAdminOnly, postJson, postRaw } from "../../src/steps.mjs";
+import { createHook, watchList } from "../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
 
 /** What Grafana, GitLab and other tools send, and the lines that each payload becomes. */
@@ -113,14 +102,20 @@ test("shows texts in the markup that their sender means", async () => {
 
 test("lets admins manage webhooks that last until they are deleted", async () => {
   const { owner } = team;
-  const { admin, room } = await adminWithRoom();
+  const { admin, room } = await adminWithRoom(owner);
   const newHooks = await watchList(admin, "/hooks", "hooks");
   const board = await owner.create(team.newName("board"), { private: true });
   const ci = await createHook(team, admin, room, { name: "CI" });
   const minutes = await createHook(team, owner, board, { name: "Minutes" });
 
   const hookIn = ({ id }) => ({ name: "New", room: id, secret: newSecret() });
-  await expectAdminOnly(team, ["GET /hooks"], ["POST /hooks", hookIn(GENERAL)], [`DELETE /hooks/${ci.id}`]);
+  await expectAdminOnly(
+    team,
+    room,
+    ["GET /hooks"],
+    ["POST /hooks", hookIn(room)],
+    [`DELETE /hooks/${ci.id}`],
+  );
   // An admin has no access to a private room of others.
   await expectStatus(admin, 404, "POST /hooks", hookIn(board));
   const hooks = await newHooks();
@@ -128,7 +123,7 @@ test("lets admins manage webhooks that last until they are deleted", async () =>
   assert.deepEqual(column(hooks, "room_name"), ["", room.name]);
   assert.deepEqual(column(hooks, "created_by"), ["Olga", admin.name]);
 
-  await restart(team);
+  await team.cluster.restart();
   assert.equal(await postJson(ci.url, { text: "after the restart" }), "200 ok");
   assert.equal(await postJson(minutes.url, { text: "agenda" }), "200 ok");
   await owner.request({ t: "archive", room: board.id, archived: true });

@@ -4,7 +4,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { assertFields, bodies, column, createToken } from "../steps.mjs";
+import { assertFields, column } from "../../src/checks.mjs";
+import { bodies, createToken } from "../../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
 
 const VERSION = "mcp-protocol-version";

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { noise } from "../../../../support/exports/contents.mjs";
-import { eventually } from "../../../../support/waiting.mjs";
-import { assertFields, column, connect, expectStatus } from "../steps.mjs";
+import { assertFields, column, expectStatus, soon } from "../../src/checks.mjs";
+import { connect } from "../../src/steps.mjs";
 import { team } from "./team.mjs";
 
 /** A JPEG as a phone held upright takes it: 4032 × 3024 pixels, 4:2:0, 3.4 MB, and rotated by its Exif data. */
@@ -59,7 +59,7 @@ test("finds the current text of messages in the user's rooms, the newest first",
   await ann.post(shared, "Nothing to see");
   await bob.post(shared, "Which bollard?");
   const expectHits = (user, word, expected) =>
-    eventually(async () => {
+    soon(async () => {
       const { hits } = await user.ok("GET", `/search?q=${word}`);
       assert.deepEqual(
         hits.map(({ message }) => message.body),

@@ -8,49 +8,40 @@ import { CHATTERBOX } from "../../../../support/cluster.mjs";
 import { newSecret } from "../../../../support/credentials.mjs";
 import { SlackExport } from "../../../../support/exports/slack.mjs";
 import { Program } from "../../../../support/servers/program.mjs";
-import { eventually } from "../../../../support/waiting.mjs";
 import { slackId } from "../../../bots/src/ids.mjs";
-import {
-  assertFields,
-  bodies,
-  callSlack,
-  column,
-  createBot,
-  createHook,
-  expectStatus,
-  exportFolder,
-  importReport,
-  postJson,
-  runAsUser,
-} from "../steps.mjs";
+import { assertFields, column, expectStatus, soon } from "../../src/checks.mjs";
+import { bodies, createBot, postJson, slackApi } from "../../src/steps.mjs";
+import { exportFolder, importReport, runAsUser } from "../src/commands.mjs";
+import { createHook } from "../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
 
 test("a member cannot divert posts by naming a room", async () => {
   const { owner } = team;
   const [bob, bot] = [await team.signUp(), await createBot(team)];
-  const post = (channel) => callSlack(bot, "chat.postMessage", { channel, text: "slack" });
+  const post = (channel) => slackApi(bot).ok("chat.postMessage", { channel, text: "slack" });
+  const postFails = (channel, error) =>
+    slackApi(bot).fails(error, "chat.postMessage", { channel, text: "slack" });
   const send = (room) =>
     runAsUser(team, [CHATTERBOX, "send", "--room", room, "cli"], { env: { CHATTERBOX_TOKEN: bot.token } });
   const alerts = await owner.create("alerts", { private: true, members: [bot] });
-  assert.equal((await post("#alerts")).ok, true);
+  await post("#alerts");
 
   const [id, channel] = [String(alerts.id), slackId("C", alerts.id)];
   const decoys = [];
   for (const name of ["Alerts", id, channel, `G${id}`])
     decoys.push(await bob.create(name, { members: [bot] }));
-  const rejected = await post("#alerts");
-  assert.equal(rejected.error, "ambiguous_name_use_id");
+  const rejected = await postFails("#alerts", "ambiguous_name_use_id");
   assert.match(JSON.stringify(rejected), new RegExp(channel));
-  await eventually(async () => {
+  await soon(async () => {
     const { bots } = await owner.ok("GET", "/bots");
     assert.equal(bots.find((one) => one.id === bot.id).troubles[0].kind, "ambiguous_name");
   });
-  assert.equal((await post(`G${id}`)).error, rejected.error);
+  await postFails(`G${id}`, "ambiguous_name_use_id");
   const { status, stderr } = await send("#alerts");
   assert.equal(status, 1);
   assert.match(stderr, /use one of the ids/);
 
-  assert.equal((await post(`#${channel}`)).ok, true);
+  await post(`#${channel}`);
   assert.equal((await send(`id:${id}`)).status, 0);
   assert.deepEqual(await bodies(owner, alerts), ["slack", "slack", "cli"]);
   const file = team.path("room.html");
@@ -59,7 +50,7 @@ test("a member cannot divert posts by naming a room", async () => {
 
   // An id that the bot can no longer use does not become a name.
   await bot.request({ t: "leave", room: alerts.id });
-  assert.equal((await post(channel)).error, "channel_not_found");
+  await postFails(channel, "channel_not_found");
   assert.notEqual((await send(`id:${id}`)).status, 0);
   for (const decoy of decoys) assert.deepEqual(await bodies(bob, decoy), []);
 });
@@ -71,7 +62,7 @@ test("integrations mention exactly the person with the id", async (t) => {
   const text = `<@${slackId("U", ann.id)}> 2 tickets <@U00000999>`;
   const payload = { channel: room.name, text, response_type: "in_channel" };
 
-  assert.equal((await callSlack(bot, "chat.postMessage", payload)).ok, true);
+  await slackApi(bot).ok("chat.postMessage", payload);
   assert.equal(await postJson((await createHook(team, admin, room)).url, payload), "200 ok");
   const echo = await Program.start(newSecret());
   t.after(() => echo.stop());
@@ -88,8 +79,7 @@ test("integrations mention exactly the person with the id", async (t) => {
   await runEcho(room, payload);
 
   assert.deepEqual(column(await admin.messages(room), "mentions"), [[ann.id], [ann.id], [ann.id]]);
-  const history = await callSlack(bot, "conversations.history", { channel: room.name });
-  assert.equal(history.ok, true);
+  const history = await slackApi(bot).ok("conversations.history", { channel: room.name });
   const shown = text.replace("<@U00000999>", "@U00000999");
   assert.deepEqual(column(history.messages, "text"), [shown, shown, shown]);
 

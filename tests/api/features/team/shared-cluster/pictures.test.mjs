@@ -4,23 +4,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { newCid } from "../../../../support/credentials.mjs";
-import {
-  assertFields,
-  column,
-  crash,
-  createBot,
-  createHook,
-  createToken,
-  expectStatus,
-  postJson,
-} from "../steps.mjs";
+import { assertFields, column, expectStatus } from "../../src/checks.mjs";
+import { GIF } from "../../src/images.mjs";
+import { createBot, createToken, postJson } from "../../src/steps.mjs";
+import { createHook } from "../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
-
-/** A GIF of one pixel, with a comment that a new encoding drops. */
-const GIF = Buffer.from(
-  "GIF89a\x01\0\x01\0\x80\0\0\xff\0\0\0\0\0\x21\xfe\x06secret\0\x2c\0\0\0\0\x01\0\x01\0\0\x02\x02\x44\x01\0\x3b",
-  "latin1",
-);
 
 test("serves a profile picture without its metadata until it is removed", async () => {
   const { owner } = team;
@@ -29,7 +17,7 @@ test("serves a profile picture without its metadata until it is removed", async 
     await expectStatus(ann, 400, "PUT /me/picture", broken);
   await expectStatus(await createToken(team, ann, "write"), 403, "PUT /me/picture", GIF);
   for (const user of [ann, bot]) await expectStatus(user, 204, "PUT /me/picture", GIF);
-  await crash(team);
+  await team.cluster.crash();
 
   const { picture } = await ann.me();
   assert.equal(typeof picture, "string");

@@ -2,23 +2,15 @@
 // themselves are tested in tests/api/sign-in and tests/browser/sign-in.
 
 import assert from "node:assert/strict";
-import { createHmac } from "node:crypto";
 import { test } from "node:test";
 
 import { newCid, newSecret, PASSWORD } from "../../../../support/credentials.mjs";
-import { createToken, expectStatus, postJson, postRaw, restart } from "../steps.mjs";
-import { readClusterKey, reencryptPendingSignIn, signLink } from "./cluster-key.mjs";
+import { STEP_MS, totpCode } from "../../../../support/totp.mjs";
+import { expectStatus } from "../../src/checks.mjs";
+import { createToken, postJson, postRaw } from "../../src/steps.mjs";
+import { localUrl } from "../../src/team.mjs";
+import { readClusterKey, reencryptPendingSignIn, signLink } from "../src/cluster-key.mjs";
 import { team } from "./team.mjs";
-
-/** The code of an authenticator app (RFC 6238), `ahead` steps from now. `TotpApp` would need oathtool. */
-function totpCode(key, ahead = 0) {
-  const digits = key.match(/\w/g).map((letter) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(letter));
-  const bits = digits.map((digit) => digit.toString(2).padStart(5, "0")).join("");
-  const secret = Buffer.from(bits.match(/.{8}/g).map((byte) => parseInt(byte, 2)));
-  const step = (Math.floor(Date.now() / 30_000) + ahead).toString(16).padStart(16, "0");
-  const hash = createHmac("sha1", secret).update(step, "hex").digest();
-  return String((hash.readUInt32BE(hash[19] & 15) & 0x7fffffff) % 1e6).padStart(6, "0");
-}
 
 /** A new user with an authenticator app, and the credentials without a code. */
 async function userWithApp() {
@@ -27,7 +19,7 @@ async function userWithApp() {
   const { recovery_codes } = await ann.ok("PUT", "/me/totp", {
     state,
     secret: newSecret(),
-    code: totpCode(key),
+    code: totpCode(key, Date.now()),
   });
   return {
     id: ann.id,
@@ -42,10 +34,12 @@ test("signs in with a password and an authenticator code, which works once", asy
   const [browser, another] = [team.visitor(), team.visitor()];
   assert.equal(await browser.signIn(credentials.name, "wrong horse battery"), "wrong_credentials");
   assert.equal(await browser.signIn(credentials.name, PASSWORD), "second_factor_needed");
-  await expectStatus(browser, 401, "POST /sign-in/second-factor", { code: totpCode(key, 10) });
+  await expectStatus(browser, 401, "POST /sign-in/second-factor", {
+    code: totpCode(key, Date.now() + 10 * STEP_MS),
+  });
   assert.equal(await browser.me(), undefined);
   // The current code was used to add the app. The gateway accepts the next one, too.
-  const code = totpCode(key, 1);
+  const code = totpCode(key, Date.now() + STEP_MS);
   await expectStatus(browser, 200, "POST /sign-in/second-factor", { code });
   assert.equal((await browser.me()).id, id);
   await expectStatus(another, 401, "POST /sign-in", { ...credentials, code });
@@ -65,7 +59,7 @@ test("refuses a pending sign-in that was sealed with a leaked key", async () => 
   const browser = team.visitor();
   await expectStatus(browser, 403, "POST /sign-in", credentials);
   const [[name, genuine]] = browser.cookies;
-  await restart(team);
+  await team.cluster.restart();
 
   const forged = reencryptPendingSignIn(await readClusterKey(team), genuine);
   for (const [cookie, status] of [
@@ -79,8 +73,9 @@ test("refuses a pending sign-in that was sealed with a leaked key", async () => 
 
 test("refuses an address whose link was signed with a leaked key", async () => {
   await expectStatus(await team.signUp(), 204, "PUT /me/email", { email: "ann@example.org" });
-  const [genuine, route, encoded] = /^(http\S+)\/([\w-]+)\.[\w-]+$/m.exec(await team.mail.next());
-  await restart(team);
+  const genuine = localUrl(team, (await team.mail.emails.take("an email")).link);
+  const [, route, encoded] = /^(.+)\/([\w-]+)\.[\w-]+$/.exec(genuine);
+  await team.cluster.restart();
 
   const key = await readClusterKey(team);
   const content = String(Buffer.from(encoded, "base64url"));

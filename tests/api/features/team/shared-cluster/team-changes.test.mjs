@@ -3,7 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { assertFields, changeAccount, connect, expectStatus, GENERAL } from "../steps.mjs";
+import { assertFields, expectStatus } from "../../src/checks.mjs";
+import { changeAccount, connect } from "../../src/steps.mjs";
+import { GENERAL } from "../../src/team.mjs";
 import { restoreTeamAfter, team } from "./team.mjs";
 
 /** Removes frames from the socket up to the first that matches, and returns the `changed` frames among them. */

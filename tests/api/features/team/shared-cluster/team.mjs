@@ -1,6 +1,6 @@
 // The team that all tests in this folder use. The tests run one after another, so they may restart it.
 
-import { startTeam } from "../steps.mjs";
+import { startTeam } from "../../src/team.mjs";
 
 export const team = await startTeam({ mail: true });
 

@@ -5,7 +5,10 @@ import { test } from "node:test";
 
 import { CHATTERBOX } from "../../../../support/cluster.mjs";
 import { testWith } from "../../../../support/not-run.mjs";
-import { assertFields, bodies, column, GENERAL, runAsUser } from "../steps.mjs";
+import { assertFields, column } from "../../src/checks.mjs";
+import { bodies } from "../../src/steps.mjs";
+import { GENERAL } from "../../src/team.mjs";
+import { runAsUser } from "../src/commands.mjs";
 import { team } from "./team.mjs";
 
 /** Returns a function that reads the messages which #general gets from here on. */

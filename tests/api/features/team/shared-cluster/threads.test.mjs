@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { until } from "../../../../support/waiting.mjs";
-import { assertFields, column, connect, crash, createToken, expectStatus } from "../steps.mjs";
+import { assertFields, column, expectStatus } from "../../src/checks.mjs";
+import { connect, createToken } from "../../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
 
 /** Runs `change`, and returns the first user event that the socket gets afterwards. */
@@ -26,7 +27,7 @@ test("keeps a reply unread through a crash until its thread is read", async (t) 
   assertFields(await counts(), { unread: 3, mentions: 1, without_threads: { unread: 2, mentions: 0 } });
   await ann.request({ t: "read", room: room.id, seq: last });
 
-  await crash(team);
+  await team.cluster.crash();
   const state = {
     room: room.id,
     thread: root,

@@ -4,22 +4,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { newSecret, PASSWORD } from "../../../../support/credentials.mjs";
-import { eventually } from "../../../../support/waiting.mjs";
-import {
-  assertFields,
-  BEFORE_CACHE_EXPIRY_MS,
-  changeAccount,
-  connect,
-  createBot,
-  createToken,
-  DAY_MS,
-  expectSignedOut,
-  expectStatus,
-  GENERAL,
-  HOUR_MS,
-  listedToken,
-  watchList,
-} from "../steps.mjs";
+import { DAY_MS, HOUR_MS } from "../../../../support/moved-clock.mjs";
+import { assertFields, expectSignedOut, expectStatus, soon } from "../../src/checks.mjs";
+import { changeAccount, connect, createBot, createToken } from "../../src/steps.mjs";
+import { GENERAL } from "../../src/team.mjs";
+import { listedToken, watchList } from "../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
 
 async function connectAdmitted(t, client) {
@@ -102,7 +91,7 @@ test("ends the descendants of a revoked token with their sockets", async (t) => 
   await expectStatus(admin, 204, `DELETE /me/sessions/${(await listedToken(admin, "parent")).id}`);
   for (const [client, socket] of sockets) {
     await expectSignedOut(socket);
-    await eventually(() => expectStatus(client, 401, "GET /rooms"), BEFORE_CACHE_EXPIRY_MS);
+    await soon(() => expectStatus(client, 401, "GET /rooms"));
   }
   for (const client of unrelated) await expectStatus(client, 200, "GET /rooms");
 

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 
-import { eventually } from "../../../support/waiting.mjs";
+import { soon } from "../../src/checks.mjs";
 
-/** @typedef {import("../../../support/team.mjs").Team} Team */
+/** @typedef {import("../../../../support/team.mjs").Team} Team */
 
 /**
  * The files of a replica that contain one of the lower-case words, in any case.
@@ -31,7 +31,7 @@ export async function filesWith(team, replica, words) {
 /** Waits until every replica has each word in some file. @type {(team: Team, words: string[]) => Promise<void>} */
 export async function untilStored(team, words) {
   for (const replica of team.cluster.replicas)
-    await eventually(async () => {
+    await soon(async () => {
       const found = await filesWith(team, replica, words);
       assert.deepEqual(new Set(found.map(({ word }) => word)), new Set(words));
     });
@@ -40,18 +40,18 @@ export async function untilStored(team, words) {
 /**
  * Moves the clock past the deadline for wiping deleted text, and waits until no file of any replica has
  * one of the words. It sends no request meanwhile.
- * @type {(team: Team, clock: import("../../../support/moved-clock.mjs").MovedClock, words: string[]) => Promise<void>}
+ * @type {(team: Team & {clock: import("../../../../support/moved-clock.mjs").MovedClock}, words: string[]) => Promise<void>}
  */
-export async function untilWiped(team, clock, words) {
+export async function untilWiped(team, words) {
   // A replica that looks for deletions before it has applied this one would look again only ten minutes later.
-  await eventually(async () => {
+  await soon(async () => {
     const slots = (await team.cluster.status()).replicas.flatMap(({ decided, applied }) => [
       decided,
       applied,
     ]);
     assert.ok(slots[0] > 0 && new Set(slots).size === 1, `the replicas differ: ${slots}`);
   });
-  clock.advance(70);
+  team.clock.advance(70);
   for (const replica of team.cluster.replicas)
-    await eventually(async () => assert.deepEqual(await filesWith(team, replica, words), []));
+    await soon(async () => assert.deepEqual(await filesWith(team, replica, words), []));
 }

@@ -1,25 +1,16 @@
-// Access tokens that expire.
+// Access tokens that expire. These tests move the clock by a week, so they have their own cluster.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { eventually } from "../../../../../support/waiting.mjs";
-import {
-  BEFORE_CACHE_EXPIRY_MS,
-  column,
-  connect,
-  createBot,
-  createToken,
-  DAY_MS,
-  expectSignedOut,
-  expectStatus,
-  GENERAL,
-  HOUR_MS,
-  listedToken,
-  restart,
-  watchList,
-} from "../../steps.mjs";
-import { clock, team } from "./team.mjs";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../support/moved-clock.mjs";
+import { column, expectSignedOut, expectStatus, soon } from "../src/checks.mjs";
+import { connect, createBot, createToken } from "../src/steps.mjs";
+import { GENERAL, startTeam } from "../src/team.mjs";
+import { listedToken, watchList } from "./src/steps.mjs";
+
+const team = await startTeam();
+const { clock } = team;
 
 test("ends a token at its time and not at a restart", async (t) => {
   const ann = await team.signUp();
@@ -32,7 +23,7 @@ test("ends a token at its time and not at a restart", async (t) => {
 
   // The gateway caches a session on a monotonic timer, which the moved clock does not end. So
   // each token is first used again at the time in question, after a restart has emptied the cache.
-  await restart(team);
+  await team.cluster.restart();
   clock.advance(23 * 60);
   await expectStatus(forAnHour, 401, "GET /rooms");
   await forADay.post(GENERAL, "still valid");
@@ -41,10 +32,9 @@ test("ends a token at its time and not at a restart", async (t) => {
   assert.ok(listed.used_ms >= startMs, JSON.stringify(listed));
 
   // Neither an open socket nor the cache, which lasts for 30 s, outlives the token.
-  clock.aheadMs = startMs + 7 * DAY_MS - 500 - Date.now();
-  clock.advance(0);
+  clock.advance((startMs + 7 * DAY_MS - 500 - clock.now()) / MINUTE_MS);
   await expectSignedOut(await connect(t, forAWeek));
-  await eventually(() => expectStatus(forAWeek, 401, "GET /rooms"), BEFORE_CACHE_EXPIRY_MS);
+  await soon(() => expectStatus(forAWeek, 401, "GET /rooms"));
   await expectStatus(endless, 200, "GET /rooms");
 });
 
