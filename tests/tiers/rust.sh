@@ -4,6 +4,7 @@
 # `make test` runs the tests of these packages, except those whose names contain a word of SLOW_TESTS.
 QUICK_PACKAGES="paxos wal machine simulator life scripts chatterbox"
 SLOW_TESTS="
+supervisor_commands::
 "
 
 # Most tests wait for processes and timers, so the cores serve twice as many.
