@@ -8,12 +8,8 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 use std::process::ExitCode;
 
-use chatterctl::Services;
-
 fn main() -> ExitCode {
-    if cfg!(panic = "unwind") {
-        abort_on_panic();
-    }
+    chatterbox::abort_on_panic();
     ops::version::set_commit(commit::hash!());
     let args: Vec<OsString> = std::env::args_os().collect();
     let called_as = args.first().and_then(|path| Path::new(path).file_name());
@@ -22,28 +18,8 @@ fn main() -> ExitCode {
     }
     match args.get(1).and_then(|name| service(name)) {
         Some(service) => service(args[1..].to_vec()),
-        None => chatterctl::main(args, services()),
+        None => chatterctl::main(args, chatterbox::services()),
     }
-}
-
-/// The scenario `supervisor_commands` replaces the services with scripts.
-/// A release build ignores the variable.
-fn services() -> Services {
-    if cfg!(feature = "shared-build") && std::env::var_os("TEST_SERVICES_BESIDE").is_some() {
-        Services::Beside
-    } else {
-        Services::Included
-    }
-}
-
-/// Makes a panic stop the process, as in a release. The quick build unwinds because it shares its
-/// crates with the tests, and a service must not keep running without one of its tasks.
-fn abort_on_panic() {
-    let print = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |panic| {
-        print(panic);
-        std::process::abort();
-    }));
 }
 
 type Service = fn(Vec<OsString>) -> ExitCode;
