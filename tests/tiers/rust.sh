@@ -4,7 +4,11 @@
 # `make test` runs the tests of these packages, except those whose names contain a word of SLOW_TESTS.
 QUICK_PACKAGES="paxos wal machine simulator life scripts chatterbox"
 SLOW_TESTS="
-supervisor_commands::
+    reaches_every_fault_with_five_nodes one_way_link sleep::
+    apply::properties:: apply::crash::
+    backup::series:: bugs:: files::limits:: files::replacement:: sends_files_from_a_script
+    ten_leader_kills any_other_step _script_of_each_release supervisor_commands::
+    _of_34fe70b _of_2925fb2b _of_07c3d153
 "
 
 # Most tests wait for processes and timers, so the cores serve twice as many.

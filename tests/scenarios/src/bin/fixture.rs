@@ -1,7 +1,7 @@
 //! Stores data of the current formats for `tests/quick/upgrade.rs`:
 //!
 //! ```text
-//! cargo build -p chatterbox && cargo run -p scenarios --features tools --bin fixture
+//! cargo test --test quick --no-run && cargo run -p scenarios --features tools --bin fixture
 //! ```
 //!
 //! `fixture DIRECTORY` uses the programs in DIRECTORY. With those of release 2925fb2b, `--condemned`

@@ -44,8 +44,8 @@ fixtures! {
     revives_the_quarantined_cluster_of_2925fb2b: revives("state14-log2-quarantined"),
     opens_the_data_of_07c3d153: opens("state20-log2"),
     restores_the_backup_of_07c3d153: restores("state20-log2"),
-    // No release has the present format yet.
-    opens_state_23: migrates("state23-log2"),
+    opens_the_data_of_6904fd17: opens("state23-log2"),
+    restores_the_backup_of_6904fd17: restores("state23-log2"),
 }
 
 #[test]
@@ -110,12 +110,6 @@ async fn revives(directory: TempDir, mut seen: Seen) -> Result<()> {
     uses_everything(&mut cluster, &seen).await?;
     restart_each_replica(&mut cluster, &seen).await?;
     ends_well(&mut cluster, &condemned).await
-}
-
-/// Like [`opens`], with a backup that is only restored, not started.
-async fn migrates(directory: TempDir, seen: Seen) -> Result<()> {
-    restore(&directory.path().join(upgrade::BACKUP)).await?;
-    opens(directory, seen).await
 }
 
 /// Returns the directory of a new cluster with one replica.

@@ -13,7 +13,7 @@ use frames::{RoomKind, RoomSummary};
 use gateway_core::convert;
 use gateway_core::errors::Error;
 
-#[cfg(test)]
+#[cfg(feature = "openapi")]
 use {
     schemars::{JsonSchema, Schema, SchemaGenerator, json_schema},
     std::borrow::Cow,
@@ -27,7 +27,7 @@ pub(super) enum RoomName {
 }
 
 /// One type, as for every argument.
-#[cfg(test)]
+#[cfg(feature = "openapi")]
 impl JsonSchema for RoomName {
     fn schema_name() -> Cow<'static, str> {
         "RoomName".into()

@@ -5,13 +5,15 @@ use std::borrow::Cow;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-#[cfg(test)]
+#[cfg(feature = "openapi")]
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 
 // A text in JSON, because it can exceed what JavaScript represents as a number.
 #[derive(Clone, Copy, Debug, Default)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub(super) struct Position(#[cfg_attr(test, schemars(with = "String"))] pub(super) u64);
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub(super) struct Position(
+    #[cfg_attr(feature = "openapi", schemars(with = "String"))] pub(super) u64,
+);
 
 impl Position {
     /// For the `next` of a replica, in which 0 stands for none.
@@ -40,7 +42,7 @@ pub(super) struct LogPosition {
     pub(super) position: u64,
 }
 
-#[cfg(test)]
+#[cfg(feature = "openapi")]
 impl JsonSchema for LogPosition {
     fn schema_name() -> Cow<'static, str> {
         "LogPosition".into()

@@ -4,7 +4,7 @@
 //! reads about it. After changing them, run `UPDATE=1 cargo test -p gateway-mcp descriptions`.
 
 mod arguments;
-#[cfg(test)]
+#[cfg(all(test, feature = "openapi"))]
 mod descriptions;
 mod history;
 mod news;
@@ -26,18 +26,18 @@ use super::rpc::Fault;
 use frames::ErrorCode;
 use gateway_core::errors::Error;
 
-/// Stands in for `JsonSchema`, which only tests derive.
-#[cfg(not(test))]
+/// Stands in for `JsonSchema`, which only the feature `openapi` derives.
+#[cfg(not(feature = "openapi"))]
 trait Described {}
-#[cfg(not(test))]
+#[cfg(not(feature = "openapi"))]
 impl<T> Described for T {}
-#[cfg(test)]
+#[cfg(feature = "openapi")]
 use schemars::JsonSchema as Described;
 
 trait Tool: DeserializeOwned + Described + Send + 'static {
     const NAME: &'static str;
     /// For people, as in the question whether to allow a call.
-    #[cfg_attr(not(test), expect(dead_code))]
+    #[cfg_attr(not(all(test, feature = "openapi")), expect(dead_code))]
     const TITLE: &'static str;
     const EFFECT: Effect = Effect::Reads;
 
@@ -60,7 +60,7 @@ struct Entry {
     name: &'static str,
     effect: Effect,
     description: Value,
-    #[cfg(test)]
+    #[cfg(all(test, feature = "openapi"))]
     describe: fn() -> Value,
     run: for<'a> fn(&'a Assistant, Value) -> BoxFuture<'a, Result<Value, Error>>,
 }
@@ -87,7 +87,7 @@ impl Entry {
             name: T::NAME,
             effect: T::EFFECT,
             description: described.cloned().unwrap_or_default(),
-            #[cfg(test)]
+            #[cfg(all(test, feature = "openapi"))]
             describe: descriptions::describe::<T>,
             run: run::<T>,
         }

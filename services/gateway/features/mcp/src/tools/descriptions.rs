@@ -67,6 +67,6 @@ fn simplify(schema: &mut Schema) {
 fn descriptions_are_up_to_date() {
     let wanted: Value = TOOLS.iter().map(|tool| (tool.describe)()).collect();
     let wanted = format!("{wanted:#}\n");
-    let update = "UPDATE=1 cargo test -p gateway-mcp descriptions";
+    let update = "UPDATE=1 cargo test -p gateway-mcp --features openapi descriptions";
     testkit::assert_generated("src/tools/descriptions.json", &wanted, update);
 }

@@ -19,7 +19,7 @@ use gateway_shared::api::extract::Limit;
 /// Reads a room's messages, newest first. Replies are not included. If a message has `replies`,
 /// call `thread` to read them.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct History {
     room: RoomName,
@@ -40,7 +40,7 @@ pub(super) struct History {
 /// Reads a message and its replies, oldest first. If the message is itself a reply, returns the
 /// thread that contains it.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Thread {
     room: RoomName,
@@ -57,7 +57,7 @@ pub(super) struct Thread {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub(super) struct Page {
     room: RoomId,
     messages: Vec<Message>,

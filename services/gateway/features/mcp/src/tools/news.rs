@@ -18,7 +18,7 @@ use gateway_shared::api::extract::Limit;
 /// `next`. To get every event exactly once, pass each `next` as `after` in the following call.
 /// While `more` is true, call again immediately.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct News {
     /// The `next` value from an earlier call.
@@ -32,7 +32,7 @@ pub(super) struct News {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub(super) struct Events {
     events: Vec<Event>,
     /// Pass this value as `after` in the next call.
@@ -42,7 +42,7 @@ pub(super) struct Events {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 struct Event {
     kind: Kind,
     room: RoomId,

@@ -17,7 +17,7 @@ use gateway_shared::api::extract::Limit;
 /// Lists the user's rooms, followed by the public rooms that the user can join. The other tools
 /// work only in rooms with `joined: true`.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Rooms {
     /// Only rooms whose name contains this text.
@@ -30,7 +30,7 @@ pub(super) struct Rooms {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub(super) struct RoomList {
     rooms: Vec<Room>,
     /// Pass this value as `cursor` to get the next page. Omitted on the last page.
@@ -39,7 +39,7 @@ pub(super) struct RoomList {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 struct Room {
     id: RoomId,
     name: String,
@@ -87,18 +87,18 @@ impl Tool for Rooms {
 /// unread if another user wrote it and its `seq` is greater than `read`. Fetch the messages with
 /// `history` and `thread`. Counts are capped at 100.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Unread {}
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub(super) struct UnreadList {
     rooms: Vec<UnreadRoom>,
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 struct UnreadRoom {
     room: RoomId,
     room_name: String,
@@ -113,7 +113,7 @@ struct UnreadRoom {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 struct UnreadThread {
     /// The first message of the thread.
     seq: Seq,
@@ -122,7 +122,7 @@ struct UnreadThread {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 struct Counts {
     unread: u32,
     /// How many of the unread messages mention the user.

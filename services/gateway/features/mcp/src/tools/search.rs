@@ -15,20 +15,20 @@ use gateway_shared::api::extract::Limit;
 use gateway_shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use gateway_shared::search::request;
 
-#[cfg(test)]
+#[cfg(feature = "openapi")]
 use gateway_shared::limits::SEARCH_CHARS_MAX;
 
 /// Searches messages in the user's rooms, newest first. Each result has an excerpt. To read the
 /// whole message and its replies, call `thread` with the result's `room` and `seq`.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Search {
     /// The search query. All words must match. Supports "a phrase", -excluded, and the filters
     /// from:ann, from:me, with:ann, in:general, has:file, has:image, has:link, has:pin,
     /// has:reaction, is:thread, is:saved, is:dm, before:2026-11-26, after:2026-11-26, on:today and
     /// during:2026-11. Filters also work without words.
-    #[cfg_attr(test, schemars(length(min = 1, max = SEARCH_CHARS_MAX)))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = SEARCH_CHARS_MAX)))]
     q: String,
     /// The time zone for date filters, such as Europe/Berlin. Defaults to UTC.
     time_zone: Option<String>,
@@ -40,7 +40,7 @@ pub(super) struct Search {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub(super) struct Hits {
     hits: Vec<Hit>,
     /// Pass this value as `cursor` to get the next page. Omitted on the last page.
@@ -55,7 +55,7 @@ pub(super) struct Hits {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 struct Hit {
     room: RoomId,
     room_name: String,

@@ -13,18 +13,18 @@ use frames::ids::{RoomId, Seq};
 use gateway_core::errors::Error;
 use gateway_core::validate::{self, post_command};
 
-#[cfg(test)]
+#[cfg(feature = "openapi")]
 use gateway_core::limits::MESSAGE_BYTES_MAX;
 
 /// Posts a message as the user, in a room or as a reply in a thread. The room's members see it
 /// immediately, and no tool can undo it. Send only what the user has asked for.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct SendMessage {
     room: RoomName,
     /// The text, in Markdown. @Ann notifies Ann, and @room notifies everyone in the room.
-    #[cfg_attr(test, schemars(length(min = 1, max = MESSAGE_BYTES_MAX)))]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = MESSAGE_BYTES_MAX)))]
     body: String,
     /// The `seq` of a message, to reply in its thread.
     reply_to: Option<Seq>,
@@ -34,7 +34,7 @@ pub(super) struct SendMessage {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub(super) struct Sent {
     room: RoomId,
     /// The number of the new message in its room.
@@ -87,7 +87,7 @@ async fn start_of_thread(assistant: &Assistant, room: RoomId, seq: Seq) -> Resul
 
 /// Adds the user's reaction to a message, or removes it.
 #[derive(Debug, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct React {
     room: RoomName,
@@ -101,7 +101,7 @@ pub(super) struct React {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub(super) struct Reacted {
     room: RoomId,
     /// The number of the message in its room.
