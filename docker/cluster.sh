@@ -121,7 +121,8 @@ build_image() {
     # The time of the commit, so that the same sources give the same image and `make up` does not
     # restart a running cluster.
     created=$(git --git-dir=.git log -1 --format=%cI 2>/dev/null || echo 1970-01-01T00:00:00Z)
-    print "Building $IMAGE (${CARGO_PROFILE:-$1} build; several minutes the first time) …"
+    if [ "${CARGO_PROFILE:-$1}" = quick ]; then duration="about 8"; else duration="up to 40"; fi
+    print "Building $IMAGE (${CARGO_PROFILE:-$1} build; compiling takes $duration minutes on two cores the first time) …"
     # Unquoted on purpose: `builder` prints several words.
     # shellcheck disable=SC2046
     $(builder) -f docker/Dockerfile -t "$IMAGE" \
@@ -206,7 +207,7 @@ build_local() {
     # The list of the page's files would push everything else off the screen.
     output=$(${MAKE:-make} --no-print-directory --silent page 2>&1) || fail "cannot build the web app:
 $output"
-    print "[2/3] Compiling the server ($BUILD build; the first build takes a while) …"
+    print "[2/3] Compiling the server ($BUILD build) …"
     docker/compile.sh "$BUILD"
     PROGRAM=target/bin/chatterbox
     link_program target/bin
@@ -247,8 +248,8 @@ TEXT
 recommend_release() {
     [ "$BUILD" = release ] || cat <<TEXT
 
-This is the quick build, which uses up to three times as much CPU time per message.
-For production or benchmarks, use the release build:
+This is the quick build, which is mostly unoptimised and meant for trials.
+For production or benchmarks, use the release build (up to 40 minutes on two cores):
   make down && make up MODE=$1 BUILD=release
 TEXT
 }

@@ -6,13 +6,9 @@ set -eu
 
 cd "$(dirname "$0")/.."
 
-# Measured on two slow cores: see "Build and test times" in docs/benchmarks.md.
-case $1 in
-    quick) minutes=8 ;;
-    release) minutes=30 ;;
-    *) minutes=40 ;;
-esac
-[ -e "target/$1/chatterbox" ] || echo "The first $1 build takes about $minutes minutes on two cores."
+# See "Build and test times" in docs/benchmarks.md.
+if [ "$1" = quick ]; then duration="about 8"; else duration="up to 40"; fi
+[ -e "target/$1/chatterbox" ] || echo "The first $1 build takes $duration minutes on two cores."
 
 [ "$1" = quick ] || exec cargo build --locked --profile "$1" -p chatterbox
 

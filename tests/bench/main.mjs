@@ -40,7 +40,7 @@ function measureSelected() {
   mkdirSync(OUT, { recursive: true });
   const results = readResults();
   const selected = selectSeries(env);
-  const program = path.resolve(env.PROGRAM || "target/dist/chatterbox");
+  const program = path.resolve(env.PROGRAM || "target/release/chatterbox");
   if (env.PUBLISH) {
     const planned = selected.map((series) => [series, originOf(series, program)]);
     requireOneSet({ ...results, ...Object.fromEntries(planned) });

@@ -14,13 +14,13 @@ cd "$(dirname "$0")/../.."
 choose_mode
 docker/cluster.sh need cargo cc || exit 1
 
-# The development build has debug assertions, and `make test` has already built most of it.
+# `dev` is the quick build of `make up`.
 PROFILE=${PROFILE:-dev}
 case $PROFILE in
     dev) directory=debug ;;
     *) directory=$PROFILE ;;
 esac
-# With the tests, whose features are those of `make test`, failpoints included.
+# `--tests` selects the features of the quick build, so that its crates are not compiled again.
 cargo build --locked --profile "$PROFILE" -p chatterbox -p chaos -p interpose --bins --tests
 
 set -- target/"$directory"/chaos

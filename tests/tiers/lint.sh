@@ -37,7 +37,7 @@ lint_types() {
 
 lint_api_types() {
     npm_packages tests/lint
-    node tests/lint/api-types.mjs --check
+    node tests/api/web-types.mjs --check
 }
 
 lint_scripts() {

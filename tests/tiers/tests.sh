@@ -9,6 +9,14 @@ build() {
     suite "rust: build" test_quick_packages --no-run
 }
 
+# Builds all that `make test` and `make test-more` need, so that .ci/run can run them side by side.
+tier_build() {
+    build
+    suite "rust: build the other tests" test_other_packages --no-run
+    suite "rust: build the API description" api_description --no-run
+    suite "npm packages of the tests" npm_packages tests
+}
+
 # api_suites PATH…: runs each of these folders or files in tests/api as a suite.
 api_suites() {
     for api_path in "$@"; do
@@ -39,9 +47,7 @@ tier_quick() {
 # `make test-more`: the other tests that every change must pass.
 tier_more() {
     has_chromium || print "Chromium is missing, so the browser walks will not run; 'make setup' installs it."
-    build
-    suite "rust: build the other tests" test_other_packages --no-run
-    suite "rust: build the API description" api_description --no-run
+    tier_build
     suite "rust: slower scenarios and seeds" slow_rust_tests
     suite "rust: services, storage and conventions" test_other_packages --no-fail-fast
     suite "rust: API description" api_description

@@ -3,9 +3,11 @@
 //! Must hold: `openapi.json` matches the routes and the types of their bodies. A test in the module
 //! `description` compares them, and writes the file with `UPDATE=1`.
 
-#[cfg(all(test, feature = "openapi"))]
+#[cfg(test)]
+#[cfg(feature = "openapi")]
 mod description;
-#[cfg(all(test, feature = "openapi"))]
+#[cfg(test)]
+#[cfg(feature = "openapi")]
 mod variants;
 
 use axum::http::header;

@@ -1,4 +1,4 @@
-// Generated from the gateway's openapi.json by `node tests/lint/api-types.mjs`; do not edit.
+// Generated from the gateway's openapi.json by `node tests/api/web-types.mjs`; do not edit.
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
 export interface components {

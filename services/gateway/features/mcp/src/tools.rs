@@ -4,7 +4,8 @@
 //! reads about it. After changing them, run `UPDATE=1 cargo test -p gateway-mcp descriptions`.
 
 mod arguments;
-#[cfg(all(test, feature = "openapi"))]
+#[cfg(test)]
+#[cfg(feature = "openapi")]
 mod descriptions;
 mod history;
 mod news;

@@ -65,3 +65,15 @@ fn every_crate_of_the_quick_tier_depends_on_unify() -> Result<()> {
     }
     Ok(())
 }
+
+/// Failpoints let a caller crash a replica.
+#[test]
+fn a_release_build_has_no_failpoints() -> Result<()> {
+    let has_failpoints = |options: &[&str]| -> Result<bool> {
+        let all = dependencies(&[&["--edges=normal", "-p", "chatterbox"], options].concat())?;
+        Ok(all.iter().any(|one| one.ends_with(" failpoints")))
+    };
+    ensure!(has_failpoints(&["--features", "shared-build"])?);
+    ensure!(!has_failpoints(&[])?, "only `shared-build` may enable them");
+    Ok(())
+}

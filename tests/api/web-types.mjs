@@ -2,11 +2,11 @@
 // fails if they are stale. The generator is installed in tests/lint, because it needs TypeScript 5.
 
 import { readFileSync, writeFileSync } from "node:fs";
-import openapiTS, { astToString } from "./lint/node_modules/openapi-typescript/dist/index.mjs";
+import openapiTS, { astToString } from "../lint/node_modules/openapi-typescript/dist/index.mjs";
 
 const source = new URL("../../services/gateway/src/openapi.json", import.meta.url);
 const target = new URL("../../web/src/generated/api.ts", import.meta.url);
-const command = "node tests/lint/api-types.mjs";
+const command = "node tests/api/web-types.mjs";
 
 // The page's own names for some schemas.
 const aliases = {
