@@ -8,7 +8,10 @@ cd "$(dirname "$0")/.."
 
 # See "Build and test times" in docs/benchmarks.md.
 if [ "$1" = quick ]; then duration="about 8"; else duration="up to 40"; fi
-[ -e "target/$1/chatterbox" ] || echo "The first $1 build takes $duration minutes on two cores."
+# `make up` leaves a link to the quick build in target/release.
+if [ ! -e "target/$1/chatterbox" ] || [ -L "target/$1/chatterbox" ]; then
+    echo "The first $1 build takes $duration minutes on two cores."
+fi
 
 [ "$1" = quick ] || exec cargo build --locked --profile "$1" -p chatterbox
 

@@ -2,7 +2,7 @@
 # Compares the answers of a real gateway with the description of the HTTP API, by Schemathesis as the owner of
 # the workspace. It sends random requests for SECONDS_MAX=40.
 #
-#   api.sh [OPTION…]     options of `schemathesis run`, such as --seed 7 or --include-path /search
+#   schema.sh [OPTION…]  options of `schemathesis run`, such as --seed 7 or --include-path /search
 #
 # Needs Python and PyPI; with WHERE_POSSIBLE=1 it succeeds with a message if one is missing. It starts
 # target/debug/chatterbox, and sends nothing to other hosts.

@@ -114,7 +114,7 @@ test("shows admins the last error without addresses or messages", async (t) => {
   assert.equal((await waitForJob(owner, "webhook", "error")).error, expected);
 });
 
-test("explains why a test mail fails and sends no password in clear", async (t) => {
+test("explains why a test email fails and sends no password in clear", async (t) => {
   const scene = await Scene.alone(t);
   scene.mail.rejectsPasswords = true;
   assert.deepEqual(await sendTestEmail(scene, "de"), { sent: true });
@@ -141,7 +141,7 @@ test("explains why a test mail fails and sends no password in clear", async (t) 
   assertLacks(scene.log("gateway-1"), "hunter2");
 });
 
-test("keeps a mail until a wrong password is corrected", async (t) => {
+test("keeps an email until a wrong password is corrected", async (t) => {
   const scene = await Scene.alone(t);
   scene.mail.rejectsPasswords = true;
   const ann = await scene.memberWithEmail("ann");

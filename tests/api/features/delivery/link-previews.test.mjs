@@ -80,7 +80,7 @@ test("checks each redirect and reads only the beginning of a page", async (t) =>
   assert.equal(unlisted.connections, 0);
 });
 
-test("takes the first picture that can be shown", async (t) => {
+test("takes the first image that can be shown", async (t) => {
   const { scene, site } = await startEnabled(t);
   const [preview] = await waitForPreviews(scene, await scene.post(`${site.url}/gallery`));
   assertFields(preview.picture, { width: 1, height: 1 });

@@ -65,7 +65,7 @@ test("reaches names inside the networks without the proxy", async (t) => {
   assert.equal(proxy.requests.length, 0);
 });
 
-test("refuses names of other private addresses despite a proxy", async (t) => {
+test("rejects names of other private addresses despite a proxy", async (t) => {
   const { scene, program, proxy, urls } = await start(t, { proxyHost: "127.0.0.1", networks: "127.0.0.2" });
   await register(scene, 400, "plain", urls.plain);
   for (const [command, url] of [

@@ -1,7 +1,8 @@
 //! The list of tools, their descriptions, and the call of one.
 //!
 //! A tool is the type of its arguments. The comments of that type and of its fields are what the model
-//! reads about it. After changing them, run `UPDATE=1 cargo test -p gateway-mcp descriptions`.
+//! reads about it. After changing them, run
+//! `UPDATE=1 cargo test -p gateway-mcp --features openapi descriptions`.
 
 mod arguments;
 #[cfg(test)]

@@ -70,7 +70,7 @@ async function mentionSpecialCases(scene) {
 
 // The emails come in two rounds, after 10 and after 20 minutes. An email that must not come would be due
 // before the last ones, and so would arrive among them.
-test("mails messages that stay unread for ten minutes", async (t) => {
+test("emails messages that stay unread for ten minutes", async (t) => {
   const scene = await Scene.on(t, team);
   const { paused, asleep, hidden, greylisted, busy } = await mentionSpecialCases(scene);
   const unconfirmed = await scene.member("unconfirmed");
@@ -135,7 +135,7 @@ test("mails messages that stay unread for ten minutes", async (t) => {
   assert.equal(await addressOf(last), last.email);
 });
 
-test("keeps a refused mail and its link through an outage of the replicas", async (t) => {
+test("keeps a rejected email and its link through an outage of the replicas", async (t) => {
   const scene = await Scene.on(t, team);
   const user = await scene.memberWithEmail("greylisted");
   await scene.post(`@${user.name} hello`);

@@ -72,7 +72,7 @@ test("sends messages with a trigger word until an admin deletes the webhook", as
   assert.deepEqual(column(await listHooks(), "name"), [witness.name]);
 });
 
-test("retries in order when a program is busy but not when it refuses or hangs", async (t) => {
+test("retries in order when an integration is busy but not when it rejects a message or hangs", async (t) => {
   const scene = await Scene.on(t, team);
   const [busy, hanging] = [await register(scene, "Busy"), await register(scene, "Hanging")];
   for (const text of ["one", "two", "three"]) await scene.post(text);
@@ -143,7 +143,7 @@ test("sends nothing that was written while the bot was not in the room", async (
 });
 
 // The integration's server decides what `Retry-After` says, so no value of it may stop the deliveries.
-test("gives a message up when a program asks for an endless pause", async (t) => {
+test("gives a message up when an integration asks for an endless pause", async (t) => {
   const scene = await Scene.on(t, team);
   const ci = await register(scene, "CI");
   for (const text of ["one", "two", "three", "four"]) await scene.post(text);

@@ -145,7 +145,7 @@ test("answers a guest later once the bot shares a room", async (t) => {
   assert.deepEqual(await directTexts(guest, deploy), ["for Gus"]);
 });
 
-test("reports how a program failed and does not call it again", async (t) => {
+test("reports how an integration failed and does not call it again", async (t) => {
   const { scene, room, deploy } = await start(t);
   for (const [status, body, expected] of [
     [502, "<html>", { failure: "refused", status: 502 }],
@@ -168,7 +168,7 @@ test("reports how a program failed and does not call it again", async (t) => {
   assert.deepEqual(await bodies(owner, room), []);
 });
 
-test("refuses taken names and callers who cannot write in the room", async (t) => {
+test("rejects taken names and callers who cannot write in the room", async (t) => {
   const { scene, room, deploy } = await start(t);
   const create = (user, status, fields) => {
     const hook = { name: "New", url: deploy.server.url, secret: newSecret(), command: null, room: null };

@@ -9,7 +9,7 @@ import { team } from "./team.mjs";
 
 const { owner, clock } = team;
 
-test("mails a link to a reply unless its thread is read or left", async (t) => {
+test("emails a link to a reply unless its thread is read or left", async (t) => {
   const scene = await Scene.on(t, team);
   const { room } = scene;
   const reader = await scene.memberWithEmail("reader");

@@ -49,7 +49,7 @@ test("lets a bot take part in its rooms until it is deactivated", async (t) => {
   assert.deepEqual(column(await newBots(), "name"), [other.name]);
 });
 
-test("sends from a script and reports a refusal in the exit status", async () => {
+test("sends from a script and reports an error in the exit status", async () => {
   const bot = await createBot(team);
   const { admin, room } = await adminWithRoom(bot);
   const readOnly = await createToken(team, admin, "read");

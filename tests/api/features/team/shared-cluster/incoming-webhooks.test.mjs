@@ -15,7 +15,7 @@ const CASES = JSON.parse(readFileSync(new URL("../../../../support/cases/webhook
 
 const postForm = (url, payload) => postRaw(url, new URLSearchParams({ payload: JSON.stringify(payload) }));
 
-test("posts what programs send and refuses mistakes as Slack does", async (t) => {
+test("posts what integrations send and rejects mistakes as Slack does", async (t) => {
   const { admin, room } = await adminWithRoom();
   const { id, name, url } = await createHook(team, admin, room);
 

@@ -40,7 +40,7 @@ test("admits only access tokens in the header and from no other website", async 
   }
 });
 
-test("negotiates a revision and refuses malformed messages", async () => {
+test("negotiates a revision and rejects malformed messages", async () => {
   const { admin, room } = await adminWithRoom();
   const assistant = await createToken(team, admin, "write");
   for (const [protocolVersion, agreed] of [

@@ -10,7 +10,7 @@ import { createBot, createToken, postJson } from "../../src/steps.mjs";
 import { createHook } from "../src/steps.mjs";
 import { adminWithRoom, team } from "./team.mjs";
 
-test("serves a profile picture without its metadata until it is removed", async () => {
+test("serves a profile photo without its metadata until it is removed", async () => {
   const { owner } = team;
   const [ann, bot] = [await team.signUp(), await createBot(team)];
   for (const broken of [Buffer.from("<svg xmlns='x'/>"), GIF.subarray(0, 20)])

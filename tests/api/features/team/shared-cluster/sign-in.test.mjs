@@ -54,7 +54,7 @@ test("tells a released client what an account with a second factor needs", async
   for (const status of [/^200 /, /^401 /]) assert.match(await signIn({ code: recoveryCodes[0] }), status);
 });
 
-test("refuses a pending sign-in that was sealed with a leaked key", async () => {
+test("rejects a pending sign-in that was encrypted with a leaked key", async () => {
   const { recoveryCodes, credentials } = await userWithApp();
   const browser = team.visitor();
   await expectStatus(browser, 403, "POST /sign-in", credentials);
@@ -71,7 +71,7 @@ test("refuses a pending sign-in that was sealed with a leaked key", async () => 
   }
 });
 
-test("refuses an address whose link was signed with a leaked key", async () => {
+test("rejects an email address whose link was signed with a leaked key", async () => {
   await expectStatus(await team.signUp(), 204, "PUT /me/email", { email: "ann@example.org" });
   const genuine = localUrl(team, (await team.mail.emails.take("an email")).link);
   const [, route, encoded] = /^(.+)\/([\w-]+)\.[\w-]+$/.exec(genuine);
