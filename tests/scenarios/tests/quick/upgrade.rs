@@ -68,6 +68,8 @@ async fn opens(directory: TempDir, seen: Seen) -> Result<()> {
 
 /// The same for a new cluster that is made from the backup.
 async fn restores(directory: TempDir, mut seen: Seen) -> Result<()> {
+    // Public rooms are readable without joining only in teams created with 1.0.0 or later.
+    let was_readable = Formats::of(&directory.path().join("replica1"))?.state >= 23;
     let backup = directory.path().join(upgrade::BACKUP);
     let manifest: Value = serde_json::from_slice(&std::fs::read(backup.join("backup.json"))?)?;
     people::forget_after(&mut seen, manifest["slot"].as_u64().context("a slot")?);
@@ -76,8 +78,8 @@ async fn restores(directory: TempDir, mut seen: Seen) -> Result<()> {
     let owner = people::with_session(&cluster.gateway_urls[0], &seen.people[0]);
     let team = owner.get("/api/v1/team").await?;
     ensure!(
-        team["public_rooms_readable"] != true,
-        "the upgrade has made public rooms readable"
+        (team["public_rooms_readable"] == true) == was_readable,
+        "the restore has changed who can read public rooms"
     );
     ends_well(&mut cluster, &[]).await
 }
