@@ -1,7 +1,5 @@
 //! What the quick build does differently from a release, because the tests share it.
 
-use chatterctl::Services;
-
 /// Makes a panic stop the process, as in a release. The quick build unwinds because the tests use its
 /// crates, but a service must not keep running without one of its tasks.
 pub fn abort_on_panic() {
@@ -15,12 +13,16 @@ pub fn abort_on_panic() {
     }));
 }
 
-/// Where the supervisor finds the services. The scenario `supervisor_commands` replaces them with
-/// scripts. A release build ignores its variable.
-pub fn services() -> Services {
-    if cfg!(feature = "shared-build") && std::env::var_os("TEST_SERVICES_BESIDE").is_some() {
-        Services::Beside
-    } else {
-        Services::Included
+/// With `TEST_IDLE_SERVICES`, a service only waits, so that a test of the supervisor gets a cluster
+/// that never becomes ready. A release build ignores the variable.
+#[allow(
+    clippy::print_stdout,
+    reason = "the test looks for this line in the log"
+)]
+pub fn idle_in_tests() {
+    if cfg!(feature = "shared-build") && std::env::var_os("TEST_IDLE_SERVICES").is_some() {
+        println!("an idle service runs");
+        std::thread::sleep(std::time::Duration::from_secs(600));
+        std::process::exit(0);
     }
 }

@@ -18,17 +18,19 @@ fn main() -> ExitCode {
     }
     match args.get(1).and_then(|name| service(name)) {
         Some(service) => service(args[1..].to_vec()),
-        None => chatterctl::main(args, chatterbox::services()),
+        None => chatterctl::main(args),
     }
 }
 
 type Service = fn(Vec<OsString>) -> ExitCode;
 
 fn service(name: &OsStr) -> Option<Service> {
-    match name.to_str()? {
-        "replica" => Some(replica::main),
-        "gateway" => Some(gateway::main),
-        "membership" => Some(membership::main),
-        _ => None,
-    }
+    let service = match name.to_str()? {
+        "replica" => replica::main,
+        "gateway" => gateway::main,
+        "membership" => membership::main,
+        _ => return None,
+    };
+    chatterbox::idle_in_tests();
+    Some(service)
 }

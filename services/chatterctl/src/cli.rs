@@ -5,7 +5,6 @@ use std::path::PathBuf;
 
 use clap::{Arg, Parser, Subcommand};
 use cluster_client::args::DataArgs;
-use supervisor::Services;
 use supervisor::args::{LogsArgs, NameArgs, PurgeArgs, UpArgs};
 
 use crate::archiving::ArchiveCommand;
@@ -37,10 +36,7 @@ pub(crate) struct Cli {
 }
 
 /// Adds the services to the help. `chatterbox` runs them before it parses any other command.
-pub(crate) fn with_services(command: clap::Command, services: Services) -> clap::Command {
-    if services == Services::Beside {
-        return command;
-    }
+pub(crate) fn with_services(command: clap::Command) -> clap::Command {
     let service = |name: &'static str, about: &'static str| {
         let args = Arg::new("SETTINGS").num_args(..).allow_hyphen_values(true);
         clap::Command::new(name).about(about).arg(args)

@@ -47,24 +47,20 @@ pub(crate) fn with_groups(program: clap::Command) -> clap::Command {
 #[cfg(test)]
 mod tests {
     use clap::CommandFactory as _;
-    use supervisor::Services;
 
     use super::with_groups;
     use crate::cli::{Cli, with_services};
 
     #[test]
     fn lists_each_command_once_and_no_empty_group() {
-        for services in [Services::Beside, Services::Included] {
-            let program = with_services(Cli::command(), services);
-            let help = with_groups(program.clone()).render_help().to_string();
-            for command in program.get_subcommands() {
-                let line = format!("\n  {} ", command.get_name());
-                let expected = usize::from(!command.is_hide_set());
-                assert_eq!(help.matches(&line).count(), expected, "{line} in {help}");
-            }
-            assert!(help.contains("Commands:\n Run a cluster on this machine\n  up "));
-            let has_services = services == Services::Included;
-            assert_eq!(help.contains("Run one service"), has_services, "{help}");
+        let program = with_services(Cli::command());
+        let help = with_groups(program.clone()).render_help().to_string();
+        for command in program.get_subcommands() {
+            let line = format!("\n  {} ", command.get_name());
+            let expected = usize::from(!command.is_hide_set());
+            assert_eq!(help.matches(&line).count(), expected, "{line} in {help}");
         }
+        assert!(help.contains("Commands:\n Run a cluster on this machine\n  up "));
+        assert!(help.contains("Run one service"), "{help}");
     }
 }

@@ -31,10 +31,8 @@ use tokio::runtime::Builder;
 use crate::archiving::ArchiveCommand;
 use crate::cli::{Cli, Command};
 
-pub use supervisor::Services;
-
 /// Runs one command. `args` begin with the name of the program.
-pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
+pub fn main(args: Vec<OsString>) -> ExitCode {
     let mut output = Output::stdout();
     let called_as = args.first().and_then(|path| Path::new(path).file_name());
     // Scripts may read the name in the output of `chatterctl --version`.
@@ -42,7 +40,7 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
         Some("chatterctl") => "chatterctl",
         _ => "chatterbox",
     };
-    let command = help::with_groups(cli::with_services(Cli::command().name(name), services));
+    let command = help::with_groups(cli::with_services(Cli::command().name(name)));
     let cli =
         Cli::from_arg_matches(&command.get_matches_from(args)).unwrap_or_else(|error| error.exit());
     let mut builder = match cli.command {
@@ -71,7 +69,7 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
         if needs_certificate(&cli.command) {
             remote::use_configured_certificate()?;
         }
-        run(cli.command, services, &mut output).await
+        run(cli.command, &mut output).await
     });
     ops::shutdown::close_runtime(runtime);
     match result {
@@ -100,20 +98,14 @@ fn needs_certificate(command: &Command) -> bool {
     }
 }
 
-async fn run(
-    command: Command,
-    services: Services,
-    output: &mut Output,
-) -> anyhow::Result<ExitCode> {
+async fn run(command: Command, output: &mut Output) -> anyhow::Result<ExitCode> {
     match command {
-        Command::Up(args) => {
-            supervisor::up::run(args, services, archiver::check_environment, output).await
-        }
+        Command::Up(args) => supervisor::up::run(args, archiver::check_environment, output).await,
         Command::Down(args) => supervisor::down::run(&args, output).await,
         Command::Status(args) => status::run(args, output).await,
         Command::Node(command) => node::run(command, output).await,
-        Command::Archive(command) => Box::pin(archiving::run(command, services, output)).await,
-        Command::Backup(args) => backup::run(args, services, output).await,
+        Command::Archive(command) => Box::pin(archiving::run(command, output)).await,
+        Command::Backup(args) => backup::run(args, output).await,
         Command::Restore(args) => restore::run(&args, output).await,
         Command::Rescue(args) => rescue::run(args, &mut std::io::stdin().lock(), output).await,
         Command::User(command) => user::run(command, output).await,
@@ -142,6 +134,6 @@ async fn run(
             archive::rehearse(&directory, &scratch)?;
             Ok(ExitCode::SUCCESS)
         }
-        Command::Supervise(args) => supervisor::supervise::run_detached(&args, services).await,
+        Command::Supervise(args) => supervisor::supervise::run_detached(&args).await,
     }
 }

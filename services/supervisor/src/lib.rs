@@ -8,7 +8,6 @@ pub mod args;
 pub mod down;
 pub mod logs;
 mod process;
-mod programs;
 pub mod purge;
 mod reach;
 mod ready;
@@ -19,4 +18,3 @@ pub mod supervise;
 pub mod up;
 
 pub use self::archiving::CheckArchive;
-pub use self::programs::Services;

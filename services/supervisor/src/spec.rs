@@ -7,8 +7,6 @@ use local_cluster::ca;
 use local_cluster::kind::Kind;
 use local_cluster::plan::{LOCAL_CLUSTER, Plan, PlannedProcess, certificates, log_file};
 
-use crate::programs::Programs;
-
 #[derive(Debug, Clone)]
 pub(crate) struct Spec {
     pub(crate) name: String,
@@ -23,17 +21,15 @@ pub(crate) struct Spec {
 }
 
 impl Spec {
-    /// The command that starts `process`. `data` must be absolute, because a process may change its
-    /// directory.
-    pub(crate) fn new(
-        process: &PlannedProcess,
-        plan: &Plan,
-        programs: &Programs,
-        data: &Path,
-    ) -> Self {
+    /// The command of `program` that starts `process`. `data` must be absolute, because a process may
+    /// change its directory.
+    pub(crate) fn new(process: &PlannedProcess, plan: &Plan, program: &Path, data: &Path) -> Self {
         let directory = data.join(&process.name).display().to_string();
         let membership = format!("http://{}", plan.membership());
-        let (program, mut args) = programs.command(process.kind);
+        let mut args = match process.kind {
+            Kind::Archiver => vec!["archive".to_owned(), "run".to_owned()],
+            service => vec![service.program().to_owned()],
+        };
         let env: Vec<(&str, String)> = match process.kind {
             Kind::Membership => vec![
                 ("CHATTERBOX_MEMBERSHIP_LISTEN", process.address()),
@@ -71,7 +67,7 @@ impl Spec {
         Self {
             name: process.name.clone(),
             kind: process.kind,
-            program,
+            program: program.to_owned(),
             args,
             env: env
                 .into_iter()

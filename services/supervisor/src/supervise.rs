@@ -16,7 +16,6 @@ use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use crate::process::{SharedState, run_process};
-use crate::programs::{Programs, Services};
 use crate::rotate;
 use crate::spec::Spec;
 
@@ -30,12 +29,12 @@ pub(crate) const STOP_ORDER: [Kind; 4] = [
 ];
 
 /// `chatterbox supervise`: detaches from the terminal of `up`, then supervises.
-pub async fn run_detached(args: &DataArgs, services: Services) -> anyhow::Result<ExitCode> {
+pub async fn run_detached(args: &DataArgs) -> anyhow::Result<ExitCode> {
     // Fails only for a process group leader, which is detached already.
     let _ = rustix::process::setsid();
     let _telemetry = ops::telemetry::start("supervisor")?;
     let shutdown = ops::shutdown::on_signals().context("cannot handle signals")?;
-    run(&args.data, services, shutdown).await?;
+    run(&args.data, shutdown).await?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -44,7 +43,7 @@ const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Runs the processes listed in `cluster.json` until `shutdown`. Adopts those that outlived the
 /// previous supervisor.
-pub(crate) async fn run(data: &Path, services: Services, shutdown: Token) -> anyhow::Result<()> {
+pub(crate) async fn run(data: &Path, shutdown: Token) -> anyhow::Result<()> {
     let data = data
         .canonicalize()
         .with_context(|| format!("cannot find {}", data.display()))?;
@@ -53,11 +52,11 @@ pub(crate) async fn run(data: &Path, services: Services, shutdown: Token) -> any
     };
     let state =
         State::load(&data)?.context("cluster.json is missing: create it with `chatterbox up`")?;
-    let programs = Programs::find(services)?;
+    let program = std::env::current_exe().context("cannot locate this binary")?;
     let processes = state.plan.processes();
     let specs: Vec<Spec> = processes
         .iter()
-        .map(|process| Spec::new(process, &state.plan, &programs, &data))
+        .map(|process| Spec::new(process, &state.plan, &program, &data))
         .collect();
     let adopted = state.running(&data);
     let renewing = (!state.plan.plain).then(|| tokio::spawn(renew(data.clone())));

@@ -21,7 +21,6 @@ use tls::authority::CERTIFICATE_LIFETIME;
 
 use crate::archiving::{self, CheckArchive};
 use crate::args::UpArgs;
-use crate::programs::{Programs, Services};
 use crate::{reach, ready, supervise};
 
 /// A killed process keeps its ports until its last write to the disk has ended.
@@ -29,7 +28,6 @@ const DYING_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub async fn run(
     args: UpArgs,
-    services: Services,
     check_archive: CheckArchive,
     output: &mut Output,
 ) -> anyhow::Result<ExitCode> {
@@ -66,7 +64,6 @@ pub async fn run(
         }
         return Ok(ExitCode::SUCCESS);
     }
-    Programs::find(services)?;
     let plan = plan(&args, before.as_ref().map(|state| &state.plan))?.archiving(archiving);
     let adopted = match &before {
         Some(state) => state.running(&data),
@@ -102,7 +99,7 @@ pub async fn run(
     State::new(plan.clone()).save(&data)?;
     let within = Duration::from_secs(args.timeout);
     if args.foreground {
-        return foreground(&data, services, within, &plan, started, output).await;
+        return foreground(&data, within, &plan, started, output).await;
     }
     let mut supervisor = spawn_supervisor(&data)?;
     let is_alive = || matches!(supervisor.try_wait(), Ok(None));
@@ -321,7 +318,6 @@ fn spawn_supervisor(data: &Path) -> anyhow::Result<std::process::Child> {
 
 async fn foreground(
     data: &Path,
-    services: Services,
     within: Duration,
     plan: &Plan,
     started: Instant,
@@ -332,7 +328,7 @@ async fn foreground(
     let shutdown = ops::shutdown::on_signals().context("cannot handle signals")?;
     let supervised = tokio::spawn({
         let (data, shutdown) = (data.to_owned(), shutdown.clone());
-        async move { supervise::run(&data, services, shutdown).await }
+        async move { supervise::run(&data, shutdown).await }
     });
     let is_alive = || !supervised.is_finished();
     let waited = shutdown

@@ -12,7 +12,6 @@ use cluster_client::backup::keys::IdentityArgs;
 use cluster_client::backup::record;
 use cluster_client::backup::work::WorkDirectory;
 use futures_util::{StreamExt as _, stream};
-use supervisor::Services;
 use terminal::Output;
 
 use super::list::print_spans;
@@ -40,18 +39,14 @@ pub(crate) struct CheckArgs {
     cluster: ClusterArgs,
 }
 
-pub(super) async fn run(
-    args: &CheckArgs,
-    services: Services,
-    output: &mut Output,
-) -> anyhow::Result<()> {
+pub(super) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<()> {
     ops::process::unmap_large_blocks();
     let work = WorkDirectory::create(args.work.as_deref())?.outside(&args.archive)?;
     let verified = interruptible(Box::pin(verify(args, work.path(), output))).await?;
     let Some(Recovered { backup, point, .. }) = verified else {
         return Ok(output.line("To test a restore as well, add --identity.")?);
     };
-    backup::check::start_restored(&backup, work.path(), services).await?;
+    backup::check::start_restored(&backup, work.path()).await?;
     let cluster_id = backup.manifest().cluster_id.to_string();
     output.line(&format!(
         "Restored and started cluster {cluster_id} at {point}."

@@ -11,7 +11,6 @@ use std::process::ExitCode;
 use clap::Subcommand;
 use cluster_client::args::ClusterArgs;
 use cluster_client::backup::record;
-use supervisor::Services;
 use terminal::Output;
 
 #[derive(Debug, Subcommand)]
@@ -30,16 +29,12 @@ pub(crate) enum ArchiveCommand {
     Off(ClusterArgs),
 }
 
-pub(crate) async fn run(
-    command: ArchiveCommand,
-    services: Services,
-    output: &mut Output,
-) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(command: ArchiveCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
     match command {
         ArchiveCommand::List(args) => Box::pin(list::run(&args, output))
             .await
             .map(|()| ExitCode::SUCCESS),
-        ArchiveCommand::Check(args) => Box::pin(check::run(&args, services, output))
+        ArchiveCommand::Check(args) => Box::pin(check::run(&args, output))
             .await
             .map(|()| ExitCode::SUCCESS),
         ArchiveCommand::Off(cluster) => {

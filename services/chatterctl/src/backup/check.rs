@@ -15,7 +15,6 @@ use cluster_client::backup::record;
 use cluster_client::backup::work::WorkDirectory;
 use cluster_client::remote;
 use serde_json::json;
-use supervisor::Services;
 use supervisor::args::UpArgs;
 use terminal::Output;
 
@@ -39,11 +38,7 @@ pub(crate) struct CheckArgs {
     pub(crate) cluster: ClusterArgs,
 }
 
-pub(crate) async fn run(
-    args: &CheckArgs,
-    services: Services,
-    output: &mut Output,
-) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let started = Instant::now();
     if let StoredBackup::Encrypted(backup) = StoredBackup::open(&args.backup)? {
         backup.check().context("the backup is corrupt")?;
@@ -64,7 +59,7 @@ pub(crate) async fn run(
     // Beside the plain backup by default, because that disk holds a state of this size already.
     let plain = backup.directory().canonicalize()?;
     let work = WorkDirectory::create(args.work.as_deref().or_else(|| plain.parent()))?;
-    start_restored(&backup, work.path(), services).await?;
+    start_restored(&backup, work.path()).await?;
     output.line(&format!(
         "{}: restored and started in {:.1} s; {} accounts, everything up to slot {slot}",
         args.backup.display(),
@@ -76,11 +71,7 @@ pub(crate) async fn run(
 }
 
 /// Restores a backup in `work`, starts the cluster, and stops it again.
-pub(crate) async fn start_restored(
-    backup: &Backup,
-    work: &Path,
-    services: Services,
-) -> anyhow::Result<()> {
+pub(crate) async fn start_restored(backup: &Backup, work: &Path) -> anyhow::Result<()> {
     let slot = backup.manifest().snapshot.applied.slot.0;
     let data = work.join("data");
     let port = restore(backup, &data)?;
@@ -102,8 +93,7 @@ pub(crate) async fn start_restored(
         foreground: false,
         timeout: READY_SECONDS,
     };
-    let started_cluster =
-        supervisor::up::run(up, services, archiver::check_environment, &mut quiet).await;
+    let started_cluster = supervisor::up::run(up, archiver::check_environment, &mut quiet).await;
     let answered = match &started_cluster {
         Ok(_) => remote::status(&format!("127.0.0.1:{}", port + REPLICA_OFFSET)).await,
         Err(_) => Err(anyhow::anyhow!("not asked")),

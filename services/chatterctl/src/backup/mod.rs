@@ -29,7 +29,6 @@ use cluster_client::status::view::{Replica, View};
 use cluster_client::status::{Services, collect};
 use ops::clock::now_ms;
 use proto::v1::{BackupHeader, BackupPiece};
-use supervisor::Services as Programs;
 use terminal::{Output, bytes};
 use tokio::task::block_in_place;
 use tonic::Streaming;
@@ -40,13 +39,9 @@ use self::destination::Destination;
 /// Between two attempts to find the leader.
 const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-pub(crate) async fn run(
-    args: BackupArgs,
-    programs: Programs,
-    output: &mut Output,
-) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     match &args.command {
-        Some(BackupCommand::Check(args)) => return check::run(args, programs, output).await,
+        Some(BackupCommand::Check(args)) => return check::run(args, output).await,
         Some(BackupCommand::Fetch { url, target }) => {
             fetch::run(url, target, output).await?;
             return Ok(ExitCode::SUCCESS);

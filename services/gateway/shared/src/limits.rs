@@ -117,7 +117,7 @@ pub const PUSH_WAITING_MAX: usize = 50_000;
 pub const MAIL_SEND_TIMEOUT: Duration = Duration::from_secs(60);
 /// For a test mail, and the one that confirms an address. It must fail, and be logged, before the user's request does.
 pub(crate) const MAIL_QUESTION_TIMEOUT: Duration = Duration::from_secs(8);
-/// Between two mails of a user to addresses that are not confirmed.
+/// The shortest time between two emails that a user sends to unconfirmed addresses.
 pub const MAIL_QUESTION_PAUSE: Duration = Duration::from_secs(60);
 
 pub const REMINDER_PACE: Pace = Pace {

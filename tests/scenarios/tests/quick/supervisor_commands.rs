@@ -1,13 +1,11 @@
 //! Goal: the commands for a local cluster work, without the real services. Method: the real
-//! `chatterbox` with fake services that only sleep, so that the cluster never becomes ready.
+//! `chatterbox` with services that only sleep, so that the cluster never becomes ready.
 
 #![allow(clippy::expect_used, reason = "tests may panic")]
 
 use std::fs;
 use std::io::{Read as _, Write as _};
 use std::net::TcpListener;
-use std::os::unix::fs::PermissionsExt;
-use std::path::PathBuf;
 use std::process::{Command, Output};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU16, Ordering};
@@ -15,45 +13,28 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-/// A directory with `chatterctl` and fake services. Its cluster is stopped at the end.
+/// A working directory, whose cluster is stopped at the end.
 struct Sandbox {
     directory: tempfile::TempDir,
 }
 
 impl Sandbox {
-    fn new(fakes: &[&str]) -> Self {
-        let sandbox = Self {
-            // On the disk of the programs, so that they can be linked: a copy cannot be started while
-            // another test, which forked in the meantime, has it open for writing.
-            directory: tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("directory"),
-        };
-        let this = env!("CARGO_BIN_EXE_chatterbox");
-        fs::hard_link(this, sandbox.program()).expect("chatterctl");
-        for fake in fakes {
-            let path = sandbox.directory.path().join(fake);
-            fs::write(&path, "#!/bin/sh\necho \"$0 runs\"\nexec sleep 600\n").expect("fake");
-            fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("executable");
-        }
-        sandbox
+    fn new() -> Self {
+        let directory = tempfile::tempdir().expect("directory");
+        Self { directory }
     }
 
-    fn program(&self) -> PathBuf {
-        self.directory.path().join("chatterctl")
-    }
-
-    /// The program, told to start the services from its own directory.
     fn command(&self) -> Command {
-        let mut command = Command::new(self.program());
-        command.env("TEST_SERVICES_BESIDE", "1");
+        let mut command = Command::new(env!("CARGO_BIN_EXE_chatterbox"));
+        command
+            .current_dir(self.directory.path())
+            .env("TEST_IDLE_SERVICES", "1");
         command
     }
 
     fn run(&self, args: &[&str]) -> Output {
         let mut command = self.command();
-        command
-            .args(args)
-            .current_dir(self.directory.path())
-            .env_remove("CHATTERBOX_DATA");
+        command.args(args).env_remove("CHATTERBOX_DATA");
         command.output().expect("runs")
     }
 
@@ -75,8 +56,6 @@ impl Drop for Sandbox {
         self.run(&["down"]);
     }
 }
-
-const ALL: [&str; 3] = ["membership", "replica", "gateway"];
 
 fn stdout(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
@@ -100,20 +79,8 @@ fn wait_until(what: &str, mut reached: impl FnMut() -> bool) {
 }
 
 #[test]
-fn names_a_missing_program() {
-    let sandbox = Sandbox::new(&["membership", "gateway"]);
-    let output = sandbox.run(&["up"]);
-    assert!(!output.status.success());
-    let error = stderr(&output);
-    assert!(
-        error.contains("replica is missing") && error.contains("cargo build"),
-        "{error}"
-    );
-}
-
-#[test]
 fn names_a_port_in_use_with_the_remedy() {
-    let sandbox = Sandbox::new(&ALL);
+    let sandbox = Sandbox::new();
     let taken = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let port = taken.local_addr().expect("bound").port().to_string();
     let output = sandbox.run(&["up", "--base-port", &port, "--port", &ports().to_string()]);
@@ -127,7 +94,7 @@ fn names_a_port_in_use_with_the_remedy() {
 
 #[test]
 fn starts_controls_and_stops_a_cluster() {
-    let sandbox = Sandbox::new(&ALL);
+    let sandbox = Sandbox::new();
     let port = ports().to_string();
     let output = sandbox.run(&["up", "--port", &port, "--timeout", "1"]);
     let error = stderr(&output);
@@ -186,7 +153,7 @@ fn starts_controls_and_stops_a_cluster() {
     );
     for pid in pids {
         let state = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
-        assert!(!state.contains("(sleep)"), "{pid} still runs");
+        assert!(!state.contains("(chatterbox)"), "{pid} still runs");
     }
     assert!(stdout(&sandbox.run(&["down"])).contains("No cluster is running"));
 
@@ -202,12 +169,11 @@ fn starts_controls_and_stops_a_cluster() {
 
 #[test]
 fn stops_in_the_foreground_by_a_signal() {
-    let sandbox = Sandbox::new(&ALL);
+    let sandbox = Sandbox::new();
     let port = ports().to_string();
     let mut child = sandbox
         .command()
         .args(["up", "--foreground", "--port", &port])
-        .current_dir(sandbox.directory.path())
         .stdout(std::process::Stdio::piped())
         .spawn()
         .expect("starts");
@@ -252,7 +218,7 @@ fn server(answer: &'static str) -> (u16, Arc<AtomicU16>) {
 /// The proxy is used for other machines, never for this one.
 #[test]
 fn bypasses_the_proxy_for_this_machine() {
-    let sandbox = Sandbox::new(&[]);
+    let sandbox = Sandbox::new();
     let (port, direct) = server("HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
     let (proxy, proxied) = server("HTTP/1.1 502 X\r\ncontent-length: 5\r\n\r\nproxy");
     let check_health = |host: &str| {
@@ -283,7 +249,7 @@ fn bypasses_the_proxy_for_this_machine() {
 /// Two concurrent starts result in one cluster with complete certificates.
 #[test]
 fn starts_one_cluster_from_two_commands() {
-    let sandbox = Sandbox::new(&ALL);
+    let sandbox = Sandbox::new();
     let port = ports().to_string();
     let start = || sandbox.run(&["up", "--port", &port, "--timeout", "5"]);
     let (first, second) = std::thread::scope(|scope| {
@@ -307,9 +273,8 @@ fn starts_one_cluster_from_two_commands() {
 #[test]
 fn refuses_a_directory_whose_name_is_not_utf8() {
     use std::os::unix::ffi::OsStrExt as _;
-    let sandbox = Sandbox::new(&ALL);
+    let sandbox = Sandbox::new();
     let mut command = sandbox.command();
-    command.current_dir(sandbox.directory.path());
     command.args(["up", "--data"]);
     command.arg(std::ffi::OsStr::from_bytes(b"b\xfcro"));
     let output = command.output().expect("runs");
@@ -320,12 +285,11 @@ fn refuses_a_directory_whose_name_is_not_utf8() {
 /// Another directory is not another state of the chat.
 #[test]
 fn names_the_place_that_was_asked() {
-    let sandbox = Sandbox::new(&[]);
+    let sandbox = Sandbox::new();
     let free = ports();
     let mut command = sandbox.command();
     command
         .args(["status", "--json"])
-        .current_dir(sandbox.directory.path())
         .env_remove("CHATTERBOX_DATA")
         .env(
             "CHATTERBOX_GATEWAY_MEMBERSHIP",
@@ -348,7 +312,7 @@ fn names_the_place_that_was_asked() {
 /// An exiting supervisor has removed its id from cluster.json, but still holds its lock.
 #[test]
 fn down_succeeds_while_the_supervisor_exits() {
-    let sandbox = Sandbox::new(&ALL);
+    let sandbox = Sandbox::new();
     sandbox.run(&["up", "--port", &ports().to_string(), "--timeout", "1"]);
     assert!(sandbox.run(&["down"]).status.success());
     assert_eq!(sandbox.state()["supervisor"], Value::Null);

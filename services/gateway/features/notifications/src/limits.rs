@@ -57,5 +57,5 @@ pub(crate) const MAIL_RECHECK_MS: u64 = 60_000;
 pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
 /// Messages of a room that a mail quotes.
 pub(crate) const MAIL_MESSAGES_MAX: usize = 5;
-/// How long the links in mails work.
+/// How long the links in emails work.
 pub(crate) const MAIL_LINK_VALIDITY: Duration = Duration::from_secs(30 * 24 * 60 * 60);

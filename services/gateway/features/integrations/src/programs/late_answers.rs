@@ -24,7 +24,7 @@ use gateway_core::replicas::router::accepted;
 use gateway_shared::cluster_key;
 use gateway_shared::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
 
-/// Separates these signatures from those of links in mails.
+/// Separates these signatures from those of links in emails.
 const SIGNED: &[u8] = b"response_url\0";
 
 /// A use of a slash command.
