@@ -121,13 +121,13 @@ build_image() {
     # The time of the commit, so that the same sources give the same image and `make up` does not
     # restart a running cluster.
     created=$(git --git-dir=.git log -1 --format=%cI 2>/dev/null || echo 1970-01-01T00:00:00Z)
-    if [ "${CARGO_PROFILE:-$1}" = quick ]; then duration="about 8"; else duration="up to 40"; fi
-    print "Building $IMAGE (${CARGO_PROFILE:-$1} build; compiling takes $duration minutes on two cores the first time) …"
+    profile=${CARGO_PROFILE:-$1}
+    print "Building $IMAGE (the first $profile build takes $(docker/compile.sh "$profile" --duration)) …"
     # Unquoted on purpose: `builder` prints several words.
     # shellcheck disable=SC2046
     $(builder) -f docker/Dockerfile -t "$IMAGE" \
         --build-arg REVISION="$revision" --build-arg CREATED="$created" \
-        --build-arg CARGO_PROFILE="${CARGO_PROFILE:-$1}" --build-arg OPT_LEVEL --build-arg PROGRAM_IMAGE .
+        --build-arg CARGO_PROFILE="$profile" --build-arg OPT_LEVEL --build-arg PROGRAM_IMAGE .
 }
 
 # Without those of `compose run`, such as `operator backup`, which end and stay.
@@ -249,7 +249,7 @@ recommend_release() {
     [ "$BUILD" = release ] || cat <<TEXT
 
 This is the quick build, which is mostly unoptimised and meant for trials.
-For production or benchmarks, use the release build (up to 40 minutes on two cores):
+For production or benchmarks, use the release build ($(docker/compile.sh release --duration)):
   make down && make up MODE=$1 BUILD=release
 TEXT
 }

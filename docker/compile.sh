@@ -1,16 +1,24 @@
 #!/bin/sh
 # Compiles target/BUILD/chatterbox, on this machine or inside the image. Build the web app first.
 #
-#   compile.sh BUILD     quick, or a Cargo profile such as release
+#   compile.sh BUILD               quick, or a Cargo profile such as release
+#   compile.sh BUILD --duration    only prints how long the first build takes
 set -eu
 
 cd "$(dirname "$0")/.."
 
 # See "Build and test times" in docs/benchmarks.md.
-if [ "$1" = quick ]; then duration="about 8"; else duration="up to 40"; fi
+case $1 in
+    quick) minutes=8 ;;
+    release) minutes=25 ;;
+    *) minutes=40 ;;
+esac
+duration="about $minutes minutes on two cores"
+[ "${2:-}" != --duration ] || exec echo "$duration"
+
 # `make up` leaves a link to the quick build in target/release.
 if [ ! -e "target/$1/chatterbox" ] || [ -L "target/$1/chatterbox" ]; then
-    echo "The first $1 build takes $duration minutes on two cores."
+    echo "The first $1 build takes $duration."
 fi
 
 [ "$1" = quick ] || exec cargo build --locked --profile "$1" -p chatterbox
