@@ -33,7 +33,7 @@ pub use script::run as run_script;
 pub use settings::{accepts as accepts_settings, of as settings};
 
 /// The commits that count as released, oldest first.
-pub const RELEASES: &[&str] = &["34fe70b", "2925fb2b", "07c3d153"];
+pub const RELEASES: &[&str] = &["34fe70b", "2925fb2b", "07c3d153", "6904fd17"];
 /// The first release had neither these routes, nor a description of them, nor the program
 /// `chatterbox`.
 const NOT_IN_FIRST_RELEASE: [&str; 3] = ["additions", "flags", "openapi"];

@@ -13,7 +13,8 @@
 //!
 //! `NAME = STEP` keeps the result, which later lines insert as `${NAME/json/pointer}`. An actor of that
 //! name sends the result's `token`. `STEP => TEXT` requires TEXT in the result. `${cid}`, `${secret}`,
-//! `${tomorrow}` and `${outside}` are predefined, and JSON bodies below /api/v1 get a `cid`.
+//! `${tomorrow}` (in milliseconds), `${tomorrow_seconds}` and `${outside}` are predefined, and JSON bodies
+//! below /api/v1 get a `cid`.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -46,14 +47,19 @@ pub async fn run(release: &str, programs: Option<&Path>) -> Result<Names> {
         ("CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE", "100".to_owned()),
     ]);
     let cluster = Cluster::start_of(programs, 1, &[], &settings).await?;
-    let tomorrow = (UNIX_EPOCH.elapsed()?.as_secs() + 86_400) * 1000;
+    let tomorrow = UNIX_EPOCH.elapsed()?.as_secs() + 86_400;
     let mut script = Script {
         base: cluster.gateway_urls[0].clone(),
         folder: folder(release),
         http: reqwest::Client::builder()
             .redirect(Policy::none())
             .build()?,
-        variables: json!({"outside": outside.url(""), "secret": "s".repeat(40), "tomorrow": tomorrow}),
+        variables: json!({
+            "outside": outside.url(""),
+            "secret": "s".repeat(40),
+            "tomorrow": tomorrow * 1000,
+            "tomorrow_seconds": tomorrow,
+        }),
         cookies: BTreeMap::new(),
         sockets: BTreeMap::new(),
         names: Names::new(),
