@@ -278,6 +278,9 @@ pub const NOTIFICATIONS_CLAIM_MS: u64 = 6_000;
 /// Events that are examined for notifications at once, and the notifications of one answer.
 pub const NOTIFICATION_EVENTS_MAX: usize = 1000;
 pub const NOTIFICATIONS_LISTED_MAX: usize = 500;
+/// An answer ends after this much text. Searching a full page of long messages for keywords would
+/// exceed the read timeout, and every retry would start at the same message.
+pub const NOTIFICATION_TEXT_BYTES_MAX: usize = 128 * 1024;
 /// Of a message, in a notification. Push services take 4096 bytes, some only 2700.
 pub const NOTIFICATION_TEXT_CHARS: usize = 200;
 

@@ -68,13 +68,17 @@ impl Reader {
             page.delayed = job_lease::read(connection)?.delayed_pushes;
             let limit = limits::NOTIFICATION_EVENTS_MAX as i64;
             let messages = messages_after(connection, page.through, limit)?;
+            let mut text_bytes = 0;
             for message in messages {
                 page.through = from_sql(message.eid);
                 if let Some(message) = message.message {
-                    let notifications = of_message(connection, &message, None)?;
-                    page.notifications.extend(notifications);
+                    let found = of_message(connection, &message, None)?;
+                    page.notifications.extend(found.notifications);
+                    text_bytes += found.text_bytes;
                 }
-                if page.notifications.len() >= limits::NOTIFICATIONS_LISTED_MAX {
+                if page.notifications.len() >= limits::NOTIFICATIONS_LISTED_MAX
+                    || text_bytes >= limits::NOTIFICATION_TEXT_BYTES_MAX
+                {
                     break;
                 }
             }
@@ -97,7 +101,8 @@ impl Reader {
             if let Some(first) = messages_after(connection, after, 1)?.pop() {
                 page.through = from_sql(first.eid);
                 if let Some(message) = first.message {
-                    page.notifications = of_message(connection, &message, Some(user))?;
+                    page.notifications =
+                        of_message(connection, &message, Some(user))?.notifications;
                 }
             }
             Ok(Some(page))
@@ -185,12 +190,19 @@ fn messages_after(
     )
 }
 
+#[derive(Default)]
+struct Found {
+    notifications: Vec<Notification>,
+    /// The size of the text that was searched for keywords.
+    text_bytes: usize,
+}
+
 /// `only`: the one user in question; `None` for all.
 fn of_message(
     connection: &Connection,
     message: &Message,
     only: Option<UserId>,
-) -> Result<Vec<Notification>, StorageError> {
+) -> Result<Found, StorageError> {
     let room = to_sql(message.room.0);
     let (kind, name): (i64, String) = connection.row(
         "SELECT kind, name FROM rooms WHERE id = ?1",
@@ -199,10 +211,10 @@ fn of_message(
     )?;
     let is_direct = kind == room_kind::DIRECT;
     let Some(event) = lookup::event_at(connection, message.room, message.seq)? else {
-        return Ok(Vec::new());
+        return Ok(Found::default());
     };
     if matches!(&event.kind, Some(room_event::Kind::Message(message)) if message.imported) {
-        return Ok(Vec::new());
+        return Ok(Found::default());
     }
     let only_in = ThreadId::of_reply(connection, message.room, message.seq)?;
     let mut reasons = reasons(
@@ -251,7 +263,10 @@ fn of_message(
             subscriptions,
         });
     }
-    Ok(notifications)
+    Ok(Found {
+        notifications,
+        text_bytes: text.len(),
+    })
 }
 
 /// The people that the message may notify, each with the strongest reason.
@@ -330,6 +345,9 @@ pub(crate) fn with_keywords(
     connection: &Connection,
     text: &str,
 ) -> Result<Vec<UserId>, StorageError> {
+    if !connection.exists("SELECT 1 FROM notification_keywords LIMIT 1", [])? {
+        return Ok(Vec::new());
+    }
     let terms = Terms::of(text);
     let mut candidates = BTreeSet::new();
     for (first, last) in terms.index_ranges() {

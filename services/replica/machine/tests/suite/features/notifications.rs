@@ -186,6 +186,28 @@ fn respects_levels_and_keywords() {
 
 /// Neither of what a person has read or may not read, nor at a device that signed out.
 #[test]
+fn splits_long_messages_into_pages_and_skips_none() {
+    let mut fixture = people();
+    let text = format!(
+        "@Ben {}",
+        "x".repeat(limits::NOTIFICATION_TEXT_BYTES_MAX / 10)
+    );
+    let sent: Vec<u64> = (0..25)
+        .map(|_| posted(&mut fixture, ANN, GENERAL, &text))
+        .collect();
+
+    let (mut after, mut sizes, mut listed) = (0, Vec::new(), Vec::new());
+    for _ in 0..4 {
+        let page = page(&fixture, after);
+        sizes.push(page.notifications.len());
+        listed.extend(page.notifications.iter().map(|one| one.seq));
+        after = page.through;
+    }
+    assert_eq!(sizes, [10, 10, 5, 0]);
+    assert_eq!(listed, sent);
+}
+
+#[test]
 fn notifies_only_readers_who_have_not_read() {
     let mut fixture = people();
     let seq = posted(&mut fixture, ANN, GENERAL, "@Ben, one");
