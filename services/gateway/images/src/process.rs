@@ -165,11 +165,12 @@ pub(crate) fn within(picture: DynamicImage, side: u32) -> DynamicImage {
     let scale = f64::from(side) / f64::from(longest);
     let [width, height] = [picture.width(), picture.height()]
         .map(|length| ((f64::from(length) * scale).round() as u32).max(1));
-    // Photos and screenshots call the generic function, so that it is compiled with this crate. The
+    // Photos, scans and screenshots call the generic function, so that it is compiled with this crate. The
     // quick build optimises this crate, but not `image`.
     match picture {
         DynamicImage::ImageRgb8(pixels) => imageops::thumbnail(&pixels, width, height).into(),
         DynamicImage::ImageRgba8(pixels) => imageops::thumbnail(&pixels, width, height).into(),
+        DynamicImage::ImageLuma8(pixels) => imageops::thumbnail(&pixels, width, height).into(),
         other => other.thumbnail_exact(width, height),
     }
 }
@@ -204,7 +205,7 @@ fn write(
 
 #[cfg(test)]
 mod tests {
-    use image::{Rgb, RgbImage, Rgba, RgbaImage};
+    use image::{GrayImage, Luma, Rgb, RgbImage, Rgba, RgbaImage};
     use rand::{Rng as _, SeedableRng as _};
 
     use super::*;
@@ -233,6 +234,8 @@ mod tests {
         let preview = shrink(&png(opaque)).unwrap().unwrap();
         assert_eq!(image::guess_format(&preview).unwrap(), ImageFormat::Jpeg);
         assert_eq!(size(&preview), (800, 200));
+        let grey = GrayImage::from_fn(1600, 400, |x, y| Luma([noise(x, y)[0]]));
+        assert_eq!(size(&shrink(&png(grey)).unwrap().unwrap()), (800, 200));
         let clear = RgbaImage::from_fn(400, 1600, |x, y| {
             let [r, g, b] = noise(x, y);
             Rgba([r, g, b, (y % 255) as u8])
