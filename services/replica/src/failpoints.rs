@@ -43,6 +43,29 @@ pub(crate) fn are_enabled() -> bool {
     *ENABLED.get_or_init(|| std::env::var_os("FAILPOINTS").is_some())
 }
 
+/// Sets the failpoints that `FAILPOINTS` lists.
+#[cfg(feature = "failpoints")]
+pub(crate) fn set_from_environment() -> Result<(), String> {
+    let Some(value) = std::env::var_os("FAILPOINTS") else {
+        return Ok(());
+    };
+    tracing::warn!(
+        "FAILPOINTS is set, so test hooks can stop this replica; unset it outside tests"
+    );
+    let value = value.to_string_lossy();
+    for entry in value
+        .split(';')
+        .map(str::trim)
+        .filter(|entry| !entry.is_empty())
+    {
+        let (name, actions) = entry.split_once('=').unwrap_or((entry, ""));
+        fail::cfg(name, actions).map_err(|_| {
+            format!("FAILPOINTS has the invalid entry '{entry}'; write NAME=ACTION, or unset it")
+        })?;
+    }
+    Ok(())
+}
+
 /// Stops here if a test has set this failpoint.
 #[cfg(feature = "failpoints")]
 pub(crate) fn pass(name: &'static str) {

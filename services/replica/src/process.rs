@@ -10,10 +10,12 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
     // The data directory contains messages and password hashes, so only its owner may read new
     // files.
     rustix::process::umask(rustix::fs::Mode::RWXG | rustix::fs::Mode::RWXO);
-    // A test that uses this build sets failpoints in the environment.
-    #[cfg(feature = "failpoints")]
-    let _failpoints = fail::FailScenario::setup();
     ops::process::run(args, async |options: Options, shutdown| {
+        #[cfg(feature = "failpoints")]
+        {
+            tracing::info!("this is the quick build; use the release build in production");
+            crate::failpoints::set_from_environment()?;
+        }
         let listener = ops::net::bind(&options.listen, "CHATTERBOX_REPLICA_LISTEN").await?;
         tracing::info!(address = options.listen, "listening");
         // On the main thread, each of its timers would wake a worker and then that thread.

@@ -37,3 +37,27 @@ async fn cannot_be_set_without_the_environment_variable() -> Result<()> {
     alice.send_until_acked(GENERAL, "hello", TIMEOUT).await?;
     cluster.stop()
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn names_an_invalid_entry_without_a_panic() -> Result<()> {
+    let mut cluster = Cluster::start(1).await?;
+    let replica = &mut cluster.replicas[0].process;
+    replica.stop(TIMEOUT)?;
+    replica.set_env("FAILPOINTS", "garbage");
+    replica.restart()?;
+    let status = replica.wait_exit(TIMEOUT)?;
+
+    let log = std::fs::read_to_string(replica.log_path())?;
+    ensure!(status.code() == Some(1), "{status}: {log}");
+    for expected in [
+        "quick build",
+        "FAILPOINTS is set",
+        "invalid entry 'garbage'",
+    ] {
+        ensure!(log.contains(expected), "{expected} is not in {log}");
+    }
+    replica.remove_env("FAILPOINTS");
+    replica.restart()?;
+    cluster.ready(TIMEOUT).await?;
+    cluster.stop()
+}
