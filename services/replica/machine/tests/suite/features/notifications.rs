@@ -184,7 +184,6 @@ fn respects_levels_and_keywords() {
     assert_eq!(refused.code(), RefusalCode::BadRequest);
 }
 
-/// Neither of what a person has read or may not read, nor at a device that signed out.
 #[test]
 fn splits_long_messages_into_pages_and_skips_none() {
     let mut fixture = people();
@@ -207,6 +206,7 @@ fn splits_long_messages_into_pages_and_skips_none() {
     assert_eq!(listed, sent);
 }
 
+/// Neither of what a person has read or may not read, nor at a device that signed out.
 #[test]
 fn notifies_only_readers_who_have_not_read() {
     let mut fixture = people();
