@@ -70,6 +70,96 @@ tests:
             exp_annotations:
               summary: The cluster has no leader, so users cannot send messages
               runbook: docs/runbooks/quorum-lost.md
+  - name: healthy, then a stalled disk, then its replacement, then a broken link; five minutes each
+    interval: 1m
+    input_series:
+      - {series: 'chatterbox_replica_voters{instance="a"}', values: "3x19"}
+      - {series: 'chatterbox_replica_can_vote{instance="a"}', values: "1x19"}
+      - {series: 'chatterbox_replica_voters_reached{instance="a"}', values: "3x4 2x4 3x4 2x4"}
+      - {series: 'chatterbox_replica_voters{instance="b"}', values: "3x19"}
+      - {series: 'chatterbox_replica_can_vote{instance="b"}', values: "1x19"}
+      - {series: 'chatterbox_replica_voters_reached{instance="b"}', values: "3x4 2x4 3x9"}
+      - {series: 'chatterbox_replica_voters{instance="c"}', values: "3x19"}
+      - {series: 'chatterbox_replica_can_vote{instance="c"}', values: "1x4 0x14"}
+      - {series: 'chatterbox_replica_voters_reached{instance="c"}', values: "3x4 0x14"}
+      - {series: 'chatterbox_replica_voters{instance="d"}', values: "3x19"}
+      - {series: 'chatterbox_replica_can_vote{instance="d"}', values: "0x9 1x9"}
+      - {series: 'chatterbox_replica_voters_reached{instance="d"}', values: "0x9 3x4 2x4"}
+      - {series: 'chatterbox_replica_disk_stalled_seconds{instance="c"}', values: "0x4 5+60x14"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ChatterboxNoRedundancy, exp_alerts: []}
+      - {eval_time: 4m, alertname: ChatterboxDiskStalled, exp_alerts: []}
+      - eval_time: 9m
+        alertname: ChatterboxNoRedundancy
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: One more failure would stop the cluster
+              runbook: docs/runbooks/node-dead.md
+      - eval_time: 9m
+        alertname: ChatterboxDiskStalled
+        exp_alerts:
+          - exp_labels: {severity: page, instance: c}
+            exp_annotations:
+              summary: The disk of c does not complete writes, so this replica counts as down
+              runbook: docs/runbooks/disk-stalled.md
+      - {eval_time: 14m, alertname: ChatterboxNoRedundancy, exp_alerts: []}
+      - eval_time: 19m
+        alertname: ChatterboxNoRedundancy
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: One more failure would stop the cluster
+              runbook: docs/runbooks/node-dead.md
+  - name: a single voter has no redundancy to lose
+    interval: 1m
+    input_series:
+      - {series: 'chatterbox_replica_voters{instance="a"}', values: "1x9"}
+      - {series: 'chatterbox_replica_can_vote{instance="a"}', values: "1x9"}
+      - {series: 'chatterbox_replica_voters_reached{instance="a"}', values: "1x9"}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ChatterboxNoRedundancy, exp_alerts: []}
+  - name: a leader without a majority, a gateway that cannot send, a tunnel and a wrong clock
+    interval: 1m
+    input_series:
+      - {series: 'chatterbox_replica_leader{instance="a"}', values: "1x9"}
+      - {series: 'chatterbox_replica_quorum_connected{instance="a"}', values: "1 0x8"}
+      - {series: 'chatterbox_gateway_can_send{instance="g"}', values: "1 0x8"}
+      - {series: 'chatterbox_gateway_replicas_tunnelled{instance="g"}', values: "0 1x8"}
+      - {series: 'chatterbox_replica_clock_difference_seconds{instance="a"}', values: "0 -3600x8"}
+    alert_rule_test:
+      - {eval_time: 50s, alertname: ChatterboxNoLeader, exp_alerts: []}
+      - eval_time: 9m
+        alertname: ChatterboxNoLeader
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: The cluster has no leader, so users cannot send messages
+              runbook: docs/runbooks/quorum-lost.md
+      - {eval_time: 50s, alertname: ChatterboxCannotSend, exp_alerts: []}
+      - eval_time: 9m
+        alertname: ChatterboxCannotSend
+        exp_alerts:
+          - exp_labels: {severity: page, instance: g}
+            exp_annotations:
+              summary: Users of g cannot send messages
+              runbook: docs/runbooks/network.md
+      - {eval_time: 50s, alertname: ChatterboxLinkDown, exp_alerts: []}
+      - eval_time: 9m
+        alertname: ChatterboxLinkDown
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: g}
+            exp_annotations:
+              summary: A network link between g and a replica does not work
+              runbook: docs/runbooks/network.md
+      - {eval_time: 50s, alertname: ChatterboxClockWrong, exp_alerts: []}
+      - eval_time: 9m
+        alertname: ChatterboxClockWrong
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: The clock of a differs from the other replicas' clocks
+              runbook: docs/runbooks/clock.md
   - name: all alerts of the replicas
     interval: 5s
     input_series:

@@ -4,6 +4,7 @@
 
 #![warn(missing_docs)]
 
+pub mod health;
 pub mod limits;
 pub mod marks;
 pub mod names;

@@ -1,13 +1,16 @@
 //! Which programs understand which command. Gateways and leaders both ask, so that during an upgrade
 //! no command reaches a replica that is too old for it.
 
-use crate::v1::{Command, Import, ImportRoom, command, import};
+use crate::v1::{Command, Import, ImportRoom, Notice, PostNotice, command, import, notice};
 
 /// The highest batch version that the first release understands.
 pub const BATCH_VERSION_RELEASED: u32 = 7;
 /// The lowest batch version whose replicas report their version in their status, and whose gateways
 /// know the rejection `UPGRADING`.
 pub const BATCH_VERSION_GUARDED: u32 = 12;
+
+/// The first batch version with the cluster event `Outage`.
+pub const BATCH_VERSION_OUTAGES: u32 = 14;
 
 /// The batch version of the first programs that understand the command. It may be proposed only once
 /// all voters understand this version, or it would stop the replicas of a release.
@@ -45,6 +48,12 @@ pub const fn batch_version_needed(command: &Command) -> u32 {
         Some(command::Body::SetSignUpMode(change)) if change.public_rooms_readable.is_some() => 13,
         Some(command::Body::ChangeSignIn(change)) if change.controls_sync() => 13,
         Some(command::Body::SetLanguage(_)) => 13,
+        Some(command::Body::PostNotice(PostNotice {
+            notice:
+                Some(Notice {
+                    kind: Some(notice::Kind::Outage(_)),
+                }),
+        })) => BATCH_VERSION_OUTAGES,
         Some(
             command::Body::RenewLease(_)
             | command::Body::RecordTestMail(_)

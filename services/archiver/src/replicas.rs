@@ -194,7 +194,11 @@ impl Replicas {
             None => remote::channel(address).await?,
         };
         let (mut admin, asked_ms) = (AdminClient::new(channel.clone()), now_ms());
-        let response = timeout(STATUS_TIMEOUT, admin.get_status(GetStatusRequest {})).await;
+        let response = timeout(
+            STATUS_TIMEOUT,
+            admin.get_status(GetStatusRequest::default()),
+        )
+        .await;
         let response = response.with_context(|| format!("{address} does not respond"))?;
         let status = response.map_err(remote::describe)?.into_inner();
         anyhow::ensure!(status.phase() == Phase::Member, "{address} is not ready");

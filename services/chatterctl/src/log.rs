@@ -509,6 +509,7 @@ fn cluster_event(event: Option<&Notice>) -> Value {
             "attempt": step.attempt,
         }),
         Some(ClusterEvent::Finding(finding)) => json!({"finding": finding.fingerprint}),
+        Some(ClusterEvent::Outage(outage)) => json!({"outage_ms": outage.duration_ms}),
     }
 }
 

@@ -188,7 +188,7 @@ async fn replace(args: ReplaceArgs, output: &mut Output) -> anyhow::Result<()> {
     let mut attempt = 0;
     loop {
         let mut admin = leader::connect(&args.cluster).await?;
-        let status = admin.get_status(v1::GetStatusRequest {}).await;
+        let status = admin.get_status(v1::GetStatusRequest::default()).await;
         let status = status.map_err(remote::describe)?.into_inner();
         let request = v1::ReconfigureRequest {
             expected_epoch: status.epoch,

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use cluster_client::args::ClusterArgs;
-use cluster_client::status::{Services, add_backups, collect, render};
+use cluster_client::status::{Services, examine, render};
 use terminal::Output;
 
 #[derive(Debug, Args)]
@@ -14,18 +14,27 @@ pub(crate) struct StatusArgs {
     /// Print one JSON object.
     #[arg(long)]
     pub(crate) json: bool,
+    /// Exit with 1 on any problem, such as a voter that is down or a broken archive.
+    ///
+    /// Without this flag, the exit code is 0 as long as users can send.
+    #[arg(long)]
+    pub(crate) strict: bool,
 }
 
 pub(crate) async fn run(args: StatusArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let services = Services::for_status(&args.cluster)?;
-    let mut view = collect(&services).await;
-    add_backups(&mut view).await;
+    let view = examine(&services).await;
     if args.json {
         output.line(&serde_json::to_string(&view)?)?;
     } else {
         output.line(&render::text(&view))?;
     }
-    Ok(if view.is_well() {
+    let is_well = if args.strict {
+        view.healthy
+    } else {
+        view.is_well()
+    };
+    Ok(if is_well {
         ExitCode::SUCCESS
     } else {
         ExitCode::FAILURE

@@ -57,8 +57,19 @@ pub async fn is_ready(url: &str) -> bool {
 #[derive(Debug, Default)]
 pub struct Readiness {
     pub is_ready: bool,
+    /// Why it is not ready, if it responds.
+    pub reason: Option<String>,
+    /// Why users cannot send through it.
+    pub cannot_send: Option<String>,
     /// Days until the public certificate expires, negative after that; `None` without HTTPS.
     pub certificate_days: Option<i64>,
+}
+
+/// The body of the response to `/health/ready`.
+#[derive(Default, serde::Deserialize)]
+struct Health {
+    reason: Option<String>,
+    cannot_send: Option<String>,
 }
 
 pub(crate) async fn readiness(url: &str) -> Readiness {
@@ -70,9 +81,14 @@ pub(crate) async fn readiness(url: &str) -> Readiness {
     };
     let info = answer.extensions().get::<TlsInfo>();
     let certificate = info.and_then(TlsInfo::peer_certificate);
+    let certificate_days = certificate.and_then(tls::certificate_days_left);
+    let is_ready = answer.status().is_success();
+    let health: Health = answer.json().await.unwrap_or_default();
     Readiness {
-        is_ready: answer.status().is_success(),
-        certificate_days: certificate.and_then(tls::certificate_days_left),
+        is_ready,
+        reason: health.reason,
+        cannot_send: health.cannot_send,
+        certificate_days,
     }
 }
 

@@ -14,8 +14,15 @@ use proto::v1::{
 use tls::{Mutual, Role};
 use tonic::transport::{Channel, Endpoint};
 
-const CALL_TIMEOUT: Duration = Duration::from_secs(1);
-const CONNECT_TIMEOUT: Duration = Duration::from_millis(700);
+/// A call takes one round trip, and a status request may wait briefly for the replica's disk.
+const CALL_TIMEOUT: Duration = Duration::from_millis(1500);
+/// The TCP and TLS handshakes take two round trips, each of which may last 500 ms and more.
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(1500);
+/// A connection is probed when it has received nothing for this time, so that long transfers need no
+/// timeout of their own.
+const KEEP_ALIVE: Duration = Duration::from_secs(10);
+/// The probe of an upload waits behind its content.
+const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(45);
 
 /// Limit for one message of the log stream. An entry has at most 256 KiB of commands and some overhead.
 pub const LOG_MESSAGE_BYTES_MAX: usize = 1024 * 1024;
@@ -88,7 +95,9 @@ pub fn endpoint(address: &str) -> anyhow::Result<Endpoint> {
     let address = host_and_port(address);
     Ok(Endpoint::from_shared(format!("http://{address}"))
         .with_context(|| format!("`{address}` must be host:port"))?
-        .connect_timeout(CONNECT_TIMEOUT))
+        .connect_timeout(CONNECT_TIMEOUT)
+        .http2_keep_alive_interval(KEEP_ALIVE)
+        .keep_alive_timeout(KEEP_ALIVE_TIMEOUT))
 }
 
 pub async fn connect(address: &str, endpoint: &Endpoint) -> anyhow::Result<Channel> {
@@ -120,8 +129,15 @@ fn innermost_cause(error: &dyn std::error::Error) -> String {
 
 /// Requests the status of a replica.
 pub async fn status(address: &str) -> anyhow::Result<GetStatusResponse> {
+    status_with(address, GetStatusRequest::default()).await
+}
+
+pub(crate) async fn status_with(
+    address: &str,
+    request: GetStatusRequest,
+) -> anyhow::Result<GetStatusResponse> {
     let mut client = AdminClient::new(channel(address).await?);
-    let answer = tokio::time::timeout(CALL_TIMEOUT, client.get_status(GetStatusRequest {})).await;
+    let answer = tokio::time::timeout(CALL_TIMEOUT, client.get_status(request)).await;
     let answer = answer.with_context(|| format!("{} does not respond", host_and_port(address)))?;
     Ok(answer.map_err(describe)?.into_inner())
 }

@@ -106,6 +106,8 @@ fn snapshot(app: &App) -> Snapshot {
         followed_slot: app.hub.position_or_zero().0,
         ready: app.unready_reason().is_none(),
         quorum: view.quorum(),
+        can_send: view.lasting_send_problem().is_none(),
+        replicas_tunnelled: view.tunnelled().count() as u64,
         membership: view.membership,
         replicas_serving: view.nodes.iter().filter(|node| node.serves()).count() as u64,
     }

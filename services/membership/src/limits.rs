@@ -27,7 +27,8 @@ pub const CALL_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for a change of voters or leadership. The replica gives up after 10 s.
 pub const CHANGE_TIMEOUT: Duration = Duration::from_secs(12);
 
-pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+/// Enough for the TCP and TLS handshakes with a replica on another continent.
+pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Pause between bootstrap rounds that made no progress.
 pub const ROUND_PAUSE: Duration = Duration::from_millis(250);

@@ -2,7 +2,8 @@
 //!
 //! Input: what is known at one moment ([`View`]) and the operator's settings ([`Policy`]). Output:
 //! at most one [`Step`], and the reason as text. Must hold: one change at a time, with a pause in
-//! between; a voter is dead only if membership **and** a majority of the voters cannot reach it;
+//! between; a voter is dead only if a majority of the voters cannot reach it, **and** membership cannot
+//! either or the voter reports a stalled disk;
 //! only a standby that has caught up becomes a voter; a majority of the voters is healthy before
 //! and after the change; a removal leaves at least [`VOTERS_MIN`] voters. Tests: plan/tests.rs.
 //!
@@ -37,6 +38,8 @@ pub struct Voter {
     pub node: u64,
     /// How long it has sent no heartbeat, if membership suspects it.
     pub suspected_for: Option<Duration>,
+    /// Whether it reported that its disk does not complete writes. It then ignores the other voters.
+    pub disk_stalled: bool,
     /// Recent reports of other voters of this epoch that cannot reach it.
     pub silence_reports: Vec<SilenceReport>,
     /// Whether it reported that it leads.
@@ -238,7 +241,10 @@ fn goal<'a>(view: &'a View, policy: &Policy) -> Result<Goal<'a>, String> {
     let dead = view.voters.iter().filter(|v| is_dead(view, policy, v));
     if let Some(dead) = dead.max_by_key(|voter| (voter.suspected_for, Reverse(voter.node))) {
         let seconds = dead.suspected_for.unwrap_or_default().as_secs();
-        let why = format!("r{} has been silent for {seconds} s", dead.node);
+        let why = match dead.suspected_for {
+            Some(_) => format!("r{} has been silent for {seconds} s", dead.node),
+            None => format!("the disk of r{} is stalled", dead.node),
+        };
         return Ok(Goal::Retire(dead, why));
     }
     let draining = view.voters.iter().find(|voter| voter.draining);
@@ -385,14 +391,16 @@ const fn is_reachable(voter: &Voter) -> bool {
     voter.suspected_for.is_none()
 }
 
-/// Whether both membership and a majority of the voters can reach it.
+/// Whether its disk works, and both membership and a majority of the voters can reach it.
 fn is_healthy(view: &View, voter: &Voter) -> bool {
-    is_reachable(voter) && !is_silent_to_majority(view, voter, Duration::ZERO)
+    is_reachable(voter)
+        && !voter.disk_stalled
+        && !is_silent_to_majority(view, voter, Duration::ZERO)
 }
 
 fn is_dead(view: &View, policy: &Policy, voter: &Voter) -> bool {
     let long = |silence: Duration| silence >= policy.replace_after;
-    voter.suspected_for.is_some_and(long)
+    (voter.suspected_for.is_some_and(long) || voter.disk_stalled)
         && is_silent_to_majority(view, voter, policy.replace_after)
 }
 
@@ -421,6 +429,9 @@ fn describe_uncertain(view: &View, policy: &Policy, voter: &Voter) -> String {
     let by = count_reports(view, voter, Duration::ZERO);
     let after = policy.replace_after.as_secs_f64();
     match voter.suspected_for {
+        None if voter.disk_stalled => {
+            format!("the disk of r{node} is stalled; it is declared dead after {after} s")
+        }
         None => {
             format!("r{node} sends heartbeats, but {by} of {count} voters cannot reach it")
         }

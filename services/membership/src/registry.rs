@@ -40,14 +40,15 @@ pub struct Server {
     pub missing_chunks: u64,
     /// Missing chunks that the replica has tried and failed to get.
     pub stuck_chunks: u64,
+    /// Its disk does not complete writes.
+    pub disk_stalled: bool,
     /// Result of the last sweep, so that each change is logged once.
     suspected: bool,
 }
 
 #[derive(Debug, Clone)]
 struct Gateway {
-    address: String,
-    connections: u32,
+    heartbeat: v1::GatewayHeartbeat,
     last_heartbeat: Uptime,
 }
 
@@ -115,7 +116,7 @@ impl Server {
         let before = if unbroken { self.caught_up } else { 0 };
         // Two replacements in a row could otherwise lose the last copy of a file.
         let has_files = self.missing_chunks <= CAUGHT_UP_CHUNKS && self.stuck_chunks == 0;
-        self.caught_up = if standby && lag <= CAUGHT_UP_SLOTS && has_files {
+        self.caught_up = if standby && lag <= CAUGHT_UP_SLOTS && has_files && !self.disk_stalled {
             before.saturating_add(1).min(CAUGHT_UP_HEARTBEATS)
         } else {
             0
@@ -285,7 +286,8 @@ impl Registry {
 
     /// Records a gateway's heartbeat. A full registry evicts the gateway that has been silent for
     /// longest.
-    pub fn gateway(&mut self, name: String, address: String, connections: u32, now: Uptime) {
+    pub fn gateway(&mut self, heartbeat: v1::GatewayHeartbeat, now: Uptime) {
+        let name = heartbeat.name.clone();
         if !self.gateways.contains_key(&name) && self.gateways.len() >= GATEWAYS_MAX {
             let oldest = self
                 .gateways
@@ -297,8 +299,7 @@ impl Registry {
         self.gateways.insert(
             name,
             Gateway {
-                address,
-                connections,
+                heartbeat,
                 last_heartbeat: now,
             },
         );
@@ -383,8 +384,9 @@ impl Registry {
     pub fn gateways(&self, now: Uptime) -> Vec<v1::GatewayInfo> {
         let info = |(name, gateway): (&String, &Gateway)| v1::GatewayInfo {
             name: name.clone(),
-            address: gateway.address.clone(),
-            connections: gateway.connections,
+            address: gateway.heartbeat.address.clone(),
+            connections: gateway.heartbeat.connections,
+            health: gateway.heartbeat.health.clone(),
             last_heard_ms: millis(now.saturating_sub(gateway.last_heartbeat)),
         };
         self.gateways.iter().map(info).collect()
@@ -562,7 +564,11 @@ mod tests {
         registry.sweep(Detector::new(AFTER), AFTER * 10, at(2000));
         assert!(registry.server("new", None).is_ok());
         for number in 0..1000 {
-            registry.gateway(format!("g{number}"), String::new(), 0, at(number));
+            let heartbeat = proto::v1::GatewayHeartbeat {
+                name: format!("g{number}"),
+                ..Default::default()
+            };
+            registry.gateway(heartbeat, at(number));
         }
         assert_eq!(registry.gateways(at(1000)).len(), super::GATEWAYS_MAX);
     }

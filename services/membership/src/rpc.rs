@@ -19,7 +19,9 @@ use tonic::{Request, Response, Status, Streaming};
 
 use crate::errors::Error;
 use crate::genesis::Genesis;
-use crate::limits::{CALL_TIMEOUT, CONCURRENCY_MAX, MESSAGE_BYTES_MAX, NAME_BYTES_MAX};
+use crate::limits::{
+    CALL_TIMEOUT, CONCURRENCY_MAX, MESSAGE_BYTES_MAX, NAME_BYTES_MAX, REPLICAS_MAX,
+};
 use crate::service::{Registration, Service};
 use crate::store::Store;
 
@@ -203,6 +205,11 @@ fn heartbeat(
             beat.name = required_text("gateway.name", beat.name)?;
             beat.address = limited_text("gateway.address", beat.address)?;
             beat.address = gateway_address(beat.address, caller.source);
+            if let Some(health) = &mut beat.health {
+                let reason = std::mem::take(&mut health.cannot_send);
+                health.cannot_send = limited_text("gateway.health.cannot_send", reason)?;
+                health.tunnelled.truncate(REPLICAS_MAX);
+            }
             Ok(service.gateway_heartbeat(&cluster_id, beat)?)
         }
         None => Err(invalid("kind", "must be replica or gateway").into()),

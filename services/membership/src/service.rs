@@ -278,6 +278,7 @@ impl Service {
         server.epoch = heartbeat.epoch;
         server.missing_chunks = heartbeat.missing_chunks;
         server.stuck_chunks = heartbeat.stuck_chunks;
+        server.disk_stalled = heartbeat.disk_stalled;
         server.unreachable = unreachable_voters(&heartbeat.missed);
         server.count_caught_up(standby, highest_decided, unbroken);
         self.0.reported.notify_one();
@@ -295,12 +296,7 @@ impl Service {
         if !cluster_id.is_empty() {
             self.check_cluster(&state, cluster_id, &heartbeat.name)?;
         }
-        state.registry.gateway(
-            heartbeat.name,
-            heartbeat.address,
-            heartbeat.connections,
-            now,
-        );
+        state.registry.gateway(heartbeat, now);
         Ok(self.heartbeat_response(&state, now))
     }
 

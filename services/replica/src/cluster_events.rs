@@ -4,11 +4,13 @@
 //! same path as those of clients. Must hold: this changes nothing but the room. No election and no
 //! vote depends on an event, and the number of events is limited ([`observer`]).
 //!
-//! Elections and silent voters are posted here, because only the leader knows of them. A change of
-//! voters becomes an event when the state machine applies its `Seal`. Why events go through the
+//! Elections, silent voters and [`outages`] are posted here, because only the leader knows of them. A
+//! change of voters becomes an event when the state machine applies its `Seal`. Why events go through the
 //! log: docs/adr/0010-what-happens-to-the-cluster-goes-through-the-log.md
 
+pub(crate) mod interruptions;
 mod observer;
+pub(crate) mod outages;
 
 use machine::limits::BATCH_VERSION_BUG_EVENTS;
 use paxos::status::RoleName;

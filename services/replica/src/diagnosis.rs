@@ -12,13 +12,10 @@ pub(crate) mod damage;
 pub(crate) mod failure;
 
 use paxos::ids::NodeId;
-use tokio::time::timeout;
 use tonic::Status;
 use tonic::transport::Channel;
 
 use crate::lifecycle::stage::Member;
-use crate::limits::PEER_CONNECT_TIMEOUT;
-use crate::peers::endpoint;
 
 /// The voters of the present epoch, as one member sees them.
 #[derive(Debug)]
@@ -46,15 +43,8 @@ impl Voters {
 }
 
 async fn connect(member: &Member, node: NodeId) -> Result<Channel, Status> {
-    let unreachable = || Status::unavailable(format!("{node} cannot be reached"));
-    let address = member.directory.address_of(node).ok_or_else(unreachable)?;
-    let endpoint = endpoint(&address).map_err(|_| unreachable())?;
-    let connecting = member
-        .local_node
-        .tls
-        .connect(&endpoint, &[tls::Role::Replica]);
-    let connected = timeout(PEER_CONNECT_TIMEOUT, connecting).await;
-    connected.ok().and_then(Result::ok).ok_or_else(unreachable)
+    let unreachable = |_| Status::unavailable(format!("{node} cannot be reached"));
+    member.connect(node).await.map_err(unreachable)
 }
 
 #[cfg(test)]

@@ -390,6 +390,10 @@ impl Driver {
             clock,
         } = inbound;
         self.clock.note(from, clock);
+        // Without responses to their heartbeats, the other replicas treat this one as down.
+        if self.signals.vitals.is_disk_stalled() {
+            return;
+        }
         self.traces.note_received(&messages, &traces);
         for message in messages {
             self.step(now, Input::Message { from, message });
@@ -418,6 +422,7 @@ impl Driver {
         let nodes = self.directory.contacts(&self.core.configuration().voters);
         self.step(now, Input::Contacts { nodes });
         self.step(now, Input::Tick);
+        self.signals.vitals.note_clock_ahead(self.clock.compare());
         self.publisher.note_news();
     }
 

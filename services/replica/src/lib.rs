@@ -34,6 +34,8 @@ mod state;
 
 mod files;
 
+mod watchdog;
+
 // The cluster around this replica.
 mod cluster_events;
 pub mod genesis;

@@ -41,8 +41,11 @@ pub const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(24 * 60 * 60);
 pub const FILE_CHECK_PAUSE: Duration = Duration::from_millis(50);
 /// Chunks or files per read of the state.
 pub const FILE_CHUNKS_PAGE: u32 = 1000;
-/// For one chunk of another replica.
-pub const FILE_CHUNK_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long this replica's storage may take to read or write a chunk for a caller.
+pub const FILE_STORAGE_TIMEOUT: Duration = Duration::from_secs(10);
+/// For one chunk of another replica. [`FILE_FETCHES_MAX`] chunks cross a link of 1 Mbit/s in half of this
+/// time. The connection's keepalive ends a transfer that makes no progress much sooner.
+pub const FILE_CHUNK_TIMEOUT: Duration = Duration::from_mins(5);
 /// The part of the disk that files leave free, …
 pub const FILES_FREE_SHARE: u64 = 10;
 /// … but not more than this, on a large disk.
@@ -73,8 +76,11 @@ pub const COMMIT_INDEX_DELAY: Duration = Duration::from_millis(1);
 /// Received frames that wait for the driver. When the channel is full, the streams are not read;
 /// other connections go on.
 pub const PEER_FRAMES_IN_MAX: usize = 32;
-/// How long a peer may take to accept a connection, and to send its hello.
-pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
+/// How long a nearby peer may take to accept a connection. The time grows with the peer's last handshake,
+/// and doubles after each timeout …
+pub const PEER_CONNECT_TIMEOUT_MIN: Duration = Duration::from_millis(500);
+/// … up to this, which fits the TCP and TLS handshakes at the longest round trip that elections allow.
+pub const PEER_CONNECT_TIMEOUT_MAX: Duration = Duration::from_secs(3);
 /// The first delay after a connection is lost. A restarted process is reachable within a second.
 pub const PEER_RECONNECT_DELAY_MIN: Duration = Duration::from_millis(20);
 /// The longest delay between attempts, and so the time that it takes to use a repaired network.
@@ -82,6 +88,9 @@ pub const PEER_RECONNECT_DELAY_MAX: Duration = Duration::from_secs(1);
 /// The clocks of two replicas may differ by this much: time services keep them within milliseconds,
 /// and frames arrive late under load.
 pub const CLOCKS_DIFFER: Duration = Duration::from_secs(2);
+/// A difference is reported once it has lasted this long. After a pause of this process, the waiting
+/// frames make the other clocks look behind for a moment.
+pub const CLOCK_DIFFERENCE_LASTS: Duration = Duration::from_secs(3);
 /// How long the last time of another replica counts. A live one sends about every second.
 pub const CLOCK_READING_MAX_AGE: Duration = Duration::from_secs(5);
 /// A larger jump of the clock ahead is not believed at once. Shorter ones are usual: a machine that
@@ -99,7 +108,7 @@ pub const PEER_IDLE_PROBE_INTERVAL: Duration = Duration::from_secs(10);
 pub const PEER_SILENCE_TIMEOUT: Duration = Duration::from_secs(30);
 /// A connection is closed if a probe is not answered in this time, or a write makes no progress.
 pub const PEER_KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
-/// How long a peer may take to answer the hello. It must exceed [`IDENTITY_PROBE_DURATION`], which
+/// How long a nearby peer may take to answer the hello. It must exceed [`IDENTITY_PROBE_DURATION`], which
 /// the peer may need first.
 pub const PEER_HELLO_TIMEOUT: Duration = Duration::from_millis(1500);
 /// How long a new process of a known node waits while the stream of an older process is open. Each
@@ -112,6 +121,34 @@ pub const PEER_STREAMS_MAX: usize =
 pub const PEER_STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The directory accepts this many nodes that only the membership service knows.
 pub const HINTS_MAX: usize = 64;
+
+// Tunnels of gateways to other replicas.
+
+/// Open tunnels. A gateway needs four for each replica that it cannot reach.
+pub const TUNNELS_MAX: usize = 4 * TAILS_MAX;
+/// A tunnel is closed if one side sends nothing for this time. Gateways send a keepalive every 10 s.
+pub const TUNNEL_IDLE_TIMEOUT: Duration = Duration::from_mins(1);
+/// Bytes that a tunnel copies at once, in each direction.
+pub const TUNNEL_BUFFER_BYTES: usize = 16 * 1024;
+
+// The watchdog.
+
+/// A disk is stalled when it has completed none of its pending writes for this time. A busy disk takes
+/// a second or two, and users' commands time out after five.
+pub const DISK_STALL_THRESHOLD: Duration = Duration::from_secs(5);
+/// The same for applying an entry, which may need many reads, and for fetching a page of decided
+/// entries, which takes 9 s at 1 Mbit/s.
+pub const PROGRESS_STALL_THRESHOLD: Duration = Duration::from_secs(15);
+/// An idle replica tests its disk this often, …
+pub const DISK_PROBE_INTERVAL: Duration = Duration::from_mins(1);
+/// … and for `status` or a scrape of its metrics if its last write is this old.
+pub const DISK_PROOF_MAX_AGE: Duration = Duration::from_millis(proto::health::WRITE_AGE_MS_MAX);
+/// How long a status request waits for that test.
+pub const DISK_PROBE_WAIT: Duration = Duration::from_millis(200);
+/// The shortest time between two checks of the watchdog, …
+pub const WATCHDOG_INTERVAL: Duration = Duration::from_millis(250);
+/// … and the longest. More time than this does not count towards a stall, because the process was paused.
+pub const WATCHDOG_INTERVAL_MAX: Duration = Duration::from_secs(2);
 
 // Requests of operators and readers.
 
@@ -201,8 +238,9 @@ pub const SNAPSHOT_CHUNKS_READY_MAX: usize = 2;
 /// How long another replica may take to make a snapshot. It needs about a second per million
 /// messages.
 pub const SNAPSHOT_MAKE_TIMEOUT: Duration = Duration::from_secs(300);
-/// If no chunk arrives for this time, the snapshot is fetched from another replica.
-pub const SNAPSHOT_STALL_TIMEOUT: Duration = Duration::from_secs(10);
+/// If no chunk arrives for this time, the snapshot is fetched from another replica. A chunk takes 9 s at
+/// 1 Mbit/s. The connection's keepalive detects a silent sender sooner.
+pub const SNAPSHOT_STALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// The delay before all replicas are tried again.
 pub const SNAPSHOT_RETRY_DELAY: Duration = Duration::from_millis(500);
 /// After the last chunk the log keeps the rows that follow the snapshot for this time, so that the
@@ -310,6 +348,15 @@ pub const TRACES_FRAME_MAX: usize = 256;
 pub const SILENT_VOTER_THRESHOLD: Duration = Duration::from_secs(2);
 /// A silent voter is reported as reachable when it has answered every heartbeat for this time.
 pub const REACHABLE_VOTER_THRESHOLD: Duration = Duration::from_secs(1);
+/// Shorter interruptions are not reported as outages: the event of the election gives their length.
+pub const OUTAGE_THRESHOLD: Duration = Duration::from_secs(2);
+/// An interruption is over when the cluster has worked for this time.
+pub const OUTAGE_SETTLED_AFTER: Duration = Duration::from_secs(1);
+/// A longer time between two statuses of the driver means that the process was paused.
+pub const PROCESS_PAUSE_THRESHOLD: Duration =
+    Duration::from_millis(5 * paxos::limits::SLEEP_MS / 2);
+/// How long a nearby voter may take to say when it last had no leader.
+pub const OUTAGE_ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Events that a replica may post at once.
 pub const CLUSTER_EVENTS_BURST: u32 = 8;
 /// After a burst, one event may be posted per interval. So a cluster that is unstable for a whole
@@ -322,8 +369,8 @@ pub const CLUSTER_EVENT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How often a replica without a cluster registers with membership.
 pub const REGISTER_INTERVAL: Duration = Duration::from_millis(200);
-/// How long membership may take to answer.
-pub const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long membership may take to answer, including a new connection from far away.
+pub const MEMBERSHIP_TIMEOUT: Duration = PEER_CONNECT_TIMEOUT_MAX;
 /// The shortest heartbeat interval that membership can request, …
 pub const HEARTBEAT_INTERVAL_MIN: Duration = Duration::from_millis(50);
 /// … and the longest.
@@ -384,7 +431,7 @@ pub const SWEEP_INTERVAL: Duration = Duration::from_secs(2);
 
 // Telling a bug from a bad disk.
 
-/// How long a voter may take to say how a failing step went there.
+/// How long a nearby voter may take to say how a failing step went there.
 pub const FAILURE_ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a majority that fails alike waits for a voter that has not reached the step.
 pub const FAILURE_PATIENCE: Duration = Duration::from_secs(2);

@@ -242,6 +242,7 @@ fn heartbeat(shared: &Shared, member: &Member, missed: &mut MissedVoters) -> Hea
         epoch_ready: status.active && status.ready,
         missing_chunks: files.reported_missing(),
         stuck_chunks: files.chunks.stuck(),
+        disk_stalled: member.signals.vitals.is_disk_stalled(),
     };
     HeartbeatRequest {
         cluster_id: member.cluster.cluster_id.to_string(),

@@ -5,6 +5,7 @@
 
 mod backups;
 pub(crate) mod gauges;
+mod health;
 
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
@@ -182,7 +183,7 @@ fn register_counters(registry: &mut Registry) {
     );
     registry.register_with_unit(
         "clock_difference",
-        "How far this machine's clock is ahead of the other replicas' clocks; measured on the leader",
+        "How far this machine's clock is ahead of the other replicas' clocks; 0 if it is close",
         Unit::Seconds,
         metrics.clock_difference.clone(),
     );

@@ -6,6 +6,7 @@
 
 // From the addresses of the other nodes to the messages on their streams.
 pub(crate) mod directory;
+mod distance;
 
 mod outbox;
 
@@ -20,7 +21,7 @@ mod callers;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use ops::clock::now_ms;
 use ops::shutdown::Token;
@@ -36,9 +37,10 @@ pub(crate) use outbox::Outbox;
 
 use crate::fault_injection::FaultInjector;
 use crate::genesis::Cluster;
-use crate::limits::{PEER_STREAM_IDLE_TIMEOUT, PEER_STREAMS_MAX};
+use crate::limits::{PEER_CONNECT_TIMEOUT_MAX, PEER_STREAM_IDLE_TIMEOUT, PEER_STREAMS_MAX};
 use crate::peers::directory::Directory;
 use crate::wire;
+use distance::Distance;
 
 /// How this process identifies itself to other nodes.
 #[derive(Debug)]
@@ -78,6 +80,7 @@ pub(crate) struct Peer {
     /// Messages that wait for the stream.
     pub(crate) outbox: Outbox,
     is_voter: AtomicBool,
+    distance: Distance,
 }
 
 impl Peer {
@@ -161,6 +164,14 @@ impl Peers {
         }
     }
 
+    /// Extends a timeout that is meant for a nearby node by the measured distance to this one.
+    pub(crate) fn timeout(&self, node: NodeId, nearby: Duration) -> Duration {
+        match self.lock().streams.get(&node) {
+            Some(stream) => stream.peer.distance.timeout(nearby),
+            None => nearby + PEER_CONNECT_TIMEOUT_MAX,
+        }
+    }
+
     /// Queues a message. It may be dropped.
     pub(crate) fn send(&self, to: NodeId, message: Message) {
         self.send_traced(to, message, Vec::new());
@@ -189,6 +200,7 @@ impl Peers {
                 node: to,
                 outbox: Outbox::default(),
                 is_voter: AtomicBool::new(state.voters.contains(&to)),
+                distance: Distance::default(),
             });
             let stop = self.0.stop.child_token();
             let (local_node, directory) = (

@@ -2,6 +2,7 @@
 
 // The server, and who may call it.
 pub(crate) mod access;
+mod protocols;
 pub(crate) mod server;
 
 // For gateways.
@@ -9,6 +10,7 @@ mod chat;
 mod fault_injection;
 mod files;
 mod relay;
+mod tunnel;
 
 // For other replicas.
 mod peer;

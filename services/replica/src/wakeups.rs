@@ -37,6 +37,7 @@ pub(crate) struct Standing {
     epoch: Epoch,
     is_epoch_ready: bool,
     quorum_connected: bool,
+    can_vote: bool,
     unreachable: Vec<NodeId>,
 }
 
@@ -50,6 +51,7 @@ impl Standing {
             epoch: status.configuration.epoch,
             is_epoch_ready: status.active && status.ready,
             quorum_connected: status.quorum_connected,
+            can_vote: status.admitted && !status.no_space && status.damaged_slots == 0,
             unreachable: unreachable.map(|(node, _)| *node).collect(),
         }
     }

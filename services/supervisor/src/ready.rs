@@ -4,13 +4,12 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
-use cluster_client::status::view::could_vote;
 use cluster_client::{http, remote};
 use local_cluster::kind::Kind;
 use local_cluster::plan::scheme;
 use local_cluster::state::{Process, State};
-use proto::v1::GetStatusResponse;
 use proto::v1::get_status_response::Phase;
+use proto::v1::{GetStatusResponse, PeerStatus};
 use terminal::Output;
 
 use crate::logs;
@@ -157,9 +156,9 @@ async fn check(state: &State) -> (Progress, String) {
     }
 }
 
-/// A voter follows its leader before the others have admitted it. A standby is never admitted.
+/// A voter follows its leader before it is admitted and connected to all others. A standby is never admitted.
 fn is_uncounted_voter(status: &GetStatusResponse) -> bool {
-    status.voter && !could_vote(status)
+    status.voter && (!status.could_vote() || status.peers.iter().any(PeerStatus::is_silent))
 }
 
 /// The name of a gateway that is not ready.

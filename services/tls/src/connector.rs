@@ -9,6 +9,7 @@ use std::task::{Context, Poll};
 
 use hyper_util::rt::TokioIo;
 use rustls::pki_types::ServerName;
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
@@ -58,11 +59,11 @@ async fn open(trust: Arc<Trust>, to: &'static [Role], uri: Uri) -> Connected {
     Ok(TokioIo::new(handshake(&trust, to, connection).await?))
 }
 
-pub(crate) async fn handshake(
+pub(crate) async fn handshake<C: AsyncRead + AsyncWrite + Unpin>(
     trust: &Trust,
     to: &'static [Role],
-    connection: TcpStream,
-) -> io::Result<TlsStream<TcpStream>> {
+    connection: C,
+) -> io::Result<TlsStream<C>> {
     let config = trust.current().client(to).map_err(io::Error::other)?;
     // Required by rustls but not verified: the server is identified by its role. An IP address is
     // never sent as SNI.

@@ -75,7 +75,7 @@ pub trait Transport: AsyncRead + AsyncWrite + Debug + Send + Sync + Unpin {}
 
 impl Transport for TcpStream {}
 impl Transport for TlsStream<TcpStream> {}
-impl Transport for tokio_rustls::client::TlsStream<TcpStream> {}
+impl Transport for tokio_rustls::client::TlsStream<Box<dyn Transport>> {}
 
 impl Connected for Connection {
     type ConnectInfo = Peer;

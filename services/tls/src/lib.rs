@@ -29,6 +29,7 @@ mod stamps;
 mod trust;
 
 pub mod authority;
+pub mod tunnel;
 
 pub use expiry::{Expiry, certificate_days_left, expiry};
 pub use identity::{Identity, IdentityError, Role};

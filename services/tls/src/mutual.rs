@@ -14,6 +14,7 @@ use crate::identity::{Identity, Role};
 use crate::incoming::{Incoming, Transport};
 use crate::material::{Error, Files, Material};
 use crate::trust::Trust;
+use crate::tunnel::{self, Tunnel};
 
 /// Describes a valid certificate.
 #[derive(Clone, Debug)]
@@ -142,10 +143,26 @@ impl Mutual {
     pub async fn open(&self, address: &str, to: &'static [Role]) -> io::Result<Box<dyn Transport>> {
         let connection = TcpStream::connect(address).await?;
         connection.set_nodelay(true)?;
+        self.secure(Box::new(connection), to).await
+    }
+
+    /// Does the client's TLS handshake on an open connection, unless TLS is off.
+    pub(crate) async fn secure(
+        &self,
+        connection: Box<dyn Transport>,
+        to: &'static [Role],
+    ) -> io::Result<Box<dyn Transport>> {
         Ok(match &self.0 {
-            None => Box::new(connection),
+            None => connection,
             Some(trust) => Box::new(handshake(trust, to, connection).await?),
         })
+    }
+
+    /// Like [`Mutual::connect_lazy`], for a replica that is reached through another one.
+    #[must_use]
+    pub fn connect_through(&self, endpoint: &Endpoint, tunnel: Tunnel) -> Channel {
+        let tls = self.clone();
+        endpoint.connect_with_connector_lazy(tunnel::Connector { tls, tunnel })
     }
 
     /// Like [`Mutual::connect`], but connects at the first request.

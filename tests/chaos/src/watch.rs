@@ -226,7 +226,10 @@ async fn poll_status(
         None => channel_to(address).await?,
     };
     let mut admin = AdminClient::new(channel.clone());
-    let status = admin.get_status(GetStatusRequest {}).await?.into_inner();
+    let status = admin
+        .get_status(GetStatusRequest::default())
+        .await?
+        .into_inner();
     Ok((status, channel))
 }
 

@@ -13,6 +13,8 @@ use wire::{Account, Socket};
 
 /// The first room of every cluster.
 pub const GENERAL: u64 = 1;
+/// The room `#cluster`.
+pub const CLUSTER: u64 = u32::MAX as u64;
 
 /// The answer to a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -351,6 +353,23 @@ impl Client {
         let url = format!("{}{path}", self.base);
         let body = self.account.get(wire::http(), &url).await?;
         Ok(serde_json::from_slice(&body)?)
+    }
+
+    /// Waits until the JSON at a path of the HTTP interface fulfils a condition, and returns it.
+    pub async fn get_until(
+        &self,
+        path: &str,
+        within: Duration,
+        wanted: impl Fn(&Value) -> bool,
+    ) -> Result<Value> {
+        let deadline = Instant::now() + within;
+        loop {
+            match self.get(path).await {
+                Ok(json) if wanted(&json) => return Ok(json),
+                other => ensure!(Instant::now() < deadline, "{path}: {other:?}"),
+            }
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
     }
 
     /// All events of a room, read in pages over HTTP. Fails if one is missing.

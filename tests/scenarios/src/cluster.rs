@@ -221,7 +221,8 @@ impl Cluster {
         Ok(())
     }
 
-    fn add_gateway(&mut self, number: usize) -> Result<()> {
+    /// Starts one more gateway, whose name ends with `number`.
+    pub fn add_gateway(&mut self, number: usize) -> Result<()> {
         let (name, port) = (format!("gateway{number}"), ports::free());
         let service = Service::gateway(&name, port, &self.membership_url);
         let process = self.start_service(service.envs(&self.gateway_env))?;
@@ -379,6 +380,19 @@ impl Cluster {
                 return Ok(());
             }
             ensure!(Instant::now() < deadline, "{texts:?} is not in {shown}");
+            sleep(Duration::from_millis(50)).await;
+        }
+    }
+
+    /// Waits until `chatterbox status --strict` succeeds.
+    pub async fn until_healthy(&self, within: Duration) -> Result<()> {
+        let deadline = Instant::now() + within;
+        loop {
+            let (shown, is_healthy) = self.ctl(&["status", "--strict"]).await?;
+            if is_healthy {
+                return Ok(());
+            }
+            ensure!(Instant::now() < deadline, "{shown}\n{}", self.tails());
             sleep(Duration::from_millis(50)).await;
         }
     }

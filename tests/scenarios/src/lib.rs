@@ -8,9 +8,11 @@
 
 pub mod authenticator;
 pub mod bulk_load;
+pub mod callers;
 pub mod client;
 pub mod cluster;
 pub mod flow;
+pub mod links;
 pub mod local;
 pub mod log;
 pub mod many_files;

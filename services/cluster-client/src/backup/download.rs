@@ -21,7 +21,8 @@ const NEXT_PIECE: Duration = Duration::from_secs(20);
 /// A piece has at most 1 MiB.
 const MESSAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-const CHUNK_TIMEOUT: Duration = Duration::from_secs(20);
+/// Many chunks may share a slow link. The connection's keepalive ends a transfer that makes no progress.
+const CHUNK_TIMEOUT: Duration = Duration::from_mins(5);
 
 pub async fn request_from(
     address: &str,

@@ -15,7 +15,7 @@ use tls::Role;
 
 use super::backups::Backups;
 use super::issues::{self, Issue};
-use super::view::{Gateway, Membership, Replica, View};
+use super::view::{self, Gateway, Membership, Replica, View};
 use crate::args::ClusterArgs;
 use crate::http;
 use crate::remote::{self, host_and_port};
@@ -24,6 +24,8 @@ use crate::remote::{self, host_and_port};
 /// that runs in that moment would raise a false alarm.
 const ELECTION_TIMEOUT: Duration = Duration::from_secs(3);
 const ELECTION_POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// A replica declares its disk stalled 5 s after a test write began.
+const DISK_TEST_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Variables that name the membership service in the containers of a cluster.
 const VARIABLES: [&str; 2] = [
@@ -186,19 +188,42 @@ fn membership_of_container() -> Option<String> {
     VARIABLES.iter().find_map(|name| std::env::var(name).ok())
 }
 
+/// The view for a command that needs to find the leader or the replicas.
 pub async fn collect(services: &Services) -> View {
     let deadline = Instant::now() + ELECTION_TIMEOUT;
     loop {
-        let view = collect_once(services).await;
-        let is_electing = !view.quorum && view.up * 2 > view.voters;
-        if !is_electing || Instant::now() > deadline {
+        let view = collect_once(services, v1::GetStatusRequest::default()).await;
+        if !is_electing(&view) || Instant::now() > deadline {
             return view;
         }
         tokio::time::sleep(ELECTION_POLL_INTERVAL).await;
     }
 }
 
-async fn collect_once(services: &Services) -> View {
+/// The view for `status`. It makes idle replicas test their disks, and waits for the results.
+pub async fn examine(services: &Services) -> View {
+    let began = Instant::now();
+    loop {
+        let mut view = collect_once(services, v1::GetStatusRequest { check_disk: true }).await;
+        // Links and gateways recover a moment after the replica that they were missing.
+        let is_recovering = view.writable && view.has_connection_issue();
+        let is_settling =
+            (is_electing(&view) || is_recovering) && began.elapsed() < ELECTION_TIMEOUT;
+        let is_testing = view.replicas.iter().any(Replica::is_disk_unproven);
+        if !is_settling && (!is_testing || began.elapsed() > DISK_TEST_TIMEOUT) {
+            add_backups(&mut view).await;
+            view.conclude();
+            return view;
+        }
+        tokio::time::sleep(ELECTION_POLL_INTERVAL).await;
+    }
+}
+
+const fn is_electing(view: &View) -> bool {
+    !view.quorum && view.up * 2 > view.voters
+}
+
+async fn collect_once(services: &Services, request: v1::GetStatusRequest) -> View {
     let requested = match &services.membership {
         Some(address) => Some(remote::servers(address).await),
         None => None,
@@ -219,7 +244,7 @@ async fn collect_once(services: &Services) -> View {
     for address in &services.replicas {
         addresses.entry(address.clone()).or_default();
     }
-    let mut replicas = request_all(addresses).await;
+    let mut replicas = request_all(addresses, request).await;
     // Each replica knows the others, so one --replica is enough to list all.
     let requested: Vec<&str> = replicas
         .iter()
@@ -230,7 +255,7 @@ async fn collect_once(services: &Services) -> View {
         .iter()
         .filter(|(_, peer)| !requested.contains(&peer.as_str()));
     let others = others.map(|(_, peer)| (peer.clone(), Vec::new())).collect();
-    replicas.extend(request_all(others).await);
+    replicas.extend(request_all(others, request).await);
     for replica in &mut replicas {
         replica.name_if_unknown(services.names.get(&replica.address));
         replica.identify(&peers);
@@ -295,9 +320,12 @@ async fn unknown(
 }
 
 /// Requests the status of replicas, with what membership knows about each address.
-async fn request_all(addresses: BTreeMap<String, Vec<v1::Server>>) -> Vec<Replica> {
+async fn request_all(
+    addresses: BTreeMap<String, Vec<v1::Server>>,
+    request: v1::GetStatusRequest,
+) -> Vec<Replica> {
     let requested = addresses.into_iter().map(|(address, known)| async move {
-        let status = remote::status(&address).await;
+        let status = remote::status_with(&address, request).await;
         replicas_at(address, &known, status)
     });
     join_all(requested).await.into_iter().flatten().collect()
@@ -341,12 +369,19 @@ async fn gateways(
     let mut issues = Vec::new();
     let mut found: BTreeMap<String, Gateway> = BTreeMap::new();
     for info in known.iter().flat_map(|known| &known.gateways) {
+        let health = info
+            .can_send()
+            .and_then(|_| info.health.clone())
+            .unwrap_or_default();
         let gateway = Gateway {
             name: info.name.clone(),
             address: info.address.clone(),
             connections: Some(info.connections),
             last_heard_ms: Some(info.last_heard_ms),
             ready: None,
+            can_send: info.can_send(),
+            problem: Some(health.cannot_send).filter(|problem| !problem.is_empty()),
+            tunnelled: health.tunnelled.into_iter().map(view::name).collect(),
         };
         found.insert(info.name.clone(), gateway);
     }
@@ -360,13 +395,19 @@ async fn gateways(
         });
         gateway.address.clone_from(address);
         gateway.ready = Some(found_there.is_ready);
+        // Its own response is newer than its report to the membership service.
+        gateway.can_send = match found_there.cannot_send {
+            Some(_) => Some(false),
+            None => found_there.is_ready.then_some(true),
+        };
+        gateway.problem = found_there.cannot_send.or(found_there.reason);
     }
     (found.into_values().collect(), issues)
 }
 
 /// Adds the status of backups from the replica that has applied the most, which also works without a
 /// quorum. A replica of an earlier release cannot answer, and the view then stays as it is.
-pub async fn add_backups(view: &mut View) {
+async fn add_backups(view: &mut View) {
     let members = view.replicas.iter().filter(|one| one.applied.is_some());
     let Some(newest) = members.max_by_key(|one| one.applied) else {
         return;

@@ -2,9 +2,10 @@
 
 mod backups;
 mod collect;
+mod half_broken;
 mod issues;
 pub mod render;
 pub mod view;
 
-pub use self::collect::{Services, add_backups, collect, find_services};
+pub use self::collect::{Services, collect, examine, find_services};
 pub use self::issues::explain;

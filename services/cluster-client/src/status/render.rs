@@ -95,6 +95,7 @@ pub fn text(view: &View) -> String {
 
 fn gateway(gateway: &Gateway) -> Vec<String> {
     let state = match gateway.ready {
+        _ if gateway.can_send == Some(false) => "cannot send",
         Some(true) => "ready",
         Some(false) => "not ready",
         None => "alive",
@@ -129,6 +130,12 @@ fn notes(replica: &Replica) -> Vec<String> {
             "{label}: its disk is nearly full, so it rejects new writes\n  to do: free some \
              space (never delete log.db*), or enlarge the volume; the replica recovers \
              automatically"
+        ));
+    }
+    if replica.disk_slow && replica.disk_stalled_ms == 0 {
+        notes.push(format!(
+            "{label}: its disk is slow, which delays messages whenever the cluster needs its \
+             vote\n  to do: check the disk (docs/runbooks/slow.md)"
         ));
     }
     if replica.damaged_slots > 0 {
@@ -182,7 +189,10 @@ fn row(replica: &Replica) -> Vec<String> {
     );
     vec![
         replica.name.clone(),
-        replica.role.clone(),
+        match replica.disk_stalled_ms {
+            0 => replica.role.clone(),
+            _ => "stalled".to_owned(),
+        },
         replica.short_ballot().unwrap_or_else(|| "-".to_owned()),
         number(replica.decided),
         number(replica.applied),

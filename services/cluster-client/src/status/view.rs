@@ -2,10 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use proto::health::{WRITE_AGE_MS_MAX, failures_tolerated};
 use proto::v1;
 use serde::Serialize;
 
 use super::backups::Backups;
+use super::half_broken;
 use super::issues::{self, Issue};
 
 /// A replica remembers a standby that has left. One that it has not heard for this long is not listed
@@ -20,8 +22,10 @@ pub struct View {
     pub shard: u32,
     /// Whether a leader reaches a majority.
     pub quorum: bool,
-    /// Whether messages can be sent: there is a quorum with space on its disks.
+    /// Whether messages can be sent: there is a quorum whose disks work and have space.
     pub writable: bool,
+    /// Whether messages can be sent, all voters are up and there is no issue. `--strict` checks this.
+    pub healthy: bool,
     /// Summary for the operator.
     #[serde(rename = "words")]
     pub summary: String,
@@ -34,6 +38,8 @@ pub struct View {
     /// count that could vote now.
     pub voters: usize,
     pub up: usize,
+    /// How many more voters may fail without stopping the cluster.
+    pub may_fail: usize,
     pub membership: Membership,
     pub replicas: Vec<Replica>,
     pub gateways: Vec<Gateway>,
@@ -80,6 +86,15 @@ pub struct Replica {
     pub state_bytes: Option<u64>,
     pub uptime_ms: Option<u64>,
     pub commit_latency_us: Option<u64>,
+    /// Time since its disk completed a write.
+    pub last_write_ms: Option<u64>,
+    /// How long its disk has been stalled; 0: it is not.
+    pub disk_stalled_ms: u64,
+    pub disk_slow: bool,
+    /// How long it has been behind without receiving an entry; 0: it is not stuck.
+    pub stuck_ms: u64,
+    /// How far its clock is ahead of the other replicas' clocks; 0: it is close.
+    pub clock_ahead_ms: i64,
     /// Whether membership suspects it.
     pub suspected: bool,
     /// Its disk is nearly full, so it accepts no new entries.
@@ -107,6 +122,9 @@ pub struct Replica {
     pub error: Option<String>,
     #[serde(skip)]
     detail: Detail,
+    /// Its whole response.
+    #[serde(skip)]
+    pub(super) status: Option<v1::GetStatusResponse>,
 }
 
 /// Further status fields, needed to judge the cluster.
@@ -118,8 +136,6 @@ struct Detail {
     epoch: u64,
     voters: Vec<u64>,
     quorum_connected: bool,
-    /// See [`could_vote`].
-    could_vote: bool,
     /// What it has lately found to fail alike on a majority.
     bugs: Vec<String>,
     /// Ids and addresses of other replicas.
@@ -136,6 +152,13 @@ pub struct Gateway {
     pub last_heard_ms: Option<u64>,
     /// `None` if it cannot be asked from here.
     pub ready: Option<bool>,
+    /// Whether it can get a command decided; `None` if it has not said so recently.
+    pub can_send: Option<bool>,
+    /// Why it cannot send, or is not ready.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub problem: Option<String>,
+    /// Names of the replicas that it reaches only through another replica.
+    pub tunnelled: Vec<String>,
 }
 
 impl Replica {
@@ -169,7 +192,7 @@ impl Replica {
                 };
             }
         };
-        let (role, could_vote) = (role(&status), could_vote(&status));
+        let (role, whole) = (role(&status), status.clone());
         let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
         let member = status.phase() == v1::get_status_response::Phase::Member;
         let node = if status.node == 0 { node } else { status.node };
@@ -186,6 +209,12 @@ impl Replica {
             state_bytes: Some(status.state_bytes),
             uptime_ms: Some(status.uptime_ms),
             commit_latency_us: Some(status.commit_latency_us),
+            last_write_ms: status.last_write_ms,
+            disk_stalled_ms: status.disk_stalled_ms,
+            disk_slow: status.disk_slow,
+            stuck_ms: status.stuck_ms,
+            clock_ahead_ms: status.clock_ahead_ms,
+            status: Some(whole),
             suspected,
             no_space: status.no_space,
             damaged_slots: status.damaged_slots,
@@ -205,7 +234,6 @@ impl Replica {
                 epoch: status.epoch,
                 voters: status.voters,
                 quorum_connected: status.quorum_connected,
-                could_vote,
                 bugs: status.bugs,
                 peers: {
                     let peers = status
@@ -259,18 +287,14 @@ impl Replica {
     }
 
     /// Whether it responds and takes part in the protocol.
-    fn takes_part(&self) -> bool {
-        self.is_reachable() && self.why.is_none()
+    pub(super) fn takes_part(&self) -> bool {
+        self.is_reachable() && self.why.is_none() && self.disk_stalled_ms == 0
     }
-}
 
-/// Whether the cluster could rely on the vote of this replica if another voter failed now.
-pub fn could_vote(status: &v1::GetStatusResponse) -> bool {
-    status.phase() == v1::get_status_response::Phase::Member
-        && status.admitted
-        && !status.no_space
-        && status.damaged_slots == 0
-        && status.trouble.is_empty()
+    /// Whether its disk has neither completed a write recently, nor been found to be stalled.
+    pub(super) fn is_disk_unproven(&self) -> bool {
+        self.disk_stalled_ms == 0 && self.last_write_ms.is_some_and(|ms| ms > WRITE_AGE_MS_MAX)
+    }
 }
 
 fn role(status: &v1::GetStatusResponse) -> String {
@@ -288,7 +312,7 @@ fn role(status: &v1::GetStatusResponse) -> String {
     role.to_owned()
 }
 
-fn name(node: u64) -> String {
+pub(super) fn name(node: u64) -> String {
     if node == 0 {
         "-".to_owned()
     } else {
@@ -332,6 +356,25 @@ impl View {
         Self { metrics, ..self }
     }
 
+    /// Whether a link between voters is down, or a gateway that responds has a problem.
+    pub(super) fn has_connection_issue(&self) -> bool {
+        let names = &self.voter_names;
+        let voters = self.replicas.iter().filter(|one| names.contains(&one.name));
+        let voters: Vec<u64> = voters.map(|one| one.node).collect();
+        let has_problem = |one: &Gateway| one.problem.is_some() || !one.tunnelled.is_empty();
+        self.gateways.iter().any(has_problem)
+            || !half_broken::broken_links(&self.replicas, &voters).is_empty()
+    }
+
+    /// Sets `healthy`, once all issues are known.
+    pub(super) fn conclude(&mut self) {
+        self.healthy = self.writable
+            && self.up == self.voters
+            && self.issues.is_empty()
+            && self.membership.error.is_none()
+            && self.replicas.iter().all(|one| one.lost_chunks == 0);
+    }
+
     /// Whether messages can be sent, and nothing needs an operator now.
     pub fn is_well(&self) -> bool {
         self.writable && !self.issues.iter().any(|issue| issue.severe)
@@ -371,12 +414,17 @@ impl View {
         let up = match leader {
             Some(_) => taking_part
                 .iter()
-                .filter(|one| one.detail.could_vote)
+                .filter(|one| {
+                    one.status
+                        .as_ref()
+                        .is_some_and(|status| status.could_vote())
+                })
                 .count(),
             None => taking_part.len(),
         };
         let bugs: BTreeSet<&String> = replicas.iter().flat_map(|one| &one.detail.bugs).collect();
-        let issues = bugs.into_iter().map(|text| issues::bug(text)).collect();
+        let mut issues: Vec<_> = bugs.into_iter().map(|text| issues::bug(text)).collect();
+        issues.extend(half_broken::of_replicas(&replicas, &detail.voters));
         let full = taking_part.iter().filter(|one| one.no_space).count();
         let voter_names = detail.voters.iter().map(|node| name(*node)).collect();
         let voters = match detail.voters.len() {
@@ -385,11 +433,35 @@ impl View {
         };
         let quorum = leader.is_some();
         // Replicas that only this program cannot reach may have space.
-        let writable = quorum && voters - full > voters / 2;
-        let summary = if quorum && !writable {
+        let is_stalled = leader.is_some_and(|leader| leader.disk_stalled_ms > 0);
+        let stalled = replicas
+            .iter()
+            .filter(|one| one.disk_stalled_ms > 0 && detail.voters.contains(&one.node));
+        let writable =
+            quorum && !is_stalled && voters.saturating_sub(full + stalled.count()) > voters / 2;
+        issues.extend(half_broken::of_gateways(&gateways, writable));
+        let statuses: Vec<_> = taking_part
+            .iter()
+            .filter_map(|one| one.status.as_ref())
+            .collect();
+        let is_down = |node| statuses.iter().all(|status| status.node != node);
+        let may_fail = match writable {
+            true => failures_tolerated(&detail.voters, &statuses, is_down),
+            false => 0,
+        };
+        let summary = if quorum && !writable && (is_stalled || full == 0) {
+            "cannot send: too many disks are stalled".to_owned()
+        } else if quorum && !writable {
             format!("read-only: the disks of {full} of {voters} replicas are nearly full")
         } else {
-            summarise(quorum, up, voters, !detail.voters.is_empty(), &membership)
+            summarise(
+                quorum,
+                up,
+                voters,
+                may_fail,
+                !detail.voters.is_empty(),
+                &membership,
+            )
         };
         Self {
             cluster_id: detail.cluster_id,
@@ -397,12 +469,14 @@ impl View {
             shard: detail.shard,
             quorum,
             writable,
+            healthy: false,
             summary,
             leader: leader.map(|replica| replica.name.clone()),
             epoch: detail.epoch,
             voter_names,
             voters,
             up,
+            may_fail,
             membership,
             replicas,
             gateways,
@@ -418,6 +492,7 @@ fn summarise(
     quorum: bool,
     up: usize,
     voters: usize,
+    may_fail: usize,
     formed: bool,
     membership: &Membership,
 ) -> String {
@@ -440,7 +515,6 @@ fn summarise(
     if !quorum {
         return format!("no quorum: {down} of {voters} replicas are down");
     }
-    let may_fail = ((voters - 1) / 2).saturating_sub(down);
     let tolerance = match may_fail {
         0 => "none may fail".to_owned(),
         1 => "one may fail".to_owned(),
@@ -473,6 +547,14 @@ pub(super) mod tests {
             applied,
             quorum_connected: true,
             admitted: true,
+            peers: (1..=3)
+                .filter(|peer| *peer != node)
+                .map(|node| v1::PeerStatus {
+                    node,
+                    heard: true,
+                    ..Default::default()
+                })
+                .collect(),
             uptime_ms: 61_000,
             log_bytes: 1536,
             version: "1.0.0".to_owned(),
@@ -503,6 +585,7 @@ pub(super) mod tests {
             connections: Some(2),
             last_heard_ms: Some(120),
             ready: Some(true),
+            ..Gateway::default()
         };
         View::judge(membership, replicas.collect(), vec![gateway])
     }

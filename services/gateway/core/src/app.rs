@@ -5,14 +5,16 @@ use std::sync::atomic::AtomicU32;
 
 use ops::background::Background;
 use ops::shutdown::Token as Stop;
+use tokio::sync::watch;
 use tokio_util::task::TaskTracker;
 
 use crate::auth::Auth;
+use crate::isolation;
 use crate::port::connection_limiter::ConnectionLimiter;
 use crate::presence::PresenceService;
 use crate::replicas::Replicas;
 use crate::replicas::channels::Channels;
-use crate::replicas::cluster::Cluster;
+use crate::replicas::cluster::{Cluster, SendProblem};
 use crate::replicas::reads::Reads;
 use crate::replicas::router::Router;
 use crate::replicas::seen::SeenSlot;
@@ -47,6 +49,8 @@ pub struct App {
     /// Limits connections to the public port. Each connection holds a permit and returns it on
     /// drop.
     pub connection_limiter: Arc<ConnectionLimiter>,
+    /// Why users should move to another gateway, if they should.
+    pub(crate) isolation: watch::Sender<Option<SendProblem>>,
     /// Cancelled when the gateway begins to stop: from then on it accepts no new sockets.
     pub stopping: Stop,
     /// Tracks the tasks of all sockets, so that a shutdown can wait for the last one.
@@ -82,6 +86,7 @@ impl App {
             hub,
             presence,
             team,
+            isolation: watch::Sender::new(None),
             stopping: Stop::new(),
             sockets: TaskTracker::new(),
         })
@@ -93,6 +98,7 @@ impl App {
         let name = self.options.name.clone();
         tokio::spawn(Tail::new(&self.replicas, hub, jobs, team, wakeups, name).run());
         tokio::spawn(cluster_updates::run(Arc::clone(self)));
+        tokio::spawn(isolation::run(Arc::clone(self)));
 
         let app = Arc::clone(self);
         tokio::spawn(async move { app.auth.token_uses.run(&app.replicas).await });
@@ -115,6 +121,11 @@ impl App {
                 (true, true) => format!("the cluster is not bootstrapped: {}", view.waiting_for),
                 (false, _) => "no replica is reachable".to_owned(),
             });
+        }
+        if let Some(problem) = *self.isolation.borrow() {
+            return Some(format!(
+                "this gateway cannot send, but another one may: {problem}"
+            ));
         }
         self.hub
             .position()

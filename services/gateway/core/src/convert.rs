@@ -179,6 +179,9 @@ fn cluster_event(event: v1::Notice) -> Option<ClusterEvent> {
         },
         v1::notice::Kind::Skipped(step) => ClusterEvent::StepSkipped { slot: step.slot },
         v1::notice::Kind::Finding(_) => ClusterEvent::SharedFinding,
+        v1::notice::Kind::Outage(outage) => ClusterEvent::Outage {
+            duration_ms: outage.duration_ms,
+        },
     })
 }
 

@@ -148,10 +148,27 @@ pub(crate) const POLL_INTERVAL_QUIET: Duration = Duration::from_secs(5);
 pub(crate) const POLL_INTERVAL_FAST: Duration = Duration::from_millis(50);
 /// How long such a sign keeps the interval short.
 pub(crate) const POLL_FAST_FOR: Duration = Duration::from_secs(2);
-/// A status request without an answer after this time counts as missed.
+/// A status request without an answer after this time, plus two round trips, counts as missed.
 pub(crate) const POLL_TIMEOUT: Duration = Duration::from_millis(400);
 /// A replica counts as unreachable after this many missed requests. One can be a busy machine.
 pub(crate) const POLL_MISSES_MAX: u32 = 2;
+/// The longest round trip that timeouts follow. Elections do not work over a longer one.
+pub(crate) const ROUND_TRIP_MAX: Duration = Duration::from_secs(1);
+/// How long a tunnel stays in use after the direct stream to its replica got stuck repeatedly.
+pub(crate) const TUNNEL_PREFERRED_FOR: Duration = Duration::from_secs(60);
+/// A transfer of a file leaves a replica that has been unreachable or stalled for this long.
+pub(crate) const TRANSFER_ABANDONED_AFTER: Duration = Duration::from_secs(2);
+/// A gateway reports that it cannot send after this time, which is longer than an election.
+pub(crate) const SEND_PROBLEM_LASTS: Duration = Duration::from_secs(2);
+/// Between two test commands while commands fail.
+pub(crate) const TEST_COMMAND_PAUSE: Duration = Duration::from_millis(500);
+/// A gateway that cannot send stays ready for at least this long. By then it has heard whether the
+/// other gateways have the same problem.
+pub(crate) const ISOLATED_AFTER: Duration = Duration::from_secs(10);
+/// How long an isolated gateway gives the load balancer before it asks its clients to reconnect, …
+pub(crate) const ISOLATED_HANDOVER_DELAY: Duration = Duration::from_secs(10);
+/// … and how often it asks those that have returned.
+pub(crate) const ISOLATED_HANDOVER_INTERVAL: Duration = Duration::from_secs(60);
 /// Between two `cluster` frames.
 pub(crate) const CLUSTER_FRAME_INTERVAL: Duration = Duration::from_millis(250);
 /// Changes of people, groups and settings within this time share a frame.
@@ -171,9 +188,13 @@ pub(crate) const MEMBERSHIP_STREAM_FACTOR: u32 = 10;
 pub(crate) const MEMBERSHIP_STREAM_INTERVAL_MAX: Duration = Duration::from_secs(5);
 /// Requests that wait for the transport of a stream on which each is answered before the next.
 pub(crate) const PROBES_READY_MAX: usize = 1;
-pub(crate) const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long the membership service may take to answer, including a new connection.
+pub(crate) const MEMBERSHIP_TIMEOUT: Duration = CONNECT_TIMEOUT;
 
-pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
+/// For the TCP and TLS handshakes, at [`ROUND_TRIP_MAX`]. Calls have shorter timeouts of their own.
+pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a nearby replica may take to open a stream, or to answer a ping on the stream's connection.
+pub(crate) const STREAM_TIMEOUT: Duration = Duration::from_secs(1);
 /// After this time a read leaves a replica that is unreachable or lags.
 pub(crate) const READ_ATTEMPT_TIMEOUT: Duration = Duration::from_millis(700);
 /// For a read from one replica. Replicas themselves wait up to 2 s for a slot.

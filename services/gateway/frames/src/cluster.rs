@@ -19,6 +19,21 @@ pub enum Role {
     Unreachable,
 }
 
+/// Why the cluster cannot rely on a replica that responds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ReplicaProblem {
+    /// Its disk does not complete writes.
+    DiskStalled,
+    /// Its disk is nearly full.
+    DiskFull,
+    /// It has lost contact with a running voter, or receives no new entries.
+    Network,
+    /// Its data is being restored or repaired, or it is quarantined.
+    Data,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Replica {
@@ -49,6 +64,8 @@ pub struct Replica {
     pub disk_us: Option<u64>,
     /// The membership service has not heard from the replica.
     pub suspected: bool,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub problem: Option<ReplicaProblem>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,14 +75,20 @@ pub struct Cluster {
     pub cluster: String,
     /// The number of the Paxos group.
     pub shard: u32,
-    /// Whether a leader can reach a majority, so that messages can be committed.
+    /// Whether a leader can reach a majority and decides this gateway's commands.
     pub quorum: bool,
+    /// So many disks are nearly full that new messages are rejected.
+    #[serde(default)]
+    pub read_only: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub leader: Option<NodeId>,
     /// The number of voters.
     pub voters: u32,
-    /// The number of voters that respond to this gateway.
+    /// The number of voters that respond to this gateway and whose disk is not stalled.
     pub up: u32,
+    /// How many more voters can fail without stopping the cluster.
+    #[serde(default)]
+    pub may_fail: u32,
     /// The version number of the current voter set.
     pub epoch: u64,
     /// Sorted by node.

@@ -40,6 +40,9 @@ pub enum ClusterEvent {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         after_ms: Option<u64>,
     },
+    /// Users could not send messages for a while, and now can again.
+    #[serde(rename = "outage")]
+    Outage { duration_ms: u64 },
     /// The set of voters changed.
     #[serde(rename = "voters")]
     VotersChanged {

@@ -264,6 +264,9 @@ pub struct Health {
     /// Why the gateway is unavailable.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reason: Option<String>,
+    /// Why users cannot send through this gateway. It stays ready if no other gateway is better off.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub cannot_send: Option<String>,
 }
 
 /// Response to `GET /api/v1/slots/{slot}`. Shows which replicas store this log entry.

@@ -45,7 +45,7 @@ pub use block_fields::*;
 pub use blocks::*;
 pub use bots::*;
 pub use client::ClientFrame;
-pub use cluster::{Cluster, Replica, Role};
+pub use cluster::{Cluster, Replica, ReplicaProblem, Role};
 pub use cluster_event::ClusterEvent;
 use event::is_zero;
 pub use event::{Edit, Event, EventKind, File, MissingFile, MissingFileReason, Reaction};

@@ -27,7 +27,7 @@ use ring::digest::{SHA256, digest};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
-use tonic::{Code, Status};
+use tonic::{Code, Response, Status};
 
 use crate::files::preview::Previews;
 use crate::limits::{
@@ -40,7 +40,7 @@ use frames::ids::FileId;
 use gateway_core::errors::Error;
 use gateway_core::limits::shares::Shares;
 use gateway_core::replicas::Replicas;
-use gateway_core::replicas::cluster::{SHARD, View};
+use gateway_core::replicas::cluster::{Node, SHARD, View};
 use gateway_core::state::Config;
 
 /// Stores and reads chunks. Clones share everything.
@@ -114,10 +114,8 @@ impl Files {
         let (mut voters, mut answers) = (0, JoinSet::new());
         for node in view.voters() {
             voters += 1;
-            let Some(channels) = self.replicas.channels.get(&node.address) else {
-                continue;
-            };
-            answers.spawn(put(channels.files, request.clone()));
+            let (files, node, request) = (self.clone(), node.clone(), request.clone());
+            answers.spawn(async move { files.put(&node, request).await });
         }
         let (mut holders, mut full, mut overfed) = (Vec::new(), 0, 0);
         while let Some(answer) = answers.join_next().await {
@@ -154,13 +152,9 @@ impl Files {
         request: &PutChunkRequest,
     ) -> Result<Vec<u64>, Error> {
         let mut voters: Vec<_> = view.voters().filter(|node| node.serves()).collect();
-        let leader = view.leader().map(|node| node.id);
-        voters.sort_by_cached_key(|node| (Some(node.id) == leader, rand::random::<u8>()));
+        sort_by_preference(&mut voters, view);
         for node in voters {
-            let Some(channels) = self.replicas.channels.get(&node.address) else {
-                continue;
-            };
-            match put(channels.files, request.clone()).await {
+            match self.put(node, request.clone()).await {
                 Ok(_) => return Ok(view.voters().map(|node| node.id.0).collect()),
                 Err(status) if status.code() == Code::NotFound => return Err(no_such_file()),
                 Err(status) if status.code() == Code::InvalidArgument => {
@@ -199,24 +193,48 @@ impl Files {
     async fn read_once(&self, request: &GetChunkRequest) -> Result<Bytes, Missing> {
         let view = self.replicas.cluster.view();
         let mut nodes: Vec<_> = view.nodes.iter().filter(|node| node.serves()).collect();
-        // Downloads share the replicas, and the leader has enough to do.
-        let leader = view.leader().map(|node| node.id);
-        nodes.sort_by_cached_key(|node| (Some(node.id) == leader, rand::random::<u8>()));
+        sort_by_preference(&mut nodes, &view);
         let mut lacking = 0;
         for node in nodes {
-            let Some(channels) = self.replicas.channels.get(&node.address) else {
-                continue;
+            let get = |mut client: FilesClient<Channel>| async move {
+                client.get_chunk(request.clone()).await
             };
-            let mut client = FilesClient::new(channels.files);
-            match timeout(FILE_CHUNK_TIMEOUT, client.get_chunk(request.clone())).await {
-                Ok(Ok(answer)) => return Ok(answer.into_inner().data),
-                Ok(Err(status)) if status.code() == Code::NotFound => lacking += 1,
-                Ok(Err(_)) | Err(_) => {}
+            match self.call(node, get).await {
+                Ok(answer) => return Ok(answer.data),
+                Err(status) if status.code() == Code::NotFound => lacking += 1,
+                Err(_) => {}
             }
         }
         match lacking == view.nodes.len() {
             true => Err(Missing::Everywhere),
             false => Err(Missing::ForNow),
+        }
+    }
+
+    async fn put(&self, node: &Node, request: PutChunkRequest) -> Result<PutChunkResponse, Status> {
+        let put = |mut client: FilesClient<Channel>| async move { client.put_chunk(request).await };
+        self.call(node, put).await
+    }
+
+    /// Waits for as long as the replica works, because a chunk can take minutes on a slow, shared link.
+    async fn call<T, F: Future<Output = Result<Response<T>, Status>>>(
+        &self,
+        node: &Node,
+        call: impl FnOnce(FilesClient<Channel>) -> F,
+    ) -> Result<T, Status> {
+        let silent = || Status::unavailable("the replica does not respond");
+        let channels = self
+            .replicas
+            .channels
+            .get(&node.address)
+            .ok_or_else(silent)?;
+        let lost = timeout(
+            FILE_CHUNK_TIMEOUT,
+            self.replicas.cluster.wait_until_lost(node),
+        );
+        tokio::select! {
+            response = call(FilesClient::new(channels.files)) => Ok(response?.into_inner()),
+            _ = lost => Err(silent()),
         }
     }
 }
@@ -229,12 +247,13 @@ enum Missing {
     ForNow,
 }
 
-async fn put(channel: Channel, request: PutChunkRequest) -> Result<PutChunkResponse, Status> {
-    let mut client = FilesClient::new(channel);
-    match timeout(FILE_CHUNK_TIMEOUT, client.put_chunk(request)).await {
-        Ok(answer) => answer.map(tonic::Response::into_inner),
-        Err(_) => Err(Status::deadline_exceeded("the replica does not respond")),
-    }
+/// Spreads transfers over the followers, because the leader has enough to do.
+fn sort_by_preference(nodes: &mut [&Node], view: &View) {
+    let leader = view.leader().map(|node| node.id);
+    nodes.sort_by_cached_key(|node| {
+        let is_leader = Some(node.id) == leader;
+        (node.is_last_resort(), is_leader, rand::random::<u8>())
+    });
 }
 
 /// The replicas bound what an upload stores that does not become a part of its file.

@@ -56,8 +56,9 @@ pub(crate) const LINK_REDIRECTS_MAX: usize = 5;
 pub(crate) const DOWNLOAD_WAIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// An upload ends if nothing arrives for this long. What has arrived is kept.
 pub const UPLOAD_STALL_TIMEOUT: Duration = Duration::from_secs(60);
-/// For storing or reading a chunk at one replica.
-pub(crate) const FILE_CHUNK_TIMEOUT: Duration = Duration::from_secs(10);
+/// For storing or reading a chunk at one replica. [`UPLOAD_CHUNKS_MAX`] chunks cross a link of 1 Mbit/s in
+/// this time. A call ends much sooner if its replica or its connection stops responding.
+pub(crate) const FILE_CHUNK_TIMEOUT: Duration = Duration::from_mins(10);
 /// How long a chunk is offered again while no majority takes it: an election, or a restart.
 pub const FILE_STORE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a download waits for a replica that may have the next chunk.

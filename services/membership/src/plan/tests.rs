@@ -94,6 +94,39 @@ fn check(rows: Vec<(&str, View, Policy, Option<Step>, &str)>) {
 
 const REPLACED: Option<Step> = Some(Step::Replace { old: 3, new: 1030 });
 
+/// Such a voter keeps sending heartbeats to membership, but ignores the other voters.
+#[test]
+fn replaces_a_voter_whose_disk_is_stalled() {
+    let stalled = |there| {
+        with(silent(healthy(3), 3, 0, there, &[1, 2]), |view| {
+            voter(view, 3).disk_stalled = true
+        })
+    };
+    check(vec![
+        (
+            "for long",
+            stalled(11),
+            POLICY,
+            REPLACED,
+            "the disk of r3 is stalled",
+        ),
+        (
+            "briefly",
+            stalled(2),
+            POLICY,
+            None,
+            "declared dead after 10 s",
+        ),
+        (
+            "the voters still hear it",
+            with(healthy(3), |view| voter(view, 3).disk_stalled = true),
+            POLICY,
+            None,
+            "the disk of r3 is stalled",
+        ),
+    ]);
+}
+
 #[test]
 fn replaces_voters_that_membership_and_a_majority_miss() {
     check(vec![

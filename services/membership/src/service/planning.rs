@@ -128,6 +128,7 @@ impl State {
             Voter {
                 node: *node,
                 suspected_for: detector.silence(last_heartbeat, now),
+                disk_stalled: server.is_some_and(|server| server.disk_stalled),
                 silence_reports: by
                     .into_iter()
                     .map(|(by, duration)| SilenceReport { by, duration })
@@ -168,7 +169,8 @@ impl State {
     fn decide(&self, detector: Detector, now: Uptime) -> (Decision, Option<String>) {
         let view = self.view(detector, now);
         let decision = plan(&view, &self.planning.policy);
-        let leads = |voter: &&Voter| voter.leading && voter.suspected_for.is_none();
+        let leads =
+            |voter: &&Voter| voter.leading && voter.suspected_for.is_none() && !voter.disk_stalled;
         let leader = view.voters.iter().filter(leads).max_by_key(|v| v.decided);
         let genesis = self.bootstrap.genesis();
         let server = leader.and_then(|leader| self.registry.node(leader.node, genesis));

@@ -100,6 +100,7 @@ impl Cluster {
                 epoch_ready: true,
                 missing_chunks: 0,
                 stuck_chunks: 0,
+                disk_stalled: false,
             };
             service
                 .replica_heartbeat("id", heartbeat)

@@ -22,7 +22,7 @@ pub const FORMAT_VERSIONS_RELEASED: [i32; 3] = [FORMAT_VERSION_OLDEST, 14, 20];
 pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this program understands. It writes this version once all voters
 /// understand it. rules.rs lists what each version has changed.
-pub const BATCH_VERSION: u32 = 13;
+pub const BATCH_VERSION: u32 = 14;
 /// The lowest batch version whose programs know the cluster events about bugs.
 pub const BATCH_VERSION_BUG_EVENTS: u32 = 12;
 /// For how many slots upkeep rests after it was skipped.

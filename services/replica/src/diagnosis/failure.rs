@@ -57,7 +57,8 @@ async fn find_verdict(member: &Member, failure: &Failure) -> Verdict {
     loop {
         let voters = Voters::of(member);
         let answers = voters.others.iter().map(|&node| async move {
-            let answer = timeout(FAILURE_ANSWER_TIMEOUT, ask(member, node, failure)).await;
+            let limit = member.peers.timeout(node, FAILURE_ANSWER_TIMEOUT);
+            let answer = timeout(limit, ask(member, node, failure)).await;
             Some((node, answer.ok()?.ok()?))
         });
         let answers: Vec<_> = join_all(answers).await.into_iter().flatten().collect();
@@ -96,7 +97,10 @@ async fn ask(member: &Member, node: NodeId, failure: &Failure) -> Result<Experie
         // An older release skips nothing, so it is enough to know how far it has come.
         Err(status) if status.code() == Code::Unimplemented => {
             let mut admin = AdminClient::new(channel);
-            let status = admin.get_status(GetStatusRequest {}).await?.into_inner();
+            let status = admin
+                .get_status(GetStatusRequest::default())
+                .await?
+                .into_inner();
             let is_asked =
                 status.node == node.0 && status.cluster_id == member.cluster.cluster_id.to_string();
             Ok(match is_asked && status.applied >= failure.step.slot.0 {
@@ -132,7 +136,7 @@ pub(crate) async fn report_skipped(member: &Member) {
             peer.report_skipped(ReportSkippedRequest { hello, ..request })
                 .await
         };
-        match timeout(FAILURE_ANSWER_TIMEOUT, sent).await {
+        match timeout(member.peers.timeout(leader, FAILURE_ANSWER_TIMEOUT), sent).await {
             Ok(Ok(_)) => reported = report,
             _ => sleep(FAILURE_RETRY_DELAY_MAX).await,
         }

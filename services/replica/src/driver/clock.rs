@@ -14,7 +14,9 @@ use std::time::{Duration, Instant};
 use ops::clock::now_ms;
 use paxos::ids::{NodeId, Timestamp};
 
-use crate::limits::{CLOCK_JUMP, CLOCK_JUMP_LASTS, CLOCK_READING_MAX_AGE, CLOCKS_DIFFER};
+use crate::limits::{
+    CLOCK_DIFFERENCE_LASTS, CLOCK_JUMP, CLOCK_JUMP_LASTS, CLOCK_READING_MAX_AGE, CLOCKS_DIFFER,
+};
 use crate::log_throttle::LogThrottle;
 use crate::metrics::METRICS;
 
@@ -23,6 +25,7 @@ use crate::metrics::METRICS;
 pub(super) struct ClusterClock {
     readings: BTreeMap<NodeId, Reading>,
     steady: Steady,
+    difference: Difference,
     log_throttle: LogThrottle,
 }
 
@@ -52,25 +55,48 @@ impl ClusterClock {
 
     /// The time for a new entry.
     pub(super) fn now(&mut self) -> Timestamp {
+        let agreed = self.agreed(wall_clock());
+        self.steady.follow(agreed, Instant::now())
+    }
+
+    /// How many milliseconds this machine's clock is ahead of the others, once the difference has lasted.
+    pub(super) fn compare(&mut self) -> i64 {
         let own = wall_clock();
-        self.readings.retain(|_, reading| reading.now().is_some());
-        let others = self.readings.values().filter_map(|reading| reading.now());
-        let agreed = agreed_time(own, others.collect());
-        let difference = own.0.abs_diff(agreed.0);
-        let seconds = i64::try_from(difference / 1000).unwrap_or(i64::MAX);
-        METRICS.clock_differs(if own < agreed { -seconds } else { seconds });
-        if own == agreed {
+        let ahead_ms = own.0.wrapping_sub(self.agreed(own).0).cast_signed();
+        let ahead_ms = self.difference.once_lasting(ahead_ms, Instant::now());
+        METRICS.clock_differs(ahead_ms / 1000);
+        if ahead_ms == 0 {
             self.log_throttle.reset();
         } else if self.log_throttle.should_log() {
-            let direction = if own > agreed { "ahead" } else { "behind" };
             tracing::warn!(
-                seconds,
-                direction,
+                seconds = ahead_ms.unsigned_abs() / 1000,
+                direction = if ahead_ms > 0 { "ahead" } else { "behind" },
                 "this machine's clock differs from the other replicas' clocks, so messages use the \
                  other replicas' time; correct the clock"
             );
         }
-        self.steady.follow(agreed, Instant::now())
+        ahead_ms
+    }
+
+    fn agreed(&mut self, own: Timestamp) -> Timestamp {
+        self.readings.retain(|_, reading| reading.now().is_some());
+        let others = self.readings.values().filter_map(|reading| reading.now());
+        agreed_time(own, others.collect())
+    }
+}
+
+/// Since when the clock has differed from the others.
+#[derive(Debug, Default)]
+struct Difference(Option<Instant>);
+
+impl Difference {
+    /// `ahead_ms`, or 0 until the clock has differed for [`CLOCK_DIFFERENCE_LASTS`].
+    fn once_lasting(&mut self, ahead_ms: i64, now: Instant) -> i64 {
+        self.0 = (ahead_ms != 0).then(|| self.0.unwrap_or(now));
+        match self.0 {
+            Some(since) if now - since >= CLOCK_DIFFERENCE_LASTS => ahead_ms,
+            _ => 0,
+        }
     }
 }
 
@@ -142,7 +168,7 @@ fn millis(duration: Duration) -> u64 {
 mod tests {
     use std::time::{Duration, Instant};
 
-    use super::{Steady, Timestamp, agreed_time};
+    use super::{Difference, Steady, Timestamp, agreed_time};
 
     const NOW: u64 = 1_800_000_000_000;
     const YEAR: u64 = 365 * 24 * 3600 * 1000;
@@ -191,6 +217,18 @@ mod tests {
         assert_eq!(shown(0, 162), 0, "back at once");
         let weekend = 2 * 24 * 3600 * 1000;
         assert_eq!(shown(weekend, 163), weekend, "the machine slept");
+    }
+
+    /// A process that resumes reads old frames first.
+    #[test]
+    fn reports_only_a_lasting_difference() {
+        let (start, mut difference) = (Instant::now(), Difference::default());
+        let mut reported = |ahead_ms, seconds| {
+            difference.once_lasting(ahead_ms, start + Duration::from_secs(seconds))
+        };
+        assert_eq!([reported(14_000, 0), reported(0, 1)], [0, 0]);
+        assert_eq!([reported(-9000, 4), reported(-9000, 7)], [0, -9000]);
+        assert_eq!(reported(0, 8), 0);
     }
 
     #[test]

@@ -41,6 +41,7 @@ impl Driver {
                     failpoints::pass(failpoints::BEFORE_PERSIST);
                 }
                 self.traces.note_persisting(seq, &ops);
+                self.signals.vitals.note_write_requested(seq);
                 // An error means that the writer has stopped. It has reported the reason, and the
                 // process ends.
                 let _ = if self.core.owes_marker() {

@@ -14,6 +14,7 @@ use tokio::sync::{Notify, watch};
 
 use crate::limits::SNAPSHOT_ROWS_KEPT_FOR;
 use crate::state::wipe::Wipes;
+use crate::watchdog::Vitals;
 
 /// Shared by all threads of a member. The driver wakes up when a value changes that its core must
 /// know.
@@ -55,6 +56,8 @@ pub(crate) struct Signals {
     commit_request: OnceLock<CommitRequest>,
     /// How far deleted texts have to leave the files.
     pub(crate) wipes: Wipes,
+    /// Whether the disk and the clock work.
+    pub(crate) vitals: Vitals,
     /// What the driver has not passed to the core yet.
     doubts: Mutex<Option<Doubts>>,
     /// Wakes the driver.
@@ -91,6 +94,7 @@ impl Signals {
             waiting_readers: AtomicUsize::new(0),
             commit_request: OnceLock::new(),
             wipes: Wipes::default(),
+            vitals: Vitals::new(),
             doubts: Mutex::new(None),
             wake: Notify::new(),
         })

@@ -101,7 +101,7 @@ async fn poll(
     loop {
         let status = match &mut admin {
             Some(admin) => {
-                let response = admin.get_status(GetStatusRequest {}).await;
+                let response = admin.get_status(GetStatusRequest::default()).await;
                 let response = response.map_err(|status| unknown(&status_text(&status)))?;
                 response.into_inner()
             }

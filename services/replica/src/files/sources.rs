@@ -19,8 +19,7 @@ use crate::errors::status_text;
 use crate::files::backlog::Absence;
 use crate::files::storage::ChunkKey;
 use crate::lifecycle::stage::Member;
-use crate::limits::{FILE_CHUNK_TIMEOUT, FILE_FAILURE_DELAY, PEER_CONNECT_TIMEOUT};
-use crate::peers::endpoint;
+use crate::limits::{FILE_CHUNK_TIMEOUT, FILE_FAILURE_DELAY};
 
 pub(super) struct Sources<'a> {
     member: &'a Member,
@@ -184,12 +183,5 @@ pub(super) async fn connect(member: &Member, node: NodeId) -> Result<Channel, St
     if member.local_node.faults.is_isolated() {
         return Err("this replica is isolated by an injected fault".to_owned());
     }
-    let address = member.directory.address_of(node);
-    let address = address.ok_or_else(|| "its address is unknown".to_owned())?;
-    let endpoint = endpoint(&address).map_err(|error| error.to_string())?;
-    let tls = &member.local_node.tls;
-    let connecting = Box::pin(tls.connect(&endpoint, &[tls::Role::Replica]));
-    let channel = timeout(PEER_CONNECT_TIMEOUT, connecting).await;
-    let channel = channel.map_err(|_| "no response".to_owned())?;
-    channel.map_err(|error| error.to_string())
+    member.connect(node).await
 }

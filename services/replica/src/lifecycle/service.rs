@@ -34,7 +34,7 @@ use crate::peers::directory::Directory;
 use crate::rpc::server;
 use crate::state::snapshots::fetch::{Requirement, fetch};
 use crate::state::{scrub, wipe};
-use crate::wakeups;
+use crate::{wakeups, watchdog};
 
 /// Runs a replica on an open listener until `shutdown` is cancelled.
 ///
@@ -306,7 +306,9 @@ async fn run_member(
     let ended = tokio::select! {
         () = membership.send_heartbeats(shared, &member) => Ended::Stopping,
         () = sweep(&member) => Ended::Stopping,
+        () = watchdog::run(&member, shared.data()) => Ended::Stopping,
         () = cluster_events::post(&member) => Ended::Stopping,
+        () = cluster_events::outages::post(&member) => Ended::Stopping,
         () = failure::report_skipped(&member) => Ended::Stopping,
         () = scrub::log(&member) => Ended::Stopping,
         () = scrub::state(&member) => Ended::Stopping,

@@ -14,9 +14,8 @@ use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 
 use crate::lifecycle::stage::{Member, Shared};
-use crate::limits::{HEALTH_VOTERS_MIN, PEER_CONNECT_TIMEOUT, TURN_POLL_INTERVAL};
+use crate::limits::{HEALTH_VOTERS_MIN, PEER_CONNECT_TIMEOUT_MIN, TURN_POLL_INTERVAL};
 use crate::log_throttle::LogThrottle;
-use crate::peers;
 use crate::rpc::health::{READY, STAYING};
 
 /// Another voter that answers.
@@ -40,7 +39,8 @@ pub(super) async fn await_turn(shared: &Shared) {
         // The pause comes first, so that two voters that are signalled together see each other's state.
         sleep(TURN_POLL_INTERVAL).await;
         let asked = status.peers.keys();
-        let asked = asked.map(|node| timeout(PEER_CONNECT_TIMEOUT, ask(shared, &member, *node)));
+        let limit = |node| member.peers.timeout(node, PEER_CONNECT_TIMEOUT_MIN);
+        let asked = asked.map(|node| timeout(limit(*node), ask(&member, *node)));
         let answers = join_all(asked).await;
         let others: Vec<Voter> = answers.into_iter().flatten().flatten().collect();
         if is_turn(status.node, voters, &others) {
@@ -63,10 +63,8 @@ fn is_turn(own: NodeId, voters: usize, others: &[Voter]) -> bool {
         || others.iter().all(|other| !other.is_staying)
 }
 
-async fn ask(shared: &Shared, member: &Member, node: NodeId) -> Option<Voter> {
-    let endpoint = peers::endpoint(&member.directory.address_of(node)?).ok()?;
-    let connected = shared.tls.connect(&endpoint, &[tls::Role::Replica]).await;
-    let mut client = HealthClient::new(connected.ok()?);
+async fn ask(member: &Member, node: NodeId) -> Option<Voter> {
+    let mut client = HealthClient::new(member.connect(node).await.ok()?);
     let mut serves = [false; 2];
     for (service, serves) in [STAYING, READY].into_iter().zip(&mut serves) {
         let service = service.to_owned();

@@ -8,6 +8,7 @@ use paxos::status::{RoleName, Status};
 
 use crate::lifecycle::stage::{Shared, Stage};
 use crate::metrics::backups::BackupGauges;
+use crate::metrics::health::HealthGauges;
 use crate::metrics::register_counters;
 use crate::rpc::status::bytes_of;
 
@@ -50,10 +51,15 @@ pub(crate) fn registry(
     gauges.register(&mut registry);
     let backups = BackupGauges::default();
     backups.register(&mut registry);
+    let health = HealthGauges::default();
+    health.register(&mut registry);
     let refresh = move || {
         gauges.refresh(&shared);
-        let (backups, shared) = (backups.clone(), Arc::clone(&shared));
-        async move { backups.refresh(&shared).await }.boxed()
+        let (backups, health, shared) = (backups.clone(), health.clone(), Arc::clone(&shared));
+        async move {
+            tokio::join!(backups.refresh(&shared), health.refresh(&shared));
+        }
+        .boxed()
     };
     (registry, refresh)
 }

@@ -89,8 +89,9 @@ pub(crate) async fn keep_connected(
             },
             () = shutdown.cancelled() => return,
         };
-        if peer.outbox.is_open() {
-            // The stream was open. If it lasted, reconnect quickly.
+        let was_open = peer.outbox.is_open();
+        if was_open {
+            // If the stream lasted, reconnect quickly.
             log_throttle.reset();
             if started.elapsed() > limits::PEER_RECONNECT_DELAY_MAX {
                 delay = limits::PEER_RECONNECT_DELAY_MIN;
@@ -98,8 +99,13 @@ pub(crate) async fn keep_connected(
         }
         peer.outbox.set_open(false);
         report(&peer, &address, &ended, &mut log_throttle);
+        // An attempt that ran into its timeout has waited long enough.
+        let waited = match was_open {
+            true => Duration::ZERO,
+            false => started.elapsed(),
+        };
         tokio::select! {
-            () = tokio::time::sleep(jittered(delay)) => {}
+            () = tokio::time::sleep(jittered(delay).saturating_sub(waited)) => {}
             () = shutdown.cancelled() => return,
         }
         delay = (delay * 2).min(limits::PEER_RECONNECT_DELAY_MAX);

@@ -38,7 +38,7 @@ type Entries = Pin<Box<dyn Stream<Item = Result<pb::LogEntry, Status>> + Send>>;
 impl admin_server::Admin for Admin {
     async fn get_status(
         &self,
-        _: Request<pb::GetStatusRequest>,
+        request: Request<pb::GetStatusRequest>,
     ) -> Result<Response<pb::GetStatusResponse>, Status> {
         // A paused replica must look unreachable.
         self.0.faults.wait_while_paused().await;
@@ -46,6 +46,10 @@ impl admin_server::Admin for Admin {
             Ok(member) => {
                 // A gateway asks all replicas when the leader does not answer its commands.
                 member.signals.request_probe();
+                if request.get_ref().check_disk {
+                    let checked = member.signals.vitals.check_disk();
+                    let _ = tokio::time::timeout(crate::limits::DISK_PROBE_WAIT, checked).await;
+                }
                 status::member(&self.0, &member).await
             }
             Err(_) => status::non_member(&self.0),

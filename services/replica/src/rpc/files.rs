@@ -11,6 +11,7 @@ use tonic::{Request, Response, Status};
 
 use crate::errors::RpcError;
 use crate::lifecycle::stage::{Member, Shared};
+use crate::limits::FILE_STORAGE_TIMEOUT;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Files(pub(crate) Arc<Shared>);
@@ -47,7 +48,7 @@ impl files_server::Files for Files {
             let why = "data: the upload far exceeds the file's declared size".to_owned();
             return Err(RpcError::InvalidArgument(why).into());
         }
-        let written = files.storage.put(file, content).await;
+        let written = in_time(files.storage.put(file, content)).await;
         files.arrivals.note_written(file, hash);
         stored(&member, written)?;
         let node = member.cluster.node.0;
@@ -62,8 +63,9 @@ impl files_server::Files for Files {
         let member = self.0.member()?;
         let (file, hash) = (FileId(request.file), chunk_hash(&request.sha256)?);
         let storage = &member.files.storage;
-        let was_on_disk = !storage.is_shared() && storage.has(file, hash).await.unwrap_or_default();
-        let found = stored(&member, storage.get(file, hash).await)?;
+        let was_on_disk =
+            !storage.is_shared() && in_time(storage.has(file, hash)).await.unwrap_or_default();
+        let found = stored(&member, in_time(storage.get(file, hash)).await)?;
         if was_on_disk && found.is_none() {
             // The read has deleted a damaged chunk, which the repair has to fetch again.
             let changes = vec![FileChange::Added(file, hash)];
@@ -89,6 +91,11 @@ async fn is_deleted(member: &Member, file: FileId) -> bool {
 fn chunk_hash(bytes: &[u8]) -> Result<ChunkHash, RpcError> {
     let invalid = || RpcError::InvalidArgument("sha256 must have 32 bytes".to_owned());
     bytes.try_into().map_err(|_| invalid())
+}
+
+/// Callers wait for as long as their connection works, so the limit for a hung disk is set here.
+async fn in_time<T>(access: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    tokio::time::timeout(FILE_STORAGE_TIMEOUT, access).await?
 }
 
 fn stored<T>(member: &Member, done: io::Result<T>) -> Result<T, RpcError> {

@@ -127,9 +127,12 @@ fn present_health(shared: &Shared, log_throttle: &mut LogThrottle) -> Health {
     };
     let status = member.driver.status();
     let may_vote = status.active && status.admitted;
-    let replica =
-        status.happy && (may_vote || !status.is_voter) && shared.wrong_cluster().is_none();
-    let is_behind = is_behind(&member, log_throttle);
+    let vitals = member.signals.vitals.report();
+    let replica = status.happy
+        && (may_vote || !status.is_voter)
+        && vitals.disk_stalled.is_none()
+        && shared.wrong_cluster().is_none();
+    let is_behind = is_behind(&member, log_throttle) || vitals.stuck.is_some();
     Health {
         replica,
         chat: replica && !is_behind && leaves_no_gap(&status) && !shared.leaving.is_cancelled(),

@@ -17,9 +17,8 @@ use crate::errors::Error;
 use crate::lifecycle::stage::Shared;
 use crate::limits::PEER_QUEUE_BYTES_MAX;
 use crate::rpc::access::ACCESS;
-use crate::rpc::health;
-use crate::rpc::peer::direct;
 use crate::rpc::{Admin, Chat, FaultInjection, Files, Peer, Relay};
+use crate::rpc::{health, protocols};
 
 /// Streams and calls at the same time on one connection.
 const STREAMS_MAX: u32 = 1024;
@@ -78,7 +77,7 @@ pub(crate) async fn serve(
     let server = server.add_optional_service(
         crate::failpoints::are_enabled().then(|| FailpointsServer::new(crate::rpc::Failpoints)),
     );
-    let incoming = direct::take_from(shared.tls.incoming(listener), Arc::clone(&shared));
+    let incoming = protocols::grpc_connections(shared.tls.incoming(listener), Arc::clone(&shared));
     server
         .serve_with_incoming_shutdown(incoming, shared.stopping.clone().cancelled_owned())
         .await?;

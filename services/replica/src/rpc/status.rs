@@ -1,6 +1,7 @@
 //! The status of a replica, for operators and other services.
 
 use std::path::Path;
+use std::time::Duration;
 
 use paxos::status::{RoleName, Status};
 use proto::v1 as pb;
@@ -71,6 +72,7 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
     let status = member.driver.status_now().await;
     let configuration = &status.configuration;
     let files = member.files.progress();
+    let vitals = member.signals.vitals.report();
     pb::GetStatusResponse {
         cluster_id: member.cluster.cluster_id.to_string(),
         cluster_name: member.cluster.cluster_name.clone(),
@@ -113,13 +115,24 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
         doubtful_chunks: files.chunks.doubtful,
         lost_chunks: files.chunks.lost,
         streams_status: true,
+        disk_stalled_ms: vitals.disk_stalled.map_or(0, millis),
+        last_write_ms: Some(millis(vitals.last_write.elapsed())),
+        disk_slow: vitals.is_disk_slow,
+        stuck_ms: vitals.stuck.map_or(0, millis),
+        clock_ahead_ms: member.signals.vitals.clock_ahead_ms(),
+        last_interruption: member.interruptions.latest(member.now()),
         shares_files: member.files.storage.is_shared(),
         // If the disk does not answer, the log will report why.
         no_space_for_files: !member.files.space.is_left().unwrap_or(true),
     }
 }
 
+fn millis(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+}
+
 fn peers(member: &Member, status: &Status) -> Vec<pb::PeerStatus> {
+    let now = member.now();
     let peer = |(node, known): (&paxos::NodeId, &paxos::PeerStatus)| pb::PeerStatus {
         node: node.0,
         address: member.directory.address_of(*node).unwrap_or_default(),
@@ -127,6 +140,10 @@ fn peers(member: &Member, status: &Status) -> Vec<pb::PeerStatus> {
         decided: known.decided.0,
         connected: member.peers.is_open(*node),
         no_space: known.no_space,
+        silent_ms: match known.reachable {
+            true => 0,
+            false => known.last_contact.map_or(now.0, |at| now.since(at)),
+        },
     };
     status.peers.iter().map(peer).collect()
 }

@@ -80,7 +80,10 @@ impl NodeLog {
             .await
             .with_context(|| format!("connect to the replica at {address}"))?;
         let mut admin = AdminClient::new(channel).max_decoding_message_size(LOG_MESSAGE_BYTES_MAX);
-        let status = admin.get_status(GetStatusRequest {}).await?.into_inner();
+        let status = admin
+            .get_status(GetStatusRequest::default())
+            .await?
+            .into_inner();
         let request = ReadLogRequest {
             from: status.compacted_to + 1,
             upto: status.decided,

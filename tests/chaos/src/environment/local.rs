@@ -1,7 +1,6 @@
 //! The local mode: processes on loopback, as `chatterbox up` starts them, but with a proxy in front
 //! of each and with `interpose` between the replicas and their disks.
 
-mod callers;
 mod network;
 
 use std::collections::BTreeSet;

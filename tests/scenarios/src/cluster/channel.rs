@@ -20,5 +20,8 @@ pub async fn channel_to(address: &str) -> Result<Channel> {
 /// timeout.
 pub async fn status_at(address: &str) -> Result<GetStatusResponse> {
     let mut admin = AdminClient::new(channel_to(address).await?);
-    Ok(admin.get_status(GetStatusRequest {}).await?.into_inner())
+    Ok(admin
+        .get_status(GetStatusRequest::default())
+        .await?
+        .into_inner())
 }

@@ -10,10 +10,8 @@ use tokio_stream::StreamExt as _;
 use uuid::Uuid;
 
 use super::Cluster;
+use crate::client::CLUSTER;
 use crate::log::{self, LogEntry};
-
-/// The room `#cluster`.
-const CLUSTER: u64 = u32::MAX as u64;
 
 impl Cluster {
     /// Waits until these replicas have applied the same slot, compares their logs entry by entry,

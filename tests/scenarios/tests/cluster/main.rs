@@ -24,6 +24,8 @@ mod faults {
     mod clock;
     pub(crate) mod disk_full;
     mod disk_identity;
+    mod links;
+    mod stalls;
     mod startup;
 }
 

@@ -6,6 +6,7 @@ mod classic;
 mod failover;
 mod failpoints;
 mod files;
+mod half_broken;
 mod promises;
 mod restart;
 mod supervisor_commands;

@@ -11,8 +11,7 @@ import { CheckIcon, WarningIcon } from "../../ui/icons.tsx";
 import { Failed, Loading } from "../../ui/pages.tsx";
 import { useLoaded } from "../../ui/use-request.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { stateOf } from "../cluster/cluster-chip.tsx";
-import { summary } from "../cluster/summary.ts";
+import { stateOf, summary } from "../cluster/summary.ts";
 import { sizeText } from "../files/size.ts";
 import "./overview.css";
 

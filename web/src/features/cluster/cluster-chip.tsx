@@ -2,7 +2,7 @@
 
 import type { Cluster } from "../../generated/api.ts";
 import { words } from "../../core/i18n/language.ts";
-import { summary } from "./summary.ts";
+import { stateOf, summary } from "./summary.ts";
 
 export const CLUSTER_PANEL_ID = "cluster-panel";
 
@@ -17,7 +17,6 @@ export function ClusterDots({ cluster }: { cluster: Cluster }) {
 }
 
 export function ClusterChip({ cluster }: { cluster: Cluster | undefined }) {
-  const text = words.value;
   const label = summary(cluster);
   return (
     <button
@@ -32,21 +31,17 @@ export function ClusterChip({ cluster }: { cluster: Cluster | undefined }) {
       title={label}
     >
       {cluster !== undefined && <ClusterDots cluster={cluster} />}
-      <span>
-        {cluster === undefined
-          ? text.cluster.unknown
-          : !cluster.quorum
-            ? text.safety.paused
-            : cluster.up < cluster.voters
-              ? text.safety.down({ down: cluster.voters - cluster.up, voters: cluster.voters })
-              : text.safety.good}
-      </span>
+      <span>{chipText(cluster)}</span>
     </button>
   );
 }
 
-export function stateOf(cluster: Cluster | undefined): "unknown" | "good" | "degraded" | "paused" {
-  if (cluster === undefined) return "unknown";
-  if (!cluster.quorum) return "paused";
-  return cluster.up < cluster.voters ? "degraded" : "good";
+function chipText(cluster: Cluster | undefined): string {
+  const text = words.value;
+  if (cluster === undefined) return text.cluster.unknown;
+  const state = stateOf(cluster);
+  if (state === "paused") return text.safety.paused;
+  if (state === "good") return text.safety.good;
+  const { up, voters } = cluster;
+  return up < voters ? text.safety.down({ down: voters - up, voters }) : text.safety.attention;
 }

@@ -20,6 +20,8 @@ export function clusterEventText(
       return text.silent({ node: serverName(event.node), time: duration(event.for_ms, locale) });
     case "heard":
       return text.heard({ node: serverName(event.node), time: time(event.after_ms) });
+    case "outage":
+      return text.outage(duration(event.duration_ms, locale));
     case "voters":
       return text.voters({ change: changeOf(event, text, locale), epoch: event.epoch, voters: list(event.voters, locale) });
     case "skipped":
@@ -27,6 +29,12 @@ export function clusterEventText(
     case "finding":
       return text.finding;
   }
+}
+
+/** How long users could not send, if the event says so. */
+export function pauseOf(event: ClusterEvent): number | undefined {
+  if (event.what === "outage") return event.duration_ms;
+  return event.what === "elected" ? event.gap_ms : undefined;
 }
 
 function changeOf(

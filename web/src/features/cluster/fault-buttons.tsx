@@ -5,6 +5,7 @@ import { useSignal } from "@preact/signals";
 import type { Cluster, Replica } from "../../generated/api.ts";
 import { injectFault, type ReplicaFault } from "../../core/http/api.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { spareReplicas } from "./summary.ts";
 
 const FAULTS: ReplicaFault[] = ["kill", "pause", "cut_off"];
 
@@ -13,7 +14,7 @@ export function FaultButtons({ cluster }: { cluster: Cluster }) {
   /** A fault that would end the quorum, so its button must be pressed twice. */
   const unconfirmed = useSignal("");
   const failure = useSignal("");
-  const spare = cluster.up - (Math.floor(cluster.voters / 2) + 1);
+  const spare = spareReplicas(cluster);
 
   const press = async (replica: Replica, fault: ReplicaFault) => {
     const key = `${replica.node} ${fault}`;

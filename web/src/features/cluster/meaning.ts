@@ -9,8 +9,9 @@ export function meaning(cluster: Cluster): string {
   const text = serverWords.value;
   const majority = Math.floor(cluster.voters / 2) + 1;
   const spare = spareReplicas(cluster);
+  if (cluster.read_only) return text.meaningFull;
   if (spare < 0) return text.meaningNone(majority);
   const { voters } = cluster;
   if (voters === 1) return text.meaningSingle;
-  return spare === 0 ? text.meaningLast : text.meaningWell({ majority, voters, spare: voters - majority });
+  return spare === 0 ? text.meaningLast : text.meaningWell({ majority, voters, spare });
 }

@@ -96,10 +96,11 @@ function Replicas({ cluster }: { cluster: Cluster }) {
 function ReplicaRow({ replica }: { replica: Replica }) {
   const text = serverWords.value;
   const number = (value: number | undefined) => value?.toLocaleString(language.value) ?? "–";
+  const is_up = replica.role !== "unreachable" && replica.problem === undefined;
   return (
     <tr data-testid="replica" data-node={replica.node} data-role={replica.role}>
       <th scope="row">
-        <span class={replica.role === "unreachable" ? "dot dot-down" : "dot"} aria-hidden="true" />
+        <span class={is_up ? "dot" : "dot dot-down"} aria-hidden="true" />
         {replica.name}
         <span class="replica-facts">{factsOf(replica)}</span>
       </th>
@@ -108,6 +109,7 @@ function ReplicaRow({ replica }: { replica: Replica }) {
         {replica.suspected && replica.role !== "unreachable" && (
           <span class="suspected">{text.suspected}</span>
         )}
+        {replica.problem !== undefined && <span class="suspected">{text.problems[replica.problem]}</span>}
       </td>
       <td>{replica.ballot ?? "–"}</td>
       <td>{number(replica.decided)}</td>

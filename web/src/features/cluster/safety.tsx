@@ -8,10 +8,11 @@ import { dayName } from "../../ui/dates.ts";
 import { CheckIcon, CloseIcon } from "../../ui/icons.tsx";
 import { NextIcon } from "../../ui/on-demand-icons.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { stateOf } from "./cluster-chip.tsx";
 import { useClusterEvents } from "./events.ts";
-import { duration } from "./event-text.ts";
+import { duration, pauseOf } from "./event-text.ts";
 import { meaning } from "./meaning.ts";
+import { canSend, stateOf } from "./summary.ts";
+import { serverWords } from "./texts/words.ts";
 
 interface SafetyProps {
   cluster: Cluster | undefined;
@@ -25,10 +26,9 @@ export function Safety({ cluster, showDetails }: SafetyProps) {
   // Renders again when the outbox changes, because a new latency comes with an ack.
   workspace.outbox.value;
   const latency_ms = workspace.engine.latency.commits_ms.at(-1);
-  const failure = useClusterEvents(workspace).findLast(
-    ({ notice }) => notice.what === "elected" && notice.gap_ms !== undefined,
-  );
-  const gap_ms = failure?.notice.what === "elected" ? failure.notice.gap_ms : undefined;
+  // An outage is posted after the election that ends it.
+  const failure = useClusterEvents(workspace).findLast(({ notice }) => pauseOf(notice) !== undefined);
+  const pause_ms = failure && pauseOf(failure.notice);
   return (
     <div class="safety" data-state={stateOf(cluster)}>
       <h2>{title(cluster)}</h2>
@@ -44,9 +44,9 @@ export function Safety({ cluster, showDetails }: SafetyProps) {
         {latency_ms !== undefined && (
           <Fact label={text.lastMessage}>{duration(latency_ms, locale)}</Fact>
         )}
-        {failure !== undefined && gap_ms !== undefined && (
+        {failure !== undefined && pause_ms !== undefined && (
           <Fact label={text.lastFailure}>
-            {text.pause({ day: dayName(failure.ts), pause: duration(gap_ms, locale) })}
+            {text.pause({ day: dayName(failure.ts), pause: duration(pause_ms, locale) })}
           </Fact>
         )}
       </dl>
@@ -61,25 +61,25 @@ export function Safety({ cluster, showDetails }: SafetyProps) {
 function title(cluster: Cluster | undefined): string {
   const text = words.value;
   if (cluster === undefined) return text.cluster.unknown;
-  return cluster.quorum ? text.safety.title : text.safety.paused;
+  return canSend(cluster) ? text.safety.title : text.safety.paused;
 }
 
 function Server({ replica }: { replica: Replica }) {
-  const text = words.value.safety;
-  const is_up = replica.role !== "unreachable";
+  const is_up = replica.role !== "unreachable" && replica.problem === undefined;
   return (
     <li class={is_up ? undefined : "safety-down"}>
       <span class="safety-mark">{is_up ? <CheckIcon /> : <CloseIcon />}</span>
-      <b>{text.server(replica.name)}</b>
-      <span>
-        {!is_up
-          ? text.isDown
-          : replica.uptime_ms === undefined
-            ? text.isUp
-            : text.up(duration(replica.uptime_ms, language.value))}
-      </span>
+      <b>{words.value.safety.server(replica.name)}</b>
+      <span>{conditionOf(replica)}</span>
     </li>
   );
+}
+
+function conditionOf({ role, problem, uptime_ms }: Replica): string {
+  const text = words.value.safety;
+  if (role === "unreachable") return text.isDown;
+  if (problem !== undefined) return serverWords.value.problems[problem];
+  return uptime_ms === undefined ? text.isUp : text.up(duration(uptime_ms, language.value));
 }
 
 function Fact({ label, children }: { label: string; children: ComponentChildren }) {

@@ -190,7 +190,7 @@ async fn pump(
     let mut client = RelayClient::new(channel).max_decoding_message_size(RELAY_MESSAGE_BYTES_MAX);
     let (sender, stream) = mpsc::channel(RELAY_SEND_QUEUE_MAX);
     let opening = client.pass(ReceiverStream::new(stream));
-    let mut messages = match timeout(CONNECT_TIMEOUT * 2, opening).await {
+    let mut messages = match timeout(CONNECT_TIMEOUT, opening).await {
         Ok(Ok(response)) => response.into_inner(),
         Ok(Err(status)) => return status,
         Err(_) => return Status::deadline_exceeded("the stream did not open in time"),

@@ -1,14 +1,15 @@
 //! gRPC connections to the replicas, by address. They are opened when they are needed, and
 //! reconnect automatically.
 //!
-//! There are four per replica. HTTP/2 shares one flow-control window among everything on a
-//! connection, so a stream with a slow reader would otherwise delay the answers to reads.
+//! There are three per replica, and one more for its status. HTTP/2 shares one flow-control window among
+//! everything on a connection, so a stream with a slow reader would otherwise delay the answers to reads.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use ops::background::Background;
+use tls::tunnel::Tunnel;
 use tokio::runtime::Handle;
 use tonic::transport::{Channel, Endpoint};
 
@@ -17,25 +18,40 @@ use crate::limits::CONNECT_TIMEOUT;
 /// An idle connection is probed after this time, to notice a machine that has vanished.
 const KEEP_ALIVE: Duration = Duration::from_secs(10);
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(3);
+/// The probe of an upload waits behind its content, and network buffers can hold a few MiB.
+const FILES_KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(45);
 const WINDOW_BYTES: u32 = 1024 * 1024;
 
 #[derive(Clone, Debug)]
 pub struct ReplicaChannels {
     /// For calls with a single answer.
     pub unary: Channel,
-    /// For status requests, so that a replica with many waiting reads does not look unreachable.
-    pub status: Channel,
     /// For long-lived streams.
     pub stream: Channel,
     /// For the content of files, which would delay everything else. Its work is done in the background.
     pub files: Channel,
 }
 
+/// A connection that can get stuck while the replica still reports its status.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Purpose {
+    Unary,
+    Stream,
+}
+
+#[derive(Debug)]
+struct Route {
+    endpoint: Endpoint,
+    /// `None`: the connections are direct.
+    tunnel: Option<Tunnel>,
+    channels: ReplicaChannels,
+}
+
 #[derive(Debug)]
 pub struct Channels {
     tls: tls::Mutual,
     background: Background,
-    by_address: Mutex<BTreeMap<String, ReplicaChannels>>,
+    by_address: Mutex<BTreeMap<String, Route>>,
 }
 
 impl Channels {
@@ -60,37 +76,77 @@ impl Channels {
     /// The connections to `address` (host:port). They are not opened yet. `None`: the address is
     /// invalid.
     pub fn get(&self, address: &str) -> Option<ReplicaChannels> {
-        let mut by_address = self
-            .by_address
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        if let Some(channels) = by_address.get(address) {
-            return Some(channels.clone());
+        let mut by_address = self.lock();
+        if !by_address.contains_key(address) {
+            by_address.insert(address.to_owned(), self.new_route(address, None)?);
         }
-        let endpoint = endpoint(&format!("http://{address}"))?;
-        let connect = || self.tls.connect_lazy(&endpoint, &[tls::Role::Replica]);
-        let channels = ReplicaChannels {
-            unary: connect(),
-            status: connect(),
-            stream: connect(),
-            files: {
-                // A connection works where it was made.
-                let _entered = self.background().enter();
-                connect()
-            },
-        };
-        by_address.insert(address.to_owned(), channels.clone());
-        Some(channels)
+        by_address.get(address).map(|route| route.channels.clone())
+    }
+
+    /// Makes later calls to `address` use new connections, directly or through a tunnel. Calls in
+    /// progress keep their connection.
+    pub(crate) fn set_route(&self, address: &str, tunnel: Option<Tunnel>) {
+        if let Some(route) = self.new_route(address, tunnel) {
+            self.lock().insert(address.to_owned(), route);
+        }
+    }
+
+    /// Replaces one connection that seems stuck. TCP would retransmit a lost packet at ever longer
+    /// intervals, and everything on the connection would wait behind it.
+    pub(crate) fn reopen(&self, address: &str, purpose: Purpose) {
+        if let Some(route) = self.lock().get_mut(address) {
+            let channel = self.connect(&route.endpoint, route.tunnel.as_ref());
+            match purpose {
+                Purpose::Unary => route.channels.unary = channel,
+                Purpose::Stream => route.channels.stream = channel,
+            }
+        }
+    }
+
+    /// A new connection to a replica, which opens with its first call.
+    pub(crate) fn connect(&self, endpoint: &Endpoint, tunnel: Option<&Tunnel>) -> Channel {
+        match tunnel {
+            Some(tunnel) => self.tls.connect_through(endpoint, tunnel.clone()),
+            None => self.tls.connect_lazy(endpoint, &[tls::Role::Replica]),
+        }
     }
 
     /// Closes the connections to all addresses for which the filter returns `false`.
     pub fn retain(&self, keep: impl Fn(&str) -> bool) {
-        let mut by_address = self
-            .by_address
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        by_address.retain(|address, _| keep(address));
+        self.lock().retain(|address, _| keep(address));
     }
+
+    fn new_route(&self, address: &str, tunnel: Option<Tunnel>) -> Option<Route> {
+        let endpoint = replica_endpoint(address)?;
+        let channels = ReplicaChannels {
+            unary: self.connect(&endpoint, tunnel.as_ref()),
+            stream: self.connect(&endpoint, tunnel.as_ref()),
+            files: {
+                // A connection works where it was made.
+                let _entered = self.background().enter();
+                let endpoint = endpoint
+                    .clone()
+                    .keep_alive_timeout(FILES_KEEP_ALIVE_TIMEOUT);
+                self.connect(&endpoint, tunnel.as_ref())
+            },
+        };
+        Some(Route {
+            endpoint,
+            tunnel,
+            channels,
+        })
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<String, Route>> {
+        self.by_address
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// The connection settings for the replica at `address` (host:port); `None` if that is invalid.
+pub(crate) fn replica_endpoint(address: &str) -> Option<Endpoint> {
+    endpoint(&format!("http://{address}"))
 }
 
 /// The connection settings for all services; `None` if the URL is invalid.

@@ -10,6 +10,8 @@
 mod membership;
 mod monitor;
 mod pace;
+mod routes;
+mod send_problem;
 mod status;
 mod view;
 
@@ -19,12 +21,14 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, timeout};
 
 pub(crate) use pace::SlotsWanted;
+pub use send_problem::SendProblem;
 pub use view::Node;
 pub use view::View;
 
-use crate::limits::{CLUSTER_UPDATES_MAX, POLL_INTERVAL, POLL_TIMEOUT};
+use crate::limits::{CLUSTER_UPDATES_MAX, POLL_INTERVAL, POLL_TIMEOUT, TRANSFER_ABANDONED_AFTER};
 use crate::replicas::channels::Channels;
 use gateway_config::Options;
+use monitor::Update;
 
 /// There is only one shard. Requests name it, so that more need no new protocol.
 pub const SHARD: u32 = 0;
@@ -34,10 +38,11 @@ pub const SHARD: u32 = 0;
 pub struct Cluster {
     view: watch::Receiver<Arc<View>>,
     pace: pace::Pace,
+    updates: mpsc::Sender<Update>,
 }
 
 impl Cluster {
-    /// Starts to follow the replicas. It ends with the runtime, or when the last handle is dropped.
+    /// Starts to follow the replicas. It ends with the runtime.
     pub fn start(
         options: &Options,
         channels: Arc<Channels>,
@@ -58,10 +63,15 @@ impl Cluster {
         tokio::spawn(membership::follow(
             options.clone(),
             tls,
-            updates,
+            updates.clone(),
+            view.clone(),
             connections,
         ));
-        Self { view, pace }
+        Self {
+            view,
+            pace,
+            updates,
+        }
     }
 
     /// The latest view. Roles and voters are up to date; slots and measurements may be some seconds
@@ -99,5 +109,33 @@ impl Cluster {
     /// view is outdated.
     pub fn poll_now(&self) {
         self.pace.poll_now();
+    }
+
+    /// Tries the other route to a replica, because streams get stuck on the current one.
+    pub(crate) fn switch_route(&self, address: String) {
+        // If the queue is full, the next stuck stream asks again.
+        let _ = self.updates.try_send(Update::StreamsStuck(address));
+    }
+
+    pub(crate) async fn set_commands_fail(&self, fail: bool) {
+        // This fails only when the gateway stops.
+        let _ = self.updates.send(Update::CommandsFail(fail)).await;
+    }
+
+    /// Returns when a long call to this replica has become pointless: the replica or its disk has stopped
+    /// responding, or the direct link to it has failed.
+    pub async fn wait_until_lost(&self, node: &Node) {
+        let is_usable = |view: &Arc<View>| {
+            let now = view.nodes.iter().find(|now| now.address == node.address);
+            now.is_some_and(|now| {
+                now.is_up() && (now.tunnel.is_none() || now.tunnel == node.tunnel)
+            })
+        };
+        let mut view = self.watch();
+        while view.wait_for(|view| !is_usable(view)).await.is_ok()
+            && timeout(TRANSFER_ABANDONED_AFTER, view.wait_for(is_usable))
+                .await
+                .is_ok()
+        {}
     }
 }

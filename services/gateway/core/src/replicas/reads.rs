@@ -25,7 +25,7 @@ use crate::errors::{Error, another_replica_may_answer};
 use crate::limits::{
     LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, READ_SLOW_AFTER,
 };
-use crate::replicas::channels::Channels;
+use crate::replicas::channels::{Channels, Purpose};
 use crate::replicas::cluster::{Cluster, View};
 use crate::replicas::seen::SeenSlot;
 use crate::telemetry::logs::LogThrottle;
@@ -118,7 +118,11 @@ impl Reads {
                 Ok(Ok(answer)) => return Ok(answer),
                 Ok(Err(status)) if !another_replica_may_answer(&status) => return Err(status),
                 Ok(Err(status)) => last = status,
-                Err(_) => last = Status::deadline_exceeded("a replica did not respond in time"),
+                // A replica reports its own timeout sooner.
+                Err(_) => {
+                    self.channels.reopen(&address, Purpose::Unary);
+                    last = Status::deadline_exceeded("a replica did not respond in time");
+                }
             }
             tracing::debug!(address, %last, "a replica did not respond to a read");
             self.cluster.poll_now();
@@ -192,7 +196,10 @@ impl Reads {
                         | Code::Cancelled => self.cluster.poll_now(),
                         _ => return Err(Error::from_status(&status)),
                     },
-                    Err(_) => return Err(Error::internal("the leader did not respond in time")),
+                    Err(_) => {
+                        self.channels.reopen(&leader.address, Purpose::Unary);
+                        return Err(Error::internal("the leader did not respond in time"));
+                    }
                 }
             }
             sleep(LINK_BACKOFF).await;
@@ -290,7 +297,11 @@ fn candidates(view: &View, min_slot: Slot) -> Vec<String> {
     // A random start spreads the reads over the followers.
     let start = rand::random_range(0..nodes.len().max(1));
     nodes.rotate_left(start);
-    nodes.sort_by_key(|node| rank(node.id, node.applied()));
+    nodes.sort_by_key(|node| {
+        let rank = rank(node.id, node.applied());
+        // A tunnel to the leader is still better than a follower that may lack the slot.
+        (rank == 2, node.is_last_resort(), rank)
+    });
     nodes.into_iter().map(|node| node.address.clone()).collect()
 }
 

@@ -12,12 +12,13 @@ mod alerts;
 mod client_address;
 mod link;
 mod pending;
+mod test_command;
 
 use std::sync::Arc;
 
 use ops::traces::Live;
 use proto::v1::{Command, Outcome, command, outcome};
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 use tokio::time::Instant;
 
 use crate::errors::Error;
@@ -82,15 +83,19 @@ pub struct Router {
 }
 
 impl Router {
-    /// Starts the router's task. It ends when the last handle is dropped.
+    /// Starts the router's task. It ends with the runtime.
     pub fn start(cluster: Cluster, channels: Arc<Channels>, seen: Arc<SeenSlot>) -> Self {
         let (submissions, inbox) = mpsc::channel(SUBMIT_QUEUE_MAX);
         let markers = Markers::new(submissions, cluster.clone());
-        tokio::spawn(actor::Actor::new(cluster, channels, seen).run(inbox));
-        Self {
+        let timed_out = Arc::new(Notify::new());
+        let actor = actor::Actor::new(cluster.clone(), channels, seen, Arc::clone(&timed_out));
+        tokio::spawn(actor.run(inbox));
+        let router = Self {
             markers,
             online: Online::default(),
-        }
+        };
+        tokio::spawn(test_command::run(router.clone(), cluster, timed_out));
+        router
     }
 
     /// Submits a command. After an error there are no replies.

@@ -14,11 +14,11 @@ use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status, Streaming};
 
 use crate::limits::{
-    CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
+    REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
     TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
 };
 use crate::replicas::Replicas;
-use crate::replicas::channels::Channels;
+use crate::replicas::channels::{Channels, Purpose};
 use crate::replicas::cluster::{Cluster, Node, SHARD, SlotsWanted, View};
 use crate::replicas::team_changes::TeamFeed;
 use crate::replicas::wakeups::Wakeups;
@@ -206,10 +206,11 @@ impl<C: LogConsumer> Tail<C> {
             shard: SHARD,
             after_slot: after.max(BEFORE_THE_FIRST).0,
         };
-        timeout(CONNECT_TIMEOUT * 2, chat.tail(request))
-            .await
-            .map_err(|_| Status::deadline_exceeded("the stream did not open in time"))?
-            .map(tonic::Response::into_inner)
+        let Ok(opened) = timeout(node.stream_timeout(), chat.tail(request)).await else {
+            self.channels.reopen(&node.address, Purpose::Stream);
+            return Err(Status::deadline_exceeded("the stream did not open in time"));
+        };
+        opened.map(tonic::Response::into_inner)
     }
 
     fn handle(&mut self, response: TailResponse) {
@@ -272,7 +273,9 @@ impl<C: LogConsumer> Tail<C> {
 
     fn reason_to_leave(&self, node: &Node, last_advance: Instant) -> Option<&'static str> {
         let view = self.cluster.view();
-        if last_advance.elapsed() > TAIL_STALL_TIMEOUT && self.is_overtaken(node, &view) {
+        if last_advance.elapsed() > TAIL_STALL_TIMEOUT + node.round_trip
+            && self.is_overtaken(node, &view)
+        {
             return Some("the replica's log has stalled while another replica's log advances");
         }
         let (leader, since) = self.leader.filter(|_| view.quorum())?;

@@ -172,6 +172,8 @@ pub struct Snapshot {
     pub followed_slot: u64,
     pub ready: bool,
     pub quorum: bool,
+    pub can_send: bool,
+    pub replicas_tunnelled: u64,
     pub membership: bool,
     pub replicas_serving: u64,
 }
@@ -185,7 +187,7 @@ pub fn registry(
     register_counters(&mut registry);
     let (sockets, connections, followed_slot) = <(Gauge, Gauge, Gauge)>::default();
     let (ready, quorum, membership) = <(Gauge, Gauge, Gauge)>::default();
-    let replicas_serving = Gauge::<i64>::default();
+    let (can_send, replicas_serving, replicas_tunnelled) = <(Gauge, Gauge, Gauge)>::default();
     for (name, help, gauge) in [
         ("sockets", "Open WebSockets", &sockets),
         (
@@ -203,6 +205,16 @@ pub fn registry(
             "quorum",
             "1 if a leader can reach a majority of the replicas",
             &quorum,
+        ),
+        (
+            "can_send",
+            "1 if this gateway can get a command decided",
+            &can_send,
+        ),
+        (
+            "replicas_tunnelled",
+            "Replicas that this gateway reaches only through another replica",
+            &replicas_tunnelled,
         ),
         (
             "membership",
@@ -224,6 +236,8 @@ pub fn registry(
         followed_slot.set(gauge(now.followed_slot));
         ready.set(i64::from(now.ready));
         quorum.set(i64::from(now.quorum));
+        can_send.set(i64::from(now.can_send));
+        replicas_tunnelled.set(gauge(now.replicas_tunnelled));
         membership.set(i64::from(now.membership));
         replicas_serving.set(gauge(now.replicas_serving));
     };

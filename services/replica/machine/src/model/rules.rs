@@ -36,6 +36,8 @@ impl Rule {
 
     /// The cluster room reports skipped steps and shared findings.
     pub(crate) const BUG_EVENTS: Self = Self(limits::BATCH_VERSION_BUG_EVENTS);
+    /// The cluster room reports outages.
+    pub(crate) const OUTAGE_EVENTS: Self = Self(proto::versions::BATCH_VERSION_OUTAGES);
     /// The account of a program keeps its role, and gets no password or session.
     pub(crate) const PROGRAM_ACCOUNTS: Self = Self(12);
     /// A thread has followers and read markers, and a reply can also go to the room.

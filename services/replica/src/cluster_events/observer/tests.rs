@@ -123,7 +123,9 @@ impl Environment {
             ClusterEvent::Silent(silent) => self.set(silent.node, Some(slot)),
             ClusterEvent::Heard(heard) => self.set(heard.node, None),
             ClusterEvent::Elected(_) | ClusterEvent::Voters(_) => {}
-            ClusterEvent::Skipped(_) | ClusterEvent::Finding(_) => panic!("observed {event:?}"),
+            ClusterEvent::Skipped(_) | ClusterEvent::Finding(_) | ClusterEvent::Outage(_) => {
+                panic!("observed {event:?}")
+            }
         }
     }
 

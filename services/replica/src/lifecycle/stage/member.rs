@@ -9,11 +9,13 @@ use machine::Machine;
 use ops::background::Background;
 use ops::shutdown::Token;
 use paxos::Core;
-use paxos::ids::{Millis, Slot};
+use paxos::ids::{Millis, NodeId, Slot};
 use paxos::restored::{Options, Restored};
+use tonic::transport::Channel;
 use wal::{Completion, Recovery, Writer};
 
 use super::{Recovered, Shared, recover};
+use crate::cluster_events::interruptions::Interruptions;
 use crate::config::Options as Settings;
 use crate::diagnosis::findings::Findings;
 use crate::driver::pending_requests::PendingRequests;
@@ -26,10 +28,10 @@ use crate::files::Files;
 use crate::files::storage::Storage;
 use crate::genesis::Cluster;
 use crate::lifecycle::fatal;
-use crate::limits::STOP_THREADS_TIMEOUT;
+use crate::limits::{PEER_CONNECT_TIMEOUT_MIN, STOP_THREADS_TIMEOUT};
 use crate::metrics::METRICS;
 use crate::peers::directory::Directory;
-use crate::peers::{Callers, LocalNode, Peers};
+use crate::peers::{self, Callers, LocalNode, Peers};
 use crate::state::apply;
 use crate::state::apply::Listeners;
 use crate::state::pinned_states::PinnedStates;
@@ -74,6 +76,8 @@ pub(crate) struct Member {
     pub(crate) pinned_states: PinnedStates,
     /// Entries that fail, and bugs.
     pub(crate) findings: Arc<Findings>,
+    /// When this replica last had no working leader.
+    pub(crate) interruptions: Interruptions,
     /// The origin of the core's clock.
     pub(crate) started: Instant,
     /// Cancelled when this member ends: the process stops, or a new state replaces this one.
@@ -204,6 +208,7 @@ impl Member {
             findings: listeners.findings,
             snapshots,
             pinned_states,
+            interruptions: Interruptions::default(),
             started,
             stop,
         };
@@ -223,6 +228,21 @@ impl Member {
             "state.db seems damaged ({found}); it will be replaced as soon as another replica has \
              a good copy"
         ))
+    }
+
+    /// Opens a new gRPC connection to another replica.
+    pub(crate) async fn connect(&self, node: NodeId) -> Result<Channel, String> {
+        let address = self.directory.address_of(node);
+        let address = address.ok_or_else(|| "its address is unknown".to_owned())?;
+        let endpoint = peers::endpoint(&address).map_err(|error| error.to_string())?;
+        let connecting = self
+            .local_node
+            .tls
+            .connect(&endpoint, &[tls::Role::Replica]);
+        let limit = self.peers.timeout(node, PEER_CONNECT_TIMEOUT_MIN);
+        let channel = tokio::time::timeout(limit, Box::pin(connecting)).await;
+        let channel = channel.map_err(|_| "no response".to_owned())?;
+        channel.map_err(|error| error.to_string())
     }
 
     /// The core's clock.

@@ -12,8 +12,7 @@ use tonic::Status;
 
 use super::{Ended, Transport, open, take_reply};
 use crate::limits::{
-    PEER_CONNECT_TIMEOUT, PEER_HELLO_TIMEOUT, PEER_IDLE_PROBE_INTERVAL, PEER_KEEPALIVE_TIMEOUT,
-    PEER_PROBE_INTERVAL,
+    PEER_HELLO_TIMEOUT, PEER_IDLE_PROBE_INTERVAL, PEER_KEEPALIVE_TIMEOUT, PEER_PROBE_INTERVAL,
 };
 use crate::peers::{Peer, framing};
 
@@ -26,19 +25,19 @@ pub(super) async fn stream(
     address: &str,
     hello: PeerFrame,
 ) -> Result<Infallible, Ended> {
-    let connecting = timeout(
-        PEER_CONNECT_TIMEOUT,
-        tls.open(address, &[tls::Role::Replica]),
-    );
+    let connecting = peer
+        .distance
+        .connect(tls.open(address, &[tls::Role::Replica]));
     let mut connection = connecting
         .await?
         .map_err(|error| Ended::Unreachable(error.into()))?;
-    if !timeout(PEER_HELLO_TIMEOUT, framing::greet(&mut connection)).await? {
+    let hello_timeout = peer.distance.timeout(PEER_HELLO_TIMEOUT);
+    if !timeout(hello_timeout, framing::greet(&mut connection)).await? {
         return Err(Ended::OnlyGrpc);
     }
     let (mut replies, mut writer) = framing::split(connection);
     writer.send([hello]).await.map_err(broken)?;
-    let first = timeout(PEER_HELLO_TIMEOUT, next_reply(&mut replies)).await??;
+    let first = timeout(hello_timeout, next_reply(&mut replies)).await??;
     open(peer, address, Transport::Direct, first)?;
     let is_answered = AtomicBool::new(true);
     let read = async {

@@ -25,7 +25,7 @@ pub(super) async fn stream(
     let unreachable = |error: tonic::transport::Error| Ended::Unreachable(error.into());
     let endpoint = endpoint(address).map_err(unreachable)?;
     let connecting = tls.connect(&endpoint, &[tls::Role::Replica]);
-    let channel = timeout(limits::PEER_CONNECT_TIMEOUT, connecting).await?;
+    let channel = peer.distance.connect(connecting).await?;
     let mut client = PeerClient::new(channel.map_err(unreachable)?);
     // The body of the request reads the outbox itself. It runs in a task of the connection, which
     // may outlive this function and must then leave the messages to the next stream.
@@ -37,9 +37,10 @@ pub(super) async fn stream(
     let body = stream::once(ready(hello))
         .chain(frames)
         .take_until(ended.cancelled_owned());
-    let response = timeout(limits::PEER_HELLO_TIMEOUT, client.exchange(body)).await??;
+    let hello_timeout = peer.distance.timeout(limits::PEER_HELLO_TIMEOUT);
+    let response = timeout(hello_timeout, client.exchange(body)).await??;
     let mut replies = response.into_inner();
-    let first = timeout(limits::PEER_HELLO_TIMEOUT, replies.message()).await??;
+    let first = timeout(hello_timeout, replies.message()).await??;
     open(peer, address, Transport::Grpc, first)?;
     loop {
         take_reply(peer, replies.message().await?)?;
@@ -50,7 +51,7 @@ pub(super) async fn stream(
 pub(crate) fn endpoint(address: &str) -> Result<Endpoint, tonic::transport::Error> {
     let window = u32::try_from(limits::PEER_QUEUE_BYTES_MAX).unwrap_or(u32::MAX >> 1);
     Ok(Endpoint::from_shared(format!("http://{address}"))?
-        .connect_timeout(limits::PEER_CONNECT_TIMEOUT)
+        .connect_timeout(limits::PEER_CONNECT_TIMEOUT_MAX)
         .tcp_nodelay(true)
         .http2_keep_alive_interval(limits::PEER_KEEPALIVE_INTERVAL)
         .keep_alive_timeout(limits::PEER_KEEPALIVE_TIMEOUT)

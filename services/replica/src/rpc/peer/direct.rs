@@ -5,7 +5,7 @@ use std::io;
 use std::pin::pin;
 use std::sync::Arc;
 
-use futures_util::{Stream, StreamExt as _};
+use futures_util::StreamExt as _;
 use proto::v1::{PeerFrame, PeerReply};
 use tls::Connection;
 use tokio::time::timeout;
@@ -13,36 +13,14 @@ use tonic::Status;
 
 use super::exchange;
 use crate::lifecycle::stage::Shared;
-use crate::limits::{CONNECTIONS_UNSORTED_MAX, FIRST_BYTE_TIMEOUT, PEER_SILENCE_TIMEOUT};
-use crate::peers::framing::{self, PREFACE, Writer};
+use crate::limits::{FIRST_BYTE_TIMEOUT, PEER_SILENCE_TIMEOUT};
+use crate::peers::framing::{self, Writer};
 use crate::rpc::access::ACCESS;
 
 /// A direct connection stands for this method, and is open to the same roles.
 const METHOD: &str = "chatterbox.v1.Peer/Exchange";
 
-/// Serves the direct connections among `incoming`, and returns the others.
-pub(in crate::rpc) fn take_from(
-    incoming: tls::Incoming,
-    shared: Arc<Shared>,
-) -> impl Stream<Item = io::Result<Connection>> {
-    incoming
-        .map(move |connection| sort(connection, Arc::clone(&shared)))
-        .buffer_unordered(CONNECTIONS_UNSORTED_MAX)
-        .filter_map(|connection| std::future::ready(connection.map(Ok)))
-}
-
-/// Returns the connection if it is one for gRPC. A client that says nothing is dropped.
-async fn sort(connection: io::Result<Connection>, shared: Arc<Shared>) -> Option<Connection> {
-    let mut connection = connection.ok()?;
-    let first = timeout(FIRST_BYTE_TIMEOUT, connection.peek()).await;
-    if !PREFACE.starts_with(&[first.ok()?.ok()?]) {
-        return Some(connection);
-    }
-    tokio::spawn(serve(connection, shared));
-    None
-}
-
-async fn serve(mut connection: Connection, shared: Arc<Shared>) {
+pub(in crate::rpc) async fn serve(mut connection: Connection, shared: Arc<Shared>) {
     if timeout(FIRST_BYTE_TIMEOUT, framing::greet(&mut connection)).await != Ok(true) {
         return;
     }

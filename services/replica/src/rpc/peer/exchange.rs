@@ -13,7 +13,7 @@ use super::{authenticate_caller, reject};
 use crate::driver::Inbound;
 use crate::errors::{RpcError, status_text};
 use crate::lifecycle::stage::{Member, Shared};
-use crate::limits::{PEER_CONNECT_TIMEOUT, PEER_REPLIES_MAX};
+use crate::limits::{FIRST_BYTE_TIMEOUT, PEER_REPLIES_MAX};
 use crate::log_throttle::LogThrottle;
 use crate::peers::CallerGuard;
 use crate::wire;
@@ -40,7 +40,7 @@ pub(super) async fn admit(
     if shared.faults.is_isolated() {
         return Err(RpcError::Unavailable("this replica is isolated by an injected fault").into());
     }
-    let first = tokio::time::timeout(PEER_CONNECT_TIMEOUT, frames.next())
+    let first = tokio::time::timeout(FIRST_BYTE_TIMEOUT, frames.next())
         .await
         .map_err(|_| RpcError::InvalidArgument("no hello has arrived".to_owned()))?;
     let Some(Kind::Hello(hello)) = first.transpose()?.and_then(|frame| frame.kind) else {

@@ -19,8 +19,8 @@ use super::directory;
 use crate::errors::status_text;
 use crate::failpoints;
 use crate::limits::{
-    PEER_CONNECT_TIMEOUT, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_MAKE_TIMEOUT, SNAPSHOT_RETRY_DELAY,
-    SNAPSHOT_STALL_TIMEOUT,
+    PEER_CONNECT_TIMEOUT_MAX, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_MAKE_TIMEOUT,
+    SNAPSHOT_RETRY_DELAY, SNAPSHOT_STALL_TIMEOUT,
 };
 use crate::log_throttle::LogThrottle;
 use crate::metrics::METRICS;
@@ -114,7 +114,7 @@ async fn attempt(
         _ => {
             let endpoint = endpoint(address)?;
             let connecting = local_node.tls.connect(&endpoint, &[tls::Role::Replica]);
-            let connecting = timeout(PEER_CONNECT_TIMEOUT, connecting);
+            let connecting = timeout(PEER_CONNECT_TIMEOUT_MAX, connecting);
             let channel = connecting.await.map_err(|_| Failure::Timeout)??;
             let mut client = PeerClient::new(channel);
             // The other replica may have to make the snapshot first.

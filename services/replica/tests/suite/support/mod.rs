@@ -133,7 +133,10 @@ impl Drop for Process {
 
 async fn phase_at(address: SocketAddr) -> Option<Phase> {
     let admin = AdminClient::connect(format!("http://{address}")).await;
-    let status = admin.ok()?.get_status(pb::GetStatusRequest {}).await;
+    let status = admin
+        .ok()?
+        .get_status(pb::GetStatusRequest::default())
+        .await;
     Some(status.ok()?.into_inner().phase())
 }
 
@@ -282,7 +285,7 @@ impl Cluster {
         let status = self
             .admin(index)
             .await
-            .get_status(pb::GetStatusRequest {})
+            .get_status(pb::GetStatusRequest::default())
             .await;
         status.expect("always answered").into_inner()
     }

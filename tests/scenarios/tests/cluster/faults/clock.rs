@@ -66,6 +66,10 @@ async fn a_leader_with_a_wrong_clock_dates_messages_right() -> Result<()> {
     }
     ensure!(cluster.leader(TIMEOUT).await? == wrong, "it still leads");
     check_times(&alice).await?;
+    shift(&file, 3600 * 1000)?;
+    cluster
+        .until_shown(TIMEOUT, &["ahead of the other replicas' clocks"])
+        .await?;
     let log = cluster.replicas[wrong].process.output();
     ensure!(log.contains("this machine's clock differs"), "{log}");
     Ok(())

@@ -16,6 +16,7 @@ use scenarios::client::GENERAL;
 use scenarios::process::chatterctl;
 use scenarios::{Client, Local, Reply};
 use tls::authority::Authority;
+use tls::tunnel::Tunnel;
 use tls::{Identity, Mutual, Role};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
@@ -54,6 +55,33 @@ fn refused<T>(call: &str, answer: Result<T, tonic::Status>) -> Result<()> {
     }
 }
 
+/// A tunnel leads only a gateway to another voter, which checks the gateway's own certificate.
+async fn check_tunnels(local: &Local) -> Result<()> {
+    let through = |role, node| -> Result<_> {
+        let via = local.services()[1].clone();
+        let client = client_of(local, "ca", "local", role)?;
+        let channel = client.connect_through(&replica_of(local)?, Tunnel { via, node });
+        Ok(AdminClient::new(channel))
+    };
+    let mut admin = through(Role::Gateway, 2)?;
+    ensure!(
+        admin
+            .get_status(GetStatusRequest::default())
+            .await?
+            .get_ref()
+            .node
+            == 2
+    );
+    refused("a backup", admin.backup(BackupRequest::default()).await)?;
+    for (role, node) in [(Role::Operator, 2), (Role::Gateway, 1), (Role::Gateway, 99)] {
+        let status = through(role, node)?
+            .get_status(GetStatusRequest::default())
+            .await;
+        ensure!(status.is_err(), "a {role} got a tunnel to r{node}");
+    }
+    Ok(())
+}
+
 /// A gateway's certificate must permit only the methods that gateways need.
 async fn check_permissions_of_a_gateway(local: &Local) -> Result<()> {
     let gateway = client_of(local, "ca", "local", Role::Gateway)?;
@@ -61,7 +89,7 @@ async fn check_permissions_of_a_gateway(local: &Local) -> Result<()> {
         .connect(&replica_of(local)?, &[Role::Replica])
         .await?;
     let mut admin = AdminClient::new(replica.clone());
-    admin.get_status(GetStatusRequest {}).await?;
+    admin.get_status(GetStatusRequest::default()).await?;
     refused("a backup", admin.backup(BackupRequest::default()).await)?;
     let stream = tokio_stream::iter(Vec::new());
     refused(
@@ -124,7 +152,7 @@ async fn refuses_clients_without_a_suitable_certificate() -> Result<()> {
         let status = async {
             let channel = client.connect(&replica_of(&local)?, &Role::ALL).await?;
             let status = AdminClient::new(channel)
-                .get_status(GetStatusRequest {})
+                .get_status(GetStatusRequest::default())
                 .await;
             anyhow::Ok(status?)
         };
@@ -153,6 +181,7 @@ async fn refuses_clients_without_a_suitable_certificate() -> Result<()> {
     }
 
     check_permissions_of_a_gateway(&local).await?;
+    check_tunnels(&local).await?;
     let data = local.data();
     let (output, done) = chatterctl(&["node", "list", "--data", &data]).await?;
     ensure!(

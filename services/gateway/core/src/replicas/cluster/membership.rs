@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use proto::v1::membership_client::MembershipClient;
 use proto::v1::{
-    GatewayHeartbeat, GetServersRequest, HeartbeatRequest, StreamHeartbeatsRequest,
+    GatewayHealth, GatewayHeartbeat, GetServersRequest, HeartbeatRequest, StreamHeartbeatsRequest,
     heartbeat_request,
 };
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
@@ -23,6 +23,7 @@ use crate::replicas::channels::endpoint;
 use gateway_config::Options;
 
 use super::monitor::Update;
+use super::view::View;
 
 /// A lower bound on the interval that the membership service asks for.
 const INTERVAL_MIN: Duration = Duration::from_millis(100);
@@ -32,6 +33,7 @@ pub(super) async fn follow(
     options: Options,
     tls: tls::Mutual,
     updates: mpsc::Sender<Update>,
+    view: watch::Receiver<Arc<View>>,
     connections: Arc<AtomicU32>,
 ) {
     let Some(endpoint) = endpoint(&options.membership) else {
@@ -57,7 +59,10 @@ pub(super) async fn follow(
         }
         let formed = servers.as_ref().filter(|servers| servers.formed);
         let cluster_id = formed.map(|servers| servers.cluster_id.clone());
-        let request = |cluster_id: &str| heartbeat(&options, cluster_id, &connections);
+        let request = |cluster_id: &str| {
+            let health = health(&view.borrow());
+            heartbeat(&options, cluster_id, &connections, health)
+        };
         let mut streams = false;
         if let Some(cluster_id) = &cluster_id {
             let sent = timeout(MEMBERSHIP_TIMEOUT, client.heartbeat(request(cluster_id))).await;
@@ -76,7 +81,8 @@ pub(super) async fn follow(
             return;
         }
         if streams && let Some(cluster_id) = &cluster_id {
-            Box::pin(follow_stream(&mut client, || request(cluster_id), &updates)).await;
+            let request = || request(cluster_id);
+            Box::pin(follow_stream(&mut client, request, view.clone(), &updates)).await;
         }
         sleep(interval).await;
     }
@@ -86,6 +92,7 @@ pub(super) async fn follow(
 async fn follow_stream(
     client: &mut MembershipClient<Channel>,
     heartbeat: impl Fn() -> HeartbeatRequest,
+    mut view: watch::Receiver<Arc<View>>,
     updates: &mpsc::Sender<Update>,
 ) -> Option<()> {
     let (requests, outgoing) = mpsc::channel(PROBES_READY_MAX);
@@ -93,6 +100,7 @@ async fn follow_stream(
     let opened = timeout(MEMBERSHIP_TIMEOUT, opening).await.ok()?;
     let mut responses = opened.ok()?.into_inner();
     loop {
+        let reported = health(&view.borrow());
         let request = StreamHeartbeatsRequest {
             heartbeat: Some(heartbeat()),
             respond: true,
@@ -104,23 +112,53 @@ async fn follow_stream(
         };
         let mut response = timeout(MEMBERSHIP_TIMEOUT, asked).await.ok()??;
         let interval = wanted_interval(response.heartbeat_ms) * MEMBERSHIP_STREAM_FACTOR;
-        let due = Instant::now() + interval.min(MEMBERSHIP_STREAM_INTERVAL_MAX);
+        // A gateway that cannot send needs to know soon whether the others can.
+        let longest = match reported.cannot_send.is_empty() {
+            true => MEMBERSHIP_STREAM_INTERVAL_MAX,
+            false => MEMBERSHIP_INTERVAL,
+        };
+        let due = Instant::now() + interval.min(longest);
         loop {
             let servers = response.cluster.map(Box::new);
             updates.send(Update::Servers(servers)).await.ok()?;
             response = tokio::select! {
                 response = responses.message() => response.ok()??,
                 () = sleep_until(due) => break,
+                () = health_changed(&mut view, &reported) => break,
             };
         }
     }
 }
 
-fn heartbeat(options: &Options, cluster_id: &str, connections: &AtomicU32) -> HeartbeatRequest {
+fn health(view: &View) -> GatewayHealth {
+    let problem = view.lasting_send_problem();
+    GatewayHealth {
+        cannot_send: problem.map(|one| one.to_string()).unwrap_or_default(),
+        tunnelled: view.tunnelled().map(|node| node.0).collect(),
+    }
+}
+
+async fn health_changed(view: &mut watch::Receiver<Arc<View>>, reported: &GatewayHealth) {
+    if view
+        .wait_for(|view| health(view) != *reported)
+        .await
+        .is_err()
+    {
+        std::future::pending::<()>().await;
+    }
+}
+
+fn heartbeat(
+    options: &Options,
+    cluster_id: &str,
+    connections: &AtomicU32,
+    health: GatewayHealth,
+) -> HeartbeatRequest {
     let gateway = GatewayHeartbeat {
         name: options.name.clone(),
         address: options.listen.clone(),
         connections: connections.load(Ordering::Relaxed),
+        health: Some(health),
     };
     HeartbeatRequest {
         cluster_id: cluster_id.to_owned(),

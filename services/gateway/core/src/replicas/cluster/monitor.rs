@@ -2,18 +2,21 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
-use proto::v1::{GetServersResponse, GetStatusResponse, Server};
+use proto::v1::{GatewayInfo, GetServersResponse, GetStatusResponse, Server};
+use rand::seq::IteratorRandom as _;
+use tls::tunnel::Tunnel;
 use tokio::sync::{mpsc, watch};
-use tokio::task::AbortHandle;
 use tokio::time::Instant;
+use tokio_util::task::AbortOnDropHandle;
 
-use crate::limits::POLL_MISSES_MAX;
-use crate::replicas::channels::Channels;
+use crate::replicas::channels::{Channels, replica_endpoint};
 use frames::ids::NodeId;
 
 use super::pace::Pace;
-use super::status::StatusSource;
+use super::routes::{Route, Routes};
+use super::status::{RoundTrip, StatusSource};
 use super::view::{Node, View};
 
 /// Something new about the cluster.
@@ -22,27 +25,41 @@ pub(super) enum Update {
     /// The answer of the membership service; `None` if it did not answer.
     Servers(Option<Box<GetServersResponse>>),
     /// The result of a status request to a replica, or a change that it has reported.
-    Polled { address: String, result: PollResult },
+    Polled {
+        address: String,
+        tunnel: Option<Tunnel>,
+        result: PollResult,
+    },
+    /// Streams to the replica at this address get stuck, although it reports its status.
+    StreamsStuck(String),
+    /// Whether the latest test command failed.
+    CommandsFail(bool),
 }
 
 /// The result of a status request.
 #[derive(Debug)]
 pub(super) enum PollResult {
-    Status(Box<GetStatusResponse>),
+    /// With the usual round trip to the replica.
+    Status(Box<GetStatusResponse>, Duration),
     /// The connection or the request was refused: no replica is running there.
     Refused,
     /// No answer in time: the replica is busy, paused or cut off.
     TimedOut,
 }
 
-/// A replica, with the task that follows its status.
+/// A replica, with the tasks that follow its status.
 struct PolledReplica {
     id: NodeId,
     suspected: bool,
-    status: Option<GetStatusResponse>,
-    reported_at: Instant,
-    misses: u32,
-    task: AbortHandle,
+    routes: Routes,
+    /// The tunnel that [`Channels`] uses.
+    tunnel: Option<Tunnel>,
+}
+
+impl PolledReplica {
+    fn status(&self) -> Option<&GetStatusResponse> {
+        self.routes.current().status.as_ref()
+    }
 }
 
 /// Owns everything that the gateway knows about the cluster. Others get a [`View`] of it.
@@ -57,7 +74,8 @@ pub(super) struct Monitor {
     name: String,
     membership: bool,
     waiting_for: String,
-    gateways: Vec<String>,
+    gateways: Vec<GatewayInfo>,
+    commands_fail: bool,
     /// By address, because a replica can be known before its id.
     replicas: BTreeMap<String, PolledReplica>,
 }
@@ -81,6 +99,7 @@ impl Monitor {
             membership: false,
             waiting_for: View::empty().waiting_for,
             gateways: Vec::new(),
+            commands_fail: false,
             replicas: BTreeMap::new(),
         };
         for seed in seeds {
@@ -94,16 +113,23 @@ impl Monitor {
         while let Some(update) = inbox.recv().await {
             match update {
                 Update::Servers(answer) => self.update_servers(answer),
-                Update::Polled { address, result } => self.record(&address, result),
+                Update::Polled {
+                    address,
+                    tunnel,
+                    result,
+                } => self.record(&address, tunnel.as_ref(), result),
+                Update::StreamsStuck(address) => self.switch_route(&address),
+                Update::CommandsFail(fail) => self.commands_fail = fail,
             }
-            let view = self.current_view();
+            let mut view = self.current_view();
+            if view.send_problem().is_some() {
+                let since = self.view.borrow().send_problem_since;
+                view.send_problem_since = since.or_else(|| Some(Instant::now()));
+            }
             self.pace.set_leaderless(!view.quorum());
             if self.view.send(Arc::new(view)).is_err() {
                 break;
             }
-        }
-        for replica in self.replicas.values() {
-            replica.task.abort();
         }
     }
 
@@ -114,7 +140,7 @@ impl Monitor {
         self.membership = answer.is_some();
         let Some(mut answer) = answer else { return };
         self.waiting_for = answer.waiting_for;
-        self.gateways = answer.gateways.into_iter().map(|one| one.name).collect();
+        self.gateways = answer.gateways;
         if answer.cluster_id.is_empty() || !answer.formed {
             return;
         }
@@ -150,13 +176,7 @@ impl Monitor {
                 .iter()
                 .any(|server| server.address == address)
         };
-        self.replicas.retain(|address, replica| {
-            let keep = listed(address);
-            if !keep {
-                replica.task.abort();
-            }
-            keep
-        });
+        self.replicas.retain(|address, _| listed(address));
         self.channels.retain(listed);
         for server in answer.servers {
             self.update_server(&server);
@@ -165,7 +185,7 @@ impl Monitor {
 
     fn responding_address(&self, node: u64) -> Option<String> {
         self.replicas.iter().find_map(|(address, replica)| {
-            (replica.status.as_ref()?.node == node).then(|| address.clone())
+            (replica.status()?.node == node).then(|| address.clone())
         })
     }
 
@@ -184,69 +204,135 @@ impl Monitor {
         if self.replicas.contains_key(address) {
             return;
         }
-        let Some(channels) = self.channels.get(address) else {
+        let Some(direct) = self.start_route(address, None) else {
             tracing::error!(address, "invalid replica address");
             return;
         };
-        let source = StatusSource {
-            address: address.to_owned(),
-            channel: channels.status,
-            demand: self.pace.watch(),
-            updates: self.updates.clone(),
-        };
-        let task = tokio::spawn(source.run());
         let replica = PolledReplica {
             id: NodeId(0),
             suspected: false,
-            status: None,
-            reported_at: Instant::now(),
-            misses: 0,
-            task: task.abort_handle(),
+            routes: Routes::new(direct),
+            tunnel: None,
         };
         self.replicas.insert(address.to_owned(), replica);
     }
 
-    fn record(&mut self, address: &str, result: PollResult) {
+    /// `None`: the address is invalid.
+    fn start_route(&self, address: &str, tunnel: Option<Tunnel>) -> Option<Route> {
+        let source = StatusSource {
+            address: address.to_owned(),
+            endpoint: replica_endpoint(address)?,
+            tunnel: tunnel.clone(),
+            channels: Arc::clone(&self.channels),
+            demand: self.pace.watch(),
+            updates: self.updates.clone(),
+            round_trip: RoundTrip::default(),
+        };
+        let task = AbortOnDropHandle::new(tokio::spawn(source.run()));
+        Some(Route::new(tunnel, task))
+    }
+
+    fn record(&mut self, address: &str, tunnel: Option<&Tunnel>, mut result: PollResult) {
         let Some(replica) = self.replicas.get_mut(address) else {
             return;
         };
-        let before = replica.status.is_some();
-        match result {
-            PollResult::Status(status) => {
-                replica.misses = 0;
-                replica.reported_at = Instant::now();
-                // A replica that has fallen silent cannot report that, but the others notice it.
-                match &replica.status {
-                    Some(known) if known.leader != status.leader => self.pace.poll_now(),
-                    Some(known) if has_lost_peer(known, &status) => self.pace.poll_once(),
-                    _ => {}
-                }
-                if self.cluster_id.is_empty() && !status.cluster_id.is_empty() {
-                    self.cluster_id.clone_from(&status.cluster_id);
-                    self.restore_generation = status.client_epoch;
-                    self.name.clone_from(&status.cluster_name);
-                }
-                // Under a known address, there may be a replica of another cluster, for example
-                // after its disk was replaced. Its state must not be shown as part of this one.
-                let is_ours = status.cluster_id == self.cluster_id && !self.cluster_id.is_empty();
-                if is_ours {
-                    replica.id = NodeId(status.node);
-                }
-                replica.status = is_ours.then_some(*status);
+        let was_reachable = replica.status().is_some();
+        if let PollResult::Status(status, _) = &result {
+            // A replica that has fallen silent cannot report that, but the others notice it.
+            match replica.status() {
+                Some(known) if known.leader != status.leader => self.pace.poll_now(),
+                Some(known) if has_lost_peer(known, status) => self.pace.poll_once(),
+                _ => {}
             }
-            PollResult::Refused => replica.status = None,
-            PollResult::TimedOut => {
-                replica.misses = replica.misses.saturating_add(1);
-                if replica.misses >= POLL_MISSES_MAX {
-                    replica.status = None;
-                }
+            if self.cluster_id.is_empty() && !status.cluster_id.is_empty() {
+                self.cluster_id.clone_from(&status.cluster_id);
+                self.restore_generation = status.client_epoch;
+                self.name.clone_from(&status.cluster_name);
+            }
+            // Under a known address, there may be a replica of another cluster, for example
+            // after its disk was replaced. Its state must not be shown as part of this one.
+            if status.cluster_id != self.cluster_id || self.cluster_id.is_empty() {
+                result = PollResult::Refused;
+            } else if tunnel.is_none_or(|tunnel| tunnel.node == status.node) {
+                replica.id = NodeId(status.node);
             }
         }
-        let now = replica.status.is_some();
-        if before != now {
-            tracing::info!(address, node = %replica.id, reachable = now, "polled a replica");
+        replica.routes.record(tunnel, result);
+        let reachable = replica.status().is_some();
+        let current = &replica.routes.current().tunnel;
+        if was_reachable != reachable {
+            tracing::info!(address, node = %replica.id, reachable, "polled a replica");
+        }
+        if *current != replica.tunnel {
+            match current {
+                Some(Tunnel { via, node }) => tracing::warn!(
+                    address,
+                    node,
+                    via,
+                    "the link to a replica does not work, so this gateway connects through another \
+                     replica; see docs/runbooks/network.md"
+                ),
+                None => tracing::info!(address, "closed the tunnel to a replica"),
+            }
+        }
+        // After an outage, the old connections may wait for a long time before they retransmit.
+        if *current != replica.tunnel || (reachable && !was_reachable) {
+            replica.tunnel.clone_from(current);
+            self.channels.set_route(address, current.clone());
+        }
+        // Only the direct route's requests start a tunnel, so their pace limits the attempts.
+        if tunnel.is_none() {
+            self.update_tunnel(address);
         }
         self.add_peers_of(address);
+    }
+
+    fn switch_route(&mut self, address: &str) {
+        if let Some(replica) = self.replicas.get_mut(address) {
+            replica.routes.switch();
+            self.pace.poll_once();
+        }
+    }
+
+    /// Starts a tunnel if the direct route fails and another replica hears this one, or ends it.
+    fn update_tunnel(&mut self, address: &str) {
+        let Some(replica) = self.replicas.get(address) else {
+            return;
+        };
+        let tunnelled = match (replica.routes.wants_tunnel(), &replica.routes.tunnelled) {
+            (true, Some(_)) | (false, None) => return,
+            (false, Some(_)) => None,
+            (true, None) => self
+                .find_tunnel(address, replica.id)
+                .and_then(|tunnel| self.start_route(address, Some(tunnel))),
+        };
+        if let Some(replica) = self.replicas.get_mut(address) {
+            replica.routes.tunnelled = tunnelled;
+        }
+    }
+
+    /// A random one of the possible tunnels to the replica at `address`, whose id may be unknown.
+    fn find_tunnel(&self, address: &str, id: NodeId) -> Option<Tunnel> {
+        let others = || {
+            let others = self.replicas.iter().filter(|(other, _)| *other != address);
+            others.filter_map(|(other, replica)| {
+                Some((other, replica.routes.direct.status.as_ref()?))
+            })
+        };
+        let tunnels = others().filter_map(|(via, status)| {
+            let mut heard = status.peers.iter().filter(|peer| peer.heard);
+            let node = heard
+                .find(|peer| peer.node == id.0 || peer.address == address)?
+                .node;
+            // The replica may respond under another name.
+            others()
+                .all(|(_, other)| other.node != node)
+                .then(|| Tunnel {
+                    via: via.clone(),
+                    node,
+                })
+        });
+        tunnels.choose(&mut rand::rng())
     }
 
     /// While the membership service does not answer, the replicas report each other's addresses.
@@ -254,10 +340,7 @@ impl Monitor {
         if self.membership {
             return;
         }
-        let status = self
-            .replicas
-            .get(address)
-            .and_then(|replica| replica.status.as_ref());
+        let status = self.replicas.get(address).and_then(PolledReplica::status);
         let peers: Vec<String> = status
             .into_iter()
             .flat_map(|status| &status.peers)
@@ -277,21 +360,35 @@ impl Monitor {
                 address: address.clone(),
                 id: replica.id,
                 suspected: replica.suspected,
-                status: replica.status.clone(),
+                status: replica.status().cloned(),
+                round_trip: replica.routes.current().round_trip,
+                tunnel: replica.tunnel.clone(),
             })
             .collect();
         // A replica can be known under two names, such as a seed and the one that it advertises.
-        nodes.sort_by_key(|node| (node.id, node.status.is_none()));
+        nodes.sort_by_key(|node| (node.id, node.status.is_none(), node.tunnel.is_some()));
         nodes.dedup_by(|later, first| later.id == first.id && first.id != NodeId(0));
-        let reachable = self.replicas.values().filter(|one| one.status.is_some());
+        let routes = self
+            .replicas
+            .values()
+            .map(|replica| replica.routes.current());
+        let reachable = routes.filter(|route| route.status.is_some());
         View {
-            as_of: reachable.map(|replica| replica.reported_at).min(),
+            as_of: reachable.map(|route| route.reported_at).min(),
             cluster_id: self.cluster_id.clone(),
             restore_generation: self.restore_generation.max(1),
             name: self.name.clone(),
             membership: self.membership,
             waiting_for: self.waiting_for.clone(),
-            gateways: self.gateways.clone(),
+            gateways: self.gateways.iter().map(|one| one.name.clone()).collect(),
+            sending_gateways: self
+                .gateways
+                .iter()
+                .filter(|one| one.can_send() == Some(true))
+                .map(|one| one.name.clone())
+                .collect(),
+            commands_fail: self.commands_fail,
+            send_problem_since: None,
             nodes,
         }
     }
@@ -335,9 +432,13 @@ mod tests {
                 node: 1,
                 ..GetStatusResponse::default()
             };
-            monitor.record(seed, PollResult::Status(Box::new(status)));
+            monitor.record(
+                seed,
+                None,
+                PollResult::Status(Box::new(status), Duration::ZERO),
+            );
         }
-        monitor.record("alias.invalid:1", PollResult::Refused);
+        monitor.record("alias.invalid:1", None, PollResult::Refused);
         assert_eq!(addresses(&monitor), ["new.invalid:1"]);
         let from_genesis = Server {
             node: 1,

@@ -1,56 +1,99 @@
 //! Follows the status of one replica: on a stream of changes, or by polls while it offers none. That
 //! is so for a replica of a release, for one that is not a member, and for one that does not answer.
 
+use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use proto::v1::admin_client::AdminClient;
 use proto::v1::chat_client::ChatClient;
-use proto::v1::{GetStatusRequest, WatchStatusRequest};
+use proto::v1::{GetStatusRequest, GetStatusResponse, WatchStatusRequest};
+use tls::tunnel::Tunnel;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until, timeout};
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::transport::Channel;
+use tonic::transport::{Channel, Endpoint};
 
 use super::monitor::{PollResult, Update};
 use super::pace::Demand;
-use crate::limits::{POLL_INTERVAL, POLL_INTERVAL_QUIET, POLL_TIMEOUT, PROBES_READY_MAX};
+use crate::limits::{
+    CONNECT_TIMEOUT, POLL_INTERVAL, POLL_INTERVAL_QUIET, POLL_TIMEOUT, PROBES_READY_MAX,
+    ROUND_TRIP_MAX,
+};
+use crate::replicas::channels::Channels;
+
+/// The last three response times. Their median ignores one pause of the replica, and one handshake.
+#[derive(Debug, Default)]
+pub(super) struct RoundTrip(Option<[Duration; 3]>);
+
+impl RoundTrip {
+    fn note(&mut self, sample: Duration) {
+        let sample = sample.min(ROUND_TRIP_MAX);
+        let [_, second, third] = self.0.unwrap_or([sample; 3]);
+        self.0 = Some([second, third, sample]);
+    }
+
+    fn median(&self) -> Duration {
+        let mut samples = self.0.unwrap_or_default();
+        samples.sort_unstable();
+        samples[1]
+    }
+}
 
 pub(super) struct StatusSource {
     pub(super) address: String,
-    pub(super) channel: Channel,
+    pub(super) endpoint: Endpoint,
+    /// `None`: this source tests the direct route.
+    pub(super) tunnel: Option<Tunnel>,
+    pub(super) channels: Arc<Channels>,
     pub(super) demand: watch::Receiver<Demand>,
     pub(super) updates: mpsc::Sender<Update>,
+    pub(super) round_trip: RoundTrip,
 }
 
+/// A request got no response, so its connection is replaced.
+struct Unanswered;
+
 impl StatusSource {
-    /// Runs until the monitor aborts this task, or is gone.
+    /// Runs until the monitor aborts this task, or is gone. It has a connection of its own, so that a
+    /// replica with many waiting reads does not look unreachable.
     pub(super) async fn run(mut self) {
-        let mut admin = AdminClient::new(self.channel.clone());
         while !self.updates.is_closed() {
-            self.demand.mark_unchanged();
-            let result = match timeout(POLL_TIMEOUT, admin.get_status(GetStatusRequest {})).await {
-                Ok(Ok(status)) => PollResult::Status(Box::new(status.into_inner())),
-                Ok(Err(_)) => PollResult::Refused,
-                Err(_) => PollResult::TimedOut,
-            };
-            let streams = matches!(&result, PollResult::Status(status) if status.streams_status);
-            self.report(result).await;
-            // Counted from here, so a poll follows at once when a stream breaks that has lasted.
-            let due = self.next_request(POLL_INTERVAL);
-            if streams {
-                Box::pin(self.follow_stream()).await;
-            }
-            self.wait(due).await;
+            let channel = self.channels.connect(&self.endpoint, self.tunnel.as_ref());
+            while !self.updates.is_closed() && Box::pin(self.poll(&channel)).await.is_ok() {}
         }
     }
 
-    /// Returns when the stream ends, or leaves a request unanswered.
-    async fn follow_stream(&mut self) {
+    /// Requests the status, follows its stream if there is one, and waits until the next request is due.
+    async fn poll(&mut self, channel: &Channel) -> Result<(), Unanswered> {
+        self.demand.mark_unchanged();
+        let mut admin = AdminClient::new(channel.clone());
+        let request = async { admin.get_status(GetStatusRequest::default()).await.ok() };
+        let status = self
+            .response(request)
+            .await?
+            .map(tonic::Response::into_inner);
+        let streams = status.as_ref().is_some_and(|status| status.streams_status);
+        match status {
+            Some(status) => self.report_status(status).await,
+            None => self.report(PollResult::Refused).await,
+        }
+        // Counted from here, so a poll follows at once when a stream breaks that has lasted.
+        let due = self.next_request(POLL_INTERVAL);
+        if streams {
+            Box::pin(self.follow_stream(channel.clone())).await?;
+        }
+        self.wait(due).await;
+        Ok(())
+    }
+
+    /// Returns when the stream ends.
+    async fn follow_stream(&mut self, channel: Channel) -> Result<(), Unanswered> {
         let (requests, outgoing) = mpsc::channel(PROBES_READY_MAX);
-        let mut chat = ChatClient::new(self.channel.clone());
-        let opening = chat.watch_status(ReceiverStream::new(outgoing));
-        let Ok(Ok(response)) = timeout(POLL_TIMEOUT, opening).await else {
-            return;
+        let mut chat = ChatClient::new(channel);
+        let opening = async { chat.watch_status(ReceiverStream::new(outgoing)).await.ok() };
+        let Some(response) = self.response(opening).await? else {
+            return Ok(());
         };
         let mut statuses = response.into_inner();
         loop {
@@ -59,19 +102,46 @@ impl StatusSource {
                 requests.send(WatchStatusRequest { slots }).await.ok()?;
                 statuses.message().await.ok()?
             };
-            let Ok(mut received) = timeout(POLL_TIMEOUT, asked).await else {
-                return self.report(PollResult::TimedOut).await;
-            };
+            let mut received = self.response(asked).await?;
             let due = self.next_request(POLL_INTERVAL_QUIET);
             loop {
-                let Some(status) = received else { return };
-                self.report(PollResult::Status(Box::new(status))).await;
+                let Some(status) = received else {
+                    return Ok(());
+                };
+                self.report_status(status).await;
                 received = tokio::select! {
                     status = statuses.message() => status.ok().flatten(),
                     () = self.wait(due) => break,
                 };
             }
         }
+    }
+
+    /// Reports a late response as missed, but keeps waiting for it. That is how the timeout learns that a
+    /// replica is far away.
+    async fn response<T>(
+        &mut self,
+        request: impl Future<Output = Option<T>>,
+    ) -> Result<Option<T>, Unanswered> {
+        let (began, mut request) = (Instant::now(), pin!(request));
+        let limit = POLL_TIMEOUT + 2 * self.round_trip.median();
+        while began.elapsed() < CONNECT_TIMEOUT {
+            let Ok(response) = timeout(limit, request.as_mut()).await else {
+                self.report(PollResult::TimedOut).await;
+                continue;
+            };
+            if response.is_some() {
+                self.round_trip.note(began.elapsed());
+            }
+            return Ok(response);
+        }
+        Err(Unanswered)
+    }
+
+    async fn report_status(&self, status: GetStatusResponse) {
+        let round_trip = self.round_trip.median();
+        self.report(PollResult::Status(Box::new(status), round_trip))
+            .await;
     }
 
     fn next_request(&self, usual: Duration) -> Instant {
@@ -87,8 +157,27 @@ impl StatusSource {
     }
 
     async fn report(&self, result: PollResult) {
-        let address = self.address.clone();
+        let update = Update::Polled {
+            address: self.address.clone(),
+            tunnel: self.tunnel.clone(),
+            result,
+        };
         // If this fails, the gateway stops.
-        let _ = self.updates.send(Update::Polled { address, result }).await;
+        let _ = self.updates.send(update).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Duration, RoundTrip};
+
+    #[test]
+    fn follows_a_longer_round_trip_but_not_a_single_pause() {
+        let mut round_trip = RoundTrip::default();
+        let medians = [1, 2500, 1, 1, 500, 500].map(|ms| {
+            round_trip.note(Duration::from_millis(ms));
+            round_trip.median().as_millis()
+        });
+        assert_eq!(medians, [1, 1, 1, 1, 1, 500]);
     }
 }

@@ -1,14 +1,20 @@
 //! A snapshot of what the gateway knows about the cluster.
 
+use std::time::Duration;
+
+use proto::health::failures_tolerated;
 use proto::v1::GetStatusResponse;
 use proto::v1::get_status_response::Phase;
+use tls::tunnel::Tunnel;
 use tokio::time::Instant;
 
 use frames::ids::{NodeId, Slot};
-use frames::{Cluster, Replica, Role};
+use frames::{Cluster, Replica, ReplicaProblem, Role};
 use gateway_config::Options;
 
 use super::SHARD;
+use super::send_problem::SendProblem;
+use crate::limits::STREAM_TIMEOUT;
 
 /// A replica, with the latest status that it reported.
 #[derive(Clone, Debug)]
@@ -20,6 +26,10 @@ pub struct Node {
     pub(crate) suspected: bool,
     /// `None` while the replica is unreachable, or if it belongs to another cluster.
     pub status: Option<GetStatusResponse>,
+    /// The usual time that it takes to report its status.
+    pub(crate) round_trip: Duration,
+    /// `None`: this gateway connects to it directly.
+    pub(crate) tunnel: Option<Tunnel>,
 }
 
 impl Node {
@@ -42,6 +52,28 @@ impl Node {
             .is_some_and(|status| status.phase() == Phase::Member)
     }
 
+    pub(super) fn is_disk_stalled(&self) -> bool {
+        self.status
+            .as_ref()
+            .is_some_and(|status| status.disk_stalled_ms > 0)
+    }
+
+    /// Whether it serves, and its disk works.
+    pub(super) fn is_up(&self) -> bool {
+        self.serves() && !self.is_disk_stalled()
+    }
+
+    /// Whether reads should go to other replicas first: its disk is stalled, or it is reached through one
+    /// of them anyway.
+    pub fn is_last_resort(&self) -> bool {
+        self.is_disk_stalled() || self.tunnel.is_some()
+    }
+
+    /// How long it may take to open a stream. A new connection needs three round trips before that.
+    pub(crate) fn stream_timeout(&self) -> Duration {
+        STREAM_TIMEOUT + 4 * self.round_trip
+    }
+
     /// The last slot that its state machine has applied.
     pub(crate) fn applied(&self) -> Slot {
         Slot(self.status.as_ref().map_or(0, |status| status.applied))
@@ -62,8 +94,14 @@ pub struct View {
     pub(crate) waiting_for: String,
     /// The names of the running gateways.
     pub gateways: Vec<String>,
+    /// Those of them that have recently reported that they can send.
+    pub(super) sending_gateways: Vec<String>,
     /// Sorted by id.
     pub nodes: Vec<Node>,
+    /// Whether the latest test command failed.
+    pub(super) commands_fail: bool,
+    /// Since when [`View::send_problem`] has reported one.
+    pub(super) send_problem_since: Option<Instant>,
     /// When the oldest status arrived; `None` if there is none.
     pub(super) as_of: Option<Instant>,
 }
@@ -77,7 +115,10 @@ impl View {
             membership: false,
             waiting_for: "the membership service to respond".to_owned(),
             gateways: Vec::new(),
+            sending_gateways: Vec::new(),
             nodes: Vec::new(),
+            commands_fail: false,
+            send_problem_since: None,
             as_of: None,
         }
     }
@@ -112,6 +153,17 @@ impl View {
         self.nodes.iter().filter(|node| voters.contains(&node.id.0))
     }
 
+    /// The number of voters, including those whose address is unknown. 0 if no replica responds.
+    pub(super) fn voter_count(&self) -> usize {
+        self.latest().map_or(0, |status| status.voters.len())
+    }
+
+    /// The replicas that this gateway reaches through another one.
+    pub fn tunnelled(&self) -> impl Iterator<Item = NodeId> {
+        let tunnelled = self.nodes.iter().filter(|node| node.tunnel.is_some());
+        tunnelled.map(|node| node.id)
+    }
+
     /// Whether a majority of the voters could store another file.
     pub fn has_space_for_files(&self) -> bool {
         let is_full = |node: &&Node| {
@@ -144,23 +196,60 @@ impl View {
         let votes = |node: &&Node| voters.is_none_or(|voters| voters.contains(&node.id.0));
         let named = || self.nodes.iter().filter(|node| node.id.0 > 0);
         let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
+        let problem = self.send_problem();
+        let read_only = problem == Some(SendProblem::DisksFull);
+        let quorum = problem.is_none() || read_only;
         Cluster {
             cluster: self.name.clone(),
             shard: SHARD,
-            quorum: self.quorum(),
+            quorum,
+            read_only,
+            may_fail: if quorum { count(self.may_fail()) } else { 0 },
             leader: self.leader().map(|node| node.id),
             voters: count(voters.map_or_else(|| named().count(), Vec::len)),
-            up: count(named().filter(votes).filter(|node| node.serves()).count()),
+            up: count(named().filter(votes).filter(|node| node.is_up()).count()),
             epoch: self.latest().map_or(0, |status| status.epoch),
-            replicas: named().map(|node| replica(node, decided)).collect(),
+            replicas: named()
+                .map(|node| replica(node, decided, self.problem_of(node)))
+                .collect(),
             membership: self.membership,
             gateway: options.name.clone(),
             demo: options.demo,
         }
     }
+
+    fn may_fail(&self) -> usize {
+        let statuses: Vec<_> = self
+            .nodes
+            .iter()
+            .filter_map(|node| node.status.as_ref())
+            .collect();
+        let voters = self.latest().map(|status| status.voters.as_slice());
+        let is_down = |node| statuses.iter().all(|status| status.node != node);
+        failures_tolerated(voters.unwrap_or_default(), &statuses, is_down)
+    }
+
+    fn problem_of(&self, node: &Node) -> Option<ReplicaProblem> {
+        let status = node.status.as_ref()?;
+        let is_up = |peer: u64| self.node(NodeId(peer)).is_some_and(Node::is_up);
+        let is_cut_off = status
+            .peers
+            .iter()
+            .any(|peer| peer.is_silent() && is_up(peer.node));
+        let is_damaged = status.damaged_slots > 0 || !status.trouble.is_empty();
+        if node.is_disk_stalled() {
+            Some(ReplicaProblem::DiskStalled)
+        } else if status.no_space {
+            Some(ReplicaProblem::DiskFull)
+        } else if is_damaged || !status.why.is_empty() {
+            Some(ReplicaProblem::Data)
+        } else {
+            (is_cut_off || status.stuck_ms > 0).then_some(ReplicaProblem::Network)
+        }
+    }
 }
 
-fn replica(node: &Node, decided: u64) -> Replica {
+fn replica(node: &Node, decided: u64, problem: Option<ReplicaProblem>) -> Replica {
     let status = node.status.as_ref();
     let role = match status.map(|status| status.role.as_str()) {
         None => Role::Unreachable,
@@ -184,12 +273,13 @@ fn replica(node: &Node, decided: u64) -> Replica {
             .map(|status| status.commit_latency_us)
             .filter(|us| *us > 0),
         suspected: node.suspected,
+        problem,
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use proto::v1::Ballot;
+pub(super) mod tests {
+    use proto::v1::{Ballot, PeerStatus};
 
     use super::*;
 
@@ -200,11 +290,13 @@ mod tests {
         }
     }
 
-    fn node(id: u64, role: &str, round: u64, quorum: bool) -> Node {
+    pub(in super::super) fn node(id: u64, role: &str, round: u64, quorum: bool) -> Node {
         Node {
             address: format!("h:{id}"),
             id: NodeId(id),
             suspected: false,
+            round_trip: Duration::ZERO,
+            tunnel: None,
             status: Some(GetStatusResponse {
                 node: id,
                 role: role.to_owned(),
@@ -215,6 +307,15 @@ mod tests {
                     node: id,
                 }),
                 quorum_connected: quorum,
+                admitted: true,
+                peers: (1..=3)
+                    .filter(|peer| *peer != id)
+                    .map(|node| PeerStatus {
+                        node,
+                        heard: true,
+                        ..PeerStatus::default()
+                    })
+                    .collect(),
                 voters: vec![1, 2, 3],
                 decided: 10 + id,
                 applied: 10,
@@ -226,7 +327,7 @@ mod tests {
         }
     }
 
-    fn view(nodes: Vec<Node>) -> View {
+    pub(in super::super) fn view(nodes: Vec<Node>) -> View {
         View {
             nodes,
             ..View::empty()
@@ -270,6 +371,56 @@ mod tests {
         };
         assert_eq!(shown(0), (Some(5_000), Some(4_096), Some(100)));
         assert_eq!(shown(1), (Some(5_000), Some(4_096), None));
+    }
+
+    #[test]
+    fn tolerates_no_failure_while_a_voter_or_a_link_is_half_broken() {
+        type Damage = fn(&mut GetStatusResponse);
+        let cut_off: Damage = |r3| (r3.peers[1].heard, r3.peers[1].silent_ms) = (false, 2000);
+        let cases: [(Damage, _, _); 6] = [
+            (|_| {}, (3, 1), None),
+            (|r3| r3.peers[1].heard = false, (3, 1), None),
+            (
+                |r3| r3.disk_stalled_ms = 5000,
+                (2, 0),
+                Some(ReplicaProblem::DiskStalled),
+            ),
+            (
+                |r3| r3.no_space = true,
+                (3, 0),
+                Some(ReplicaProblem::DiskFull),
+            ),
+            (
+                |r3| r3.stuck_ms = 15_000,
+                (3, 0),
+                Some(ReplicaProblem::Network),
+            ),
+            (
+                |r3| r3.damaged_slots = 1,
+                (3, 0),
+                Some(ReplicaProblem::Data),
+            ),
+        ];
+        let healthy = || {
+            [(1, "leader"), (2, "follower"), (3, "follower")]
+                .map(|(id, role)| node(id, role, 3, true))
+        };
+        for (damage, counts, problem) in cases {
+            let mut nodes = healthy();
+            damage(nodes[2].status.as_mut().expect("a status"));
+            let frame = view(nodes.into()).frame(&options());
+            assert_eq!(
+                ((frame.up, frame.may_fail), frame.replicas[2].problem),
+                (counts, problem)
+            );
+        }
+        // The link between the followers is down. Without r1 they could not elect a leader.
+        let mut nodes = healthy();
+        for follower in &mut nodes[1..] {
+            cut_off(follower.status.as_mut().expect("a status"));
+        }
+        let frame = view(nodes.into()).frame(&options());
+        assert_eq!((frame.quorum, frame.up, frame.may_fail), (true, 3, 0));
     }
 
     #[test]

@@ -8,8 +8,8 @@ use proto::v1::progress::Stage;
 use proto::v1::submit_response::Kind;
 use proto::v1::{Command, NotAccepted, Outcome, Progress, SubmitRequest, SubmitResponse};
 use proto::versions::{BATCH_VERSION_GUARDED, batch_version_needed};
-use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::{Notify, mpsc};
 use tokio::time::{Duration, Instant, sleep};
 
 use crate::errors::Error;
@@ -17,15 +17,15 @@ use crate::limits::{
     LINK_BACKOFF, OVERLOADED_BACKOFF, PENDING_MAX, PROGRESS_PENDING_MAX, ROUTER_TICK,
     ROUTER_TURN_MAX, SUBMIT_SLOW_AFTER,
 };
-use crate::replicas::channels::Channels;
-use crate::replicas::cluster::Cluster;
+use crate::replicas::channels::{Channels, Purpose};
+use crate::replicas::cluster::{Cluster, Node};
 use crate::replicas::seen::SeenSlot;
 use crate::telemetry::metrics::METRICS;
 use frames::SendState;
 use frames::ids::{Cid, NodeId, Slot, UserId};
 
 use super::alerts::Alerts;
-use super::link::{Link, Received};
+use super::link::{Failure, Link, Received};
 use super::pending::PendingCommands;
 use super::{CommandKey, Reply, Submission};
 
@@ -49,10 +49,19 @@ pub(super) struct Actor {
     retry_at: Instant,
     /// A command that was rejected for the moment may be waiting to be sent again.
     has_rejected: bool,
+    /// The oldest command when a stream last got stuck.
+    stuck_at: Option<CommandKey>,
+    /// Notified when a command times out for an unknown reason.
+    timed_out: Arc<Notify>,
 }
 
 impl Actor {
-    pub(super) fn new(cluster: Cluster, channels: Arc<Channels>, seen: Arc<SeenSlot>) -> Self {
+    pub(super) fn new(
+        cluster: Cluster,
+        channels: Arc<Channels>,
+        seen: Arc<SeenSlot>,
+        timed_out: Arc<Notify>,
+    ) -> Self {
         Self {
             cluster,
             channels,
@@ -66,6 +75,8 @@ impl Actor {
             hint_allowed: true,
             retry_at: Instant::now(),
             has_rejected: false,
+            stuck_at: None,
+            timed_out,
         }
     }
 
@@ -82,7 +93,7 @@ impl Actor {
                     for response in responses {
                         match response {
                             Ok(response) => self.response(response),
-                            Err(status) => self.drop_link(status.message(), LINK_BACKOFF),
+                            Err(failure) => self.link_failed(failure),
                         }
                     }
                 }
@@ -154,7 +165,7 @@ impl Actor {
             if self.blocked {
                 break;
             }
-            if is_too_new(&pending.command, &self.cluster, link.node) {
+            if is_too_new(&pending.command, &self.cluster, link.node.id) {
                 too_new.push(pending.key);
                 continue;
             }
@@ -199,9 +210,36 @@ impl Actor {
             return;
         };
         tracing::debug!(node = %node.id, "submitting commands to a new leader");
-        self.link = Some(Link::new(node.id, replica.stream));
+        self.link = Some(Link::new(node.clone(), replica.stream));
         self.cursor = 0;
         self.blocked = false;
+    }
+
+    fn link_failed(&mut self, failure: Failure) {
+        let Some(node) = self.link.as_ref().map(|link| link.node.clone()) else {
+            return;
+        };
+        let is_reachable = self.cluster.view().node(node.id).is_some_and(Node::serves);
+        let reason = match failure {
+            Failure::Ended(status) => return self.drop_link(status.message(), LINK_BACKOFF),
+            // A new connection would not help, and the leader may only be paused.
+            Failure::Stuck if !is_reachable => return,
+            Failure::Stuck => "the connection is stuck",
+            Failure::NotOpened => "the stream did not open in time",
+        };
+        self.channels.reopen(&node.address, Purpose::Stream);
+        self.drop_link(reason, Duration::ZERO);
+        let oldest = self.pending.first().map(|pending| pending.key);
+        let is_repeated = std::mem::replace(&mut self.stuck_at, oldest) == oldest;
+        if is_repeated
+            && is_reachable
+            && let Some(key) = oldest
+        {
+            // On a link that loses large packets, one long message would block every new stream.
+            self.cluster.switch_route(node.address);
+            self.give_up(&key, Reason::Unspecified);
+            self.timed_out.notify_one();
+        }
     }
 
     /// Drops the stream. It is unknown which of its commands were committed, so all of them are
@@ -209,7 +247,7 @@ impl Actor {
     fn drop_link(&mut self, reason: &str, wait: Duration) {
         let Some(link) = self.link.take() else { return };
         tracing::info!(
-            node = %link.node,
+            node = %link.node.id,
             pending = self.pending.len(),
             reason,
             "closed the stream to the leader"
@@ -272,7 +310,7 @@ impl Actor {
             Reason::TooLarge | Reason::Upgrading => self.give_up(&key, reason),
             Reason::Overloaded | Reason::NoSpace => {}
             Reason::NotLeader | Reason::Unspecified | Reason::ShuttingDown => {
-                let asked = self.link.as_ref().map(|link| link.node);
+                let asked = self.link.as_ref().map(|link| link.node.id);
                 let named = Some(NodeId(rejection.leader)).filter(|node| node.0 > 0);
                 let follow = named.filter(|_| self.hint_allowed && named != asked);
                 let wait = if follow.is_some() {
@@ -293,11 +331,16 @@ impl Actor {
         let Some(link) = self.link.as_ref() else {
             return;
         };
-        let other = view.quorum_leader().filter(|leader| leader.id != link.node);
+        let other = view
+            .quorum_leader()
+            .filter(|leader| leader.id != link.node.id);
+        let now = view.node(link.node.id).filter(|node| node.serves());
         // Leave only for another leader: a single missed poll does not mean that this one failed.
         if let Some(other) = other {
             let reason = format!("r{} is the leader", other.id);
             self.drop_link(&reason, Duration::ZERO);
+        } else if now.is_some_and(|now| now.tunnel != link.node.tunnel) {
+            self.drop_link("the route to the leader has changed", Duration::ZERO);
         }
     }
 
@@ -312,6 +355,9 @@ impl Actor {
             let within = pending.trace.as_ref().map(|trace| trace.span().enter());
             tracing::warn!(cid = %pending.key.1, ?reason, quorum, "a command timed out");
             drop(within);
+            if !matches!(reason, Some(Reason::Overloaded | Reason::NoSpace)) {
+                self.timed_out.notify_one();
+            }
             pending.finish(&Err(Error::from_rejection(reason, retry_ms, quorum)));
         }
         self.check_leader(now);
@@ -340,15 +386,20 @@ impl Actor {
             Some(_) => oldest.sent,
             None => Some(oldest.submitted_at()),
         };
-        if waits_since.is_none_or(|since| now < since + SUBMIT_SLOW_AFTER) {
+        let view = self.cluster.view();
+        let asked = self.link.as_ref().map(|link| link.node.id);
+        let node = asked.and_then(|id| view.node(id));
+        let slow_after = SUBMIT_SLOW_AFTER + node.map_or(Duration::ZERO, |node| node.round_trip);
+        if waits_since.is_none_or(|since| now < since + slow_after) {
             return;
         }
         self.cluster.poll_now();
+        if let (Some(link), Some(node)) = (&mut self.link, node) {
+            link.ping(node.stream_timeout());
+        }
         if !self.alerts.are_due() {
             return;
         }
-        let view = self.cluster.view();
-        let asked = self.link.as_ref().map(|link| link.node);
         let leader = asked.or_else(|| view.leader().map(|node| node.id));
         let others = view
             .voters()

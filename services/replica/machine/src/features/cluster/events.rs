@@ -1,5 +1,5 @@
-//! The events of the room `cluster`: elections, unreachable voters, changes of the voters. On the
-//! wire such an event is a `Notice`.
+//! The events of the room `cluster`: elections, unreachable voters, outages, changes of the voters. On
+//! the wire such an event is a `Notice`.
 //!
 //! The leader proposes them as `PostNotice` commands; a `Seal` adds one automatically. Every
 //! account is in the room without a row in `members`, and no account can write there.
@@ -106,7 +106,10 @@ impl Context<'_> {
                 false
             }
             Some(Kind::Finding(_)) => self.has_cluster_room()?,
-            Some(Kind::Voters(_)) | None => return Err(invalid),
+            Some(Kind::Outage(_)) if self.rules.has(Rule::OUTAGE_EVENTS) => {
+                self.has_cluster_room()?
+            }
+            Some(Kind::Outage(_) | Kind::Voters(_)) | None => return Err(invalid),
         };
         if is_new {
             self.emit_cluster_event(event)?;
@@ -218,6 +221,7 @@ fn is_valid(event: &Notice) -> bool {
                 && voters.contains(&elected.node)
         }
         Some(Kind::Heard(heard)) => heard.silent_slot > 0,
+        Some(Kind::Outage(outage)) => outage.duration_ms > 0,
         Some(Kind::Silent(_) | Kind::Skipped(_) | Kind::Finding(_)) => true,
         Some(Kind::Voters(_)) | None => false,
     }

@@ -135,7 +135,7 @@ fn cluster_event(event: Notice) -> String {
             let (voters, added, removed) = (list(&e.voters), list(&e.added), list(&e.removed));
             format!("voters {} {voters} {added} {removed}", e.epoch)
         }
-        ClusterEvent::Skipped(_) | ClusterEvent::Finding(_) => {
+        ClusterEvent::Skipped(_) | ClusterEvent::Finding(_) | ClusterEvent::Outage(_) => {
             panic!("format 7 has no such event")
         }
     }

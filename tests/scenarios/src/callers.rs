@@ -6,11 +6,9 @@ use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 
-use crate::environment::Name;
-
 /// The process that holds the connection from port `from` to port `to` on loopback. `None` if it is
 /// none of `processes` or the connection is closed.
-pub(super) fn owner(from: u16, to: u16, processes: &BTreeMap<Name, u32>) -> Option<Name> {
+pub fn owner(from: u16, to: u16, processes: &BTreeMap<String, u32>) -> Option<String> {
     let table = BufReader::new(File::open("/proc/net/tcp").ok()?);
     let socket = format!("socket:[{}]", inode(table, from, to)?);
     let holds = |pid: u32| {

@@ -1,0 +1,40 @@
+//! Sends users away from a gateway that cannot send while others can. `View::isolation` decides that.
+
+use std::sync::Arc;
+
+use tokio::time::Instant;
+
+use crate::app::App;
+use crate::limits::{ISOLATED_HANDOVER_DELAY, ISOLATED_HANDOVER_INTERVAL};
+
+/// Runs as long as the gateway. The view changes every few seconds, so this needs no timer.
+pub(crate) async fn run(app: Arc<App>) {
+    let mut views = app.replicas.cluster.watch();
+    let mut had_others = false;
+    let mut handover_at = None;
+    while views.changed().await.is_ok() {
+        let view = Arc::clone(&views.borrow_and_update());
+        let own = &app.options.name;
+        if view.quorum() && view.membership {
+            had_others = view.gateways.iter().any(|name| name != own);
+        }
+        let isolation = view.isolation(own, had_others);
+        match (app.isolation.send_replace(isolation), isolation) {
+            (None, Some(problem)) => tracing::error!(
+                %problem,
+                "this gateway cannot send and reports that it is not ready, so that users move to \
+                 another one; see docs/runbooks/network.md"
+            ),
+            (Some(_), None) => tracing::info!("this gateway is no longer isolated"),
+            _ => {}
+        }
+        let now = Instant::now();
+        handover_at =
+            isolation.map(|_| handover_at.unwrap_or_else(|| now + ISOLATED_HANDOVER_DELAY));
+        // A load balancer does not close the connections to a backend that is not ready.
+        if handover_at.is_some_and(|at| at <= now) {
+            app.hub.drain(false).await;
+            handover_at = Some(now + ISOLATED_HANDOVER_INTERVAL);
+        }
+    }
+}

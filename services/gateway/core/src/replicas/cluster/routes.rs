@@ -1,0 +1,124 @@
+//! The routes to one replica: the direct one, and a tunnel through another replica while that fails
+//! (docs/adr/0031-gateways-tunnel-through-a-replica.md).
+
+use std::time::Duration;
+
+use proto::v1::GetStatusResponse;
+use tls::tunnel::Tunnel;
+use tokio::time::Instant;
+use tokio_util::task::AbortOnDropHandle;
+
+use super::monitor::PollResult;
+use crate::limits::{POLL_MISSES_MAX, TUNNEL_PREFERRED_FOR};
+
+/// What the status requests over one route have shown.
+pub(super) struct Route {
+    /// `None`: the route is direct.
+    pub(super) tunnel: Option<Tunnel>,
+    /// `None` while the replica is unreachable.
+    pub(super) status: Option<GetStatusResponse>,
+    pub(super) reported_at: Instant,
+    pub(super) round_trip: Duration,
+    /// Consecutive requests without a response.
+    misses: u32,
+    _source: AbortOnDropHandle<()>,
+}
+
+impl Route {
+    pub(super) fn new(tunnel: Option<Tunnel>, source: AbortOnDropHandle<()>) -> Self {
+        Self {
+            tunnel,
+            status: None,
+            reported_at: Instant::now(),
+            round_trip: Duration::ZERO,
+            misses: 0,
+            _source: source,
+        }
+    }
+
+    pub(super) fn record(&mut self, result: PollResult) {
+        match result {
+            PollResult::Status(status, round_trip) => {
+                (self.status, self.round_trip) = (Some(*status), round_trip);
+                (self.reported_at, self.misses) = (Instant::now(), 0);
+            }
+            PollResult::Refused => self.misses = POLL_MISSES_MAX,
+            PollResult::TimedOut => self.misses = self.misses.saturating_add(1),
+        }
+        if self.has_failed() {
+            self.status = None;
+        }
+    }
+
+    const fn has_failed(&self) -> bool {
+        self.misses >= POLL_MISSES_MAX
+    }
+
+    /// A tunnel needs two sets of handshakes before its first response, so it gets more time.
+    const fn is_hopeless(&self) -> bool {
+        self.misses >= 4 * POLL_MISSES_MAX
+    }
+}
+
+pub(super) struct Routes {
+    pub(super) direct: Route,
+    pub(super) tunnelled: Option<Route>,
+    /// Until then, a tunnel is used even though the direct route reports a status.
+    avoid_direct_until: Option<Instant>,
+}
+
+impl Routes {
+    pub(super) const fn new(direct: Route) -> Self {
+        Self {
+            direct,
+            tunnelled: None,
+            avoid_direct_until: None,
+        }
+    }
+
+    /// The route for calls to the replica.
+    pub(super) fn current(&self) -> &Route {
+        let works = |route: &&Route| route.status.is_some() && self.wants_tunnel();
+        self.tunnelled
+            .as_ref()
+            .filter(works)
+            .unwrap_or(&self.direct)
+    }
+
+    pub(super) fn wants_tunnel(&self) -> bool {
+        self.direct.has_failed() || self.avoids_direct()
+    }
+
+    fn avoids_direct(&self) -> bool {
+        self.avoid_direct_until
+            .is_some_and(|until| Instant::now() < until)
+    }
+
+    /// Prefers the other route, because streams get stuck on the current one.
+    pub(super) fn switch(&mut self) {
+        let until = Instant::now() + TUNNEL_PREFERRED_FOR;
+        self.avoid_direct_until = (!self.avoids_direct()).then_some(until);
+    }
+
+    /// Takes in a result, unless it is from a tunnel that was closed meanwhile. A tunnel that does not
+    /// work is closed, so that another relay gets its turn.
+    pub(super) fn record(&mut self, tunnel: Option<&Tunnel>, result: PollResult) {
+        let Some(tunnel) = tunnel else {
+            return self.direct.record(result);
+        };
+        let is_open = |route: &&mut Route| route.tunnel.as_ref() == Some(tunnel);
+        let Some(route) = self.tunnelled.as_mut().filter(is_open) else {
+            return;
+        };
+        // Another node may have taken over the address that the relay knows.
+        let is_refused = match &result {
+            PollResult::Status(status, _) => status.node != tunnel.node,
+            PollResult::Refused => true,
+            PollResult::TimedOut => false,
+        };
+        route.record(result);
+        if is_refused || route.is_hopeless() {
+            self.tunnelled = None;
+        }
+    }
+}
