@@ -4,12 +4,53 @@ groups:
   - name: chatterbox
     rules:
       - alert: ChatterboxNoLeader
-        expr: sum(chatterbox_replica_leader) == 0 or absent(chatterbox_replica_leader)
+        # A leader that has lost its majority keeps its role, but decides nothing.
+        expr: absent(chatterbox_replica_leader == 1 unless chatterbox_replica_quorum_connected == 0)
         for: 15s
         labels: {severity: page}
         annotations:
           summary: The cluster has no leader, so users cannot send messages
           runbook: docs/runbooks/quorum-lost.md
+      - alert: ChatterboxCannotSend
+        expr: chatterbox_gateway_can_send == 0
+        for: 15s
+        labels: {severity: page}
+        annotations:
+          summary: "Users of {{ $labels.instance }} cannot send messages"
+          runbook: docs/runbooks/network.md
+      - alert: ChatterboxNoRedundancy
+        # A cluster of three or more voters survives a failure if more than a majority can vote, and two of
+        # them reach more than a majority. The second condition finds broken links.
+        expr: >-
+          max(chatterbox_replica_voters * chatterbox_replica_can_vote) >= 3 and (
+          sum(chatterbox_replica_can_vote) <= floor(max(chatterbox_replica_voters * chatterbox_replica_can_vote) / 2) + 1
+          or sum(chatterbox_replica_voters_reached > bool floor(chatterbox_replica_voters / 2) + 1) < 2)
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: One more failure would stop the cluster
+          runbook: docs/runbooks/node-dead.md
+      - alert: ChatterboxDiskStalled
+        expr: chatterbox_replica_disk_stalled_seconds > 0
+        for: 15s
+        labels: {severity: page}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} does not complete writes, so this replica counts as down"
+          runbook: docs/runbooks/disk-stalled.md
+      - alert: ChatterboxLinkDown
+        expr: chatterbox_gateway_replicas_tunnelled > 0 or chatterbox_replica_stuck_seconds > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A network link between {{ $labels.instance }} and a replica does not work"
+          runbook: docs/runbooks/network.md
+      - alert: ChatterboxClockWrong
+        expr: abs(chatterbox_replica_clock_difference_seconds) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the other replicas' clocks"
+          runbook: docs/runbooks/clock.md
       - alert: ChatterboxReplicaDown
         expr: up{job="replica"} == 0
         for: 1m

@@ -14,11 +14,65 @@ spec:
         annotations:
           runbook: docs/runbooks/quorum-lost.md
           summary: The cluster has no leader, so users cannot send messages
-        expr: sum(chatterbox_replica_leader{namespace="chatterbox"}) == 0 or absent(chatterbox_replica_leader{namespace="chatterbox"})
+        expr: absent(chatterbox_replica_leader{namespace="chatterbox"} == 1 unless chatterbox_replica_quorum_connected{namespace="chatterbox"}
+          == 0)
         for: 15s
         labels:
           namespace: chatterbox
           severity: page
+      - alert: ChatterboxCannotSend
+        annotations:
+          runbook: docs/runbooks/network.md
+          summary: Users of {{ $labels.instance }} cannot send messages
+        expr: chatterbox_gateway_can_send{namespace="chatterbox"} == 0
+        for: 15s
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxNoRedundancy
+        annotations:
+          runbook: docs/runbooks/node-dead.md
+          summary: One more failure would stop the cluster
+        expr: max(chatterbox_replica_voters{namespace="chatterbox"} * chatterbox_replica_can_vote{namespace="chatterbox"})
+          >= 3 and ( sum(chatterbox_replica_can_vote{namespace="chatterbox"}) <= floor(max(chatterbox_replica_voters{namespace="chatterbox"}
+          * chatterbox_replica_can_vote{namespace="chatterbox"}) / 2) + 1 or sum(chatterbox_replica_voters_reached{namespace="chatterbox"}
+          > bool floor(chatterbox_replica_voters{namespace="chatterbox"} / 2) + 1) < 2)
+        for: 1m
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxDiskStalled
+        annotations:
+          runbook: docs/runbooks/disk-stalled.md
+          summary: The disk of {{ $labels.instance }} does not complete writes, so this
+            replica counts as down
+        expr: chatterbox_replica_disk_stalled_seconds{namespace="chatterbox"} > 0
+        for: 15s
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxLinkDown
+        annotations:
+          runbook: docs/runbooks/network.md
+          summary: A network link between {{ $labels.instance }} and a replica does not
+            work
+        expr: chatterbox_gateway_replicas_tunnelled{namespace="chatterbox"} > 0 or chatterbox_replica_stuck_seconds{namespace="chatterbox"}
+          > 0
+        for: 5m
+        labels:
+          namespace: chatterbox
+          severity: ticket
+      - alert: ChatterboxClockWrong
+        annotations:
+          runbook: docs/runbooks/clock.md
+          summary: The clock of {{ $labels.instance }} differs from the other replicas'
+            clocks
+        expr: abs(chatterbox_replica_clock_difference_seconds{namespace="chatterbox"})
+          > 0
+        for: 5m
+        labels:
+          namespace: chatterbox
+          severity: ticket
       - alert: ChatterboxReplicaDown
         annotations:
           runbook: docs/runbooks/node-dead.md

@@ -49,6 +49,7 @@ impl Links {
     /// reaches the replicas directly.
     pub async fn insert(cluster: &mut Cluster) -> Result<Self> {
         let links = Self::default();
+        links.track_all(cluster)?;
         for (index, replica) in cluster.replicas.iter_mut().enumerate() {
             replica.process.stop(TIMEOUT)?;
             let listener = TcpListener::bind(&replica.address).await?;
@@ -61,7 +62,6 @@ impl Links {
             links.track(&Self::replica(index), replica.process.id())?;
             tokio::spawn(links.clone().serve(listener, Self::replica(index), listen));
         }
-        links.track_all(cluster)?;
         cluster.ready(TIMEOUT).await?;
         Ok(links)
     }

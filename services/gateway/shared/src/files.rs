@@ -31,9 +31,9 @@ use tonic::{Code, Response, Status};
 
 use crate::files::preview::Previews;
 use crate::limits::{
-    DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX, FILE_CHUNK_TIMEOUT, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
-    FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX,
-    UPLOADS_MAX, UPLOADS_PER_USER_MAX,
+    DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX, FILE_CHUNK_TIMEOUT, FILE_NEARBY_ROUND_TRIP,
+    FILE_READ_TIMEOUT, FILE_RETRY_DELAY, FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT,
+    UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX, UPLOADS_MAX, UPLOADS_PER_USER_MAX,
 };
 use frames::ErrorCode;
 use frames::ids::FileId;
@@ -247,12 +247,19 @@ enum Missing {
     ForNow,
 }
 
-/// Spreads transfers over the followers, because the leader has enough to do.
+/// Prefers nearby replicas, because a transfer over a slow link delays the heartbeats on it. Among those,
+/// it spreads transfers over the followers, because the leader has enough to do.
 fn sort_by_preference(nodes: &mut [&Node], view: &View) {
     let leader = view.leader().map(|node| node.id);
     nodes.sort_by_cached_key(|node| {
         let is_leader = Some(node.id) == leader;
-        (node.is_last_resort(), is_leader, rand::random::<u8>())
+        let is_far = node.round_trip >= FILE_NEARBY_ROUND_TRIP;
+        (
+            node.is_last_resort(),
+            is_far,
+            is_leader,
+            rand::random::<u8>(),
+        )
     });
 }
 

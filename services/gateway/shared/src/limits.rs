@@ -59,6 +59,8 @@ pub const UPLOAD_STALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// For storing or reading a chunk at one replica. [`UPLOAD_CHUNKS_MAX`] chunks cross a link of 1 Mbit/s in
 /// this time. A call ends much sooner if its replica or its connection stops responding.
 pub(crate) const FILE_CHUNK_TIMEOUT: Duration = Duration::from_mins(10);
+/// A replica that responds faster than this is probably at the same site.
+pub(crate) const FILE_NEARBY_ROUND_TRIP: Duration = Duration::from_millis(30);
 /// How long a chunk is offered again while no majority takes it: an election, or a restart.
 pub const FILE_STORE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a download waits for a replica that may have the next chunk.

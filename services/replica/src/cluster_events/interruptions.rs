@@ -66,8 +66,17 @@ impl Interruptions {
             .is_some_and(|(at, _)| !has_passed(at, PROCESS_PAUSE_THRESHOLD));
         if seen == Observation::Interrupted || !was_running {
             let open = state.latest.filter(|_| state.is_open);
+            let before = match open {
+                None => state.last_working,
+                // The start of the process must not hide an outage that follows it at once.
+                Some(open) => open.before.or_else(|| {
+                    state
+                        .last_working
+                        .filter(|(at, _)| has_passed(*at, OUTAGE_THRESHOLD))
+                }),
+            };
             state.latest = Some(Interruption {
-                before: open.map_or(state.last_working, |open| open.before),
+                before,
                 ended: None,
             });
             state.is_open = true;
@@ -131,6 +140,8 @@ mod tests {
     #[test]
     fn measures_from_the_last_working_moment_to_the_next() {
         assert_eq!(reported("-++++------+++++"), [(None, 1), (Some(4), 11)]);
+        assert_eq!(reported("-+-+++"), [(None, 3)]);
+        assert_eq!(reported("-+------+++"), [(Some(1), 8)]);
     }
 
     /// When paused replicas resume, the old leader seems to work until the election begins.

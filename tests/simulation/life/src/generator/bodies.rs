@@ -761,7 +761,7 @@ impl Draw<'_> {
     fn cluster_event(&mut self) -> notice::Kind {
         let node = self.random.between(1, 3);
         let (silent_node, silent_slot) = self.team.silence;
-        match self.random.index(14) {
+        match self.random.index(15) {
             0..4 => notice::Kind::Elected(v1::LeaderElected {
                 epoch: 1,
                 round: self.random.between(1, 4),
@@ -790,6 +790,10 @@ impl Draw<'_> {
                 part: self.random.pick(&[0, -1, i32::MAX]),
                 index: self.near_u32(0),
                 ..Default::default()
+            }),
+            13 => notice::Kind::Outage(v1::Outage {
+                duration_ms: self.near(1),
+                ended_ms: self.time(),
             }),
             _ => notice::Kind::Voters(v1::VotersChanged::default()),
         }

@@ -104,7 +104,12 @@ impl Routes {
     /// work is closed, so that another relay gets its turn.
     pub(super) fn record(&mut self, tunnel: Option<&Tunnel>, result: PollResult) {
         let Some(tunnel) = tunnel else {
-            return self.direct.record(result);
+            self.direct.record(result);
+            // The whole link has failed, so the status will show when it is back.
+            if self.direct.has_failed() {
+                self.avoid_direct_until = None;
+            }
+            return;
         };
         let is_open = |route: &&mut Route| route.tunnel.as_ref() == Some(tunnel);
         let Some(route) = self.tunnelled.as_mut().filter(is_open) else {

@@ -27,7 +27,7 @@ pub struct Node {
     /// `None` while the replica is unreachable, or if it belongs to another cluster.
     pub status: Option<GetStatusResponse>,
     /// The usual time that it takes to report its status.
-    pub(crate) round_trip: Duration,
+    pub round_trip: Duration,
     /// `None`: this gateway connects to it directly.
     pub(crate) tunnel: Option<Tunnel>,
 }

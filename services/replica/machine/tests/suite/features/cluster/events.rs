@@ -8,8 +8,8 @@ use machine::{Caller, HistoryRange, RoomId, UserId};
 use paxos::entry::EntryKind;
 use paxos::ids::{NodeId, Slot};
 use proto::v1::{
-    Command, Notice, PostNotice, RefusalCode, VotersChanged, command::Body, notice::Kind, outcome,
-    room_event,
+    Command, Notice, Outage, PostNotice, RefusalCode, VotersChanged, command::Body, notice::Kind,
+    outcome, room_event,
 };
 
 const CLUSTER: u64 = RoomId::CLUSTER.0;
@@ -126,6 +126,23 @@ fn reports_a_change_of_voters() {
     assert_eq!(cluster_events(&f)[2..], expected);
     let watched = [1, 2, 3, 1030].map(|node| (NodeId(node), None));
     assert_eq!(f.machine.watched().unwrap(), watched);
+}
+
+/// Property: a retry of an outage adds no event, but another outage of the same length does.
+#[test]
+fn reports_each_outage_once() {
+    let mut f = Fixture::with_people(&["Ann"]);
+    f.one(elected(1, 1));
+    let outage = |ended_ms| {
+        Kind::Outage(Outage {
+            duration_ms: 20_000,
+            ended_ms,
+        })
+    };
+    for ended_ms in [1000, 1000, 2000] {
+        f.one(machine::cluster_event_command(outage(ended_ms)));
+    }
+    assert_eq!(cluster_events(&f)[1..], [outage(1000), outage(2000)]);
 }
 
 /// Property: before the first report the room does not exist, a `Seal` emits no event, and the name
