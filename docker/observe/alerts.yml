@@ -3,9 +3,11 @@ groups:
   - name: chatterbox
     rules:
       - alert: ChatterboxNoLeader
-        # A leader that has lost its majority keeps its role, but decides nothing.
-        expr: absent(chatterbox_replica_leader == 1 unless chatterbox_replica_quorum_connected == 0)
-        for: 15s
+        # A leader that has lost its majority keeps its role, but decides nothing. Replicas are scraped at
+        # different moments, so even a quick election can leave one evaluation without a leader.
+        expr: >-
+          absent_over_time((chatterbox_replica_leader == 1 unless chatterbox_replica_quorum_connected == 0)[12s:1s])
+        for: 5s
         labels: {severity: page}
         annotations:
           summary: The cluster has no leader, so users cannot send messages

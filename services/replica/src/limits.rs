@@ -33,7 +33,7 @@ pub const FILE_BATCH_STAGED_MIN: usize = 32;
 pub const FILE_OVERHEAD_BYTES: u64 = 8 * 1024;
 /// An upload may store this many times its size in addition, for requests that break off or race, …
 pub const FILE_SURPLUS_FACTOR: u64 = 3;
-/// … but not more than this. A gateway that fails leaves at most 3 MiB.
+/// … but not more than this. A gateway that fails leaves at most 10 MiB.
 pub const FILE_SURPLUS_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// How often the whole state is compared with the disk, and every chunk is verified.
 pub const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(24 * 60 * 60);

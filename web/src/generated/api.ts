@@ -558,21 +558,25 @@ export interface components {
             epoch: number;
             gateway: string;
             leader?: components["schemas"]["NodeId"];
+            /** @description How many more voters can fail without stopping the cluster. */
+            may_fail: number;
             /** @description Whether this gateway can reach the membership service. */
             membership: boolean;
-            /** @description Whether a leader can reach a majority, so that messages can be committed. */
+            /** @description Whether a leader can reach a majority and decides this gateway's commands. */
             quorum: boolean;
+            /** @description So many disks are nearly full that new messages are rejected. */
+            read_only: boolean;
             /** @description Sorted by node. */
             replicas: components["schemas"]["Replica"][];
             /** @description The number of the Paxos group. */
             shard: number;
-            /** @description The number of voters that respond to this gateway. */
+            /** @description The number of voters that respond to this gateway and whose disk is not stalled. */
             up: number;
             /** @description The number of voters. */
             voters: number;
         };
         /** @description Something that happened in the cluster. */
-        ClusterEvent: components["schemas"]["ElectedClusterEvent"] | components["schemas"]["SilentClusterEvent"] | components["schemas"]["HeardClusterEvent"] | components["schemas"]["VotersClusterEvent"] | components["schemas"]["SkippedClusterEvent"] | components["schemas"]["FindingClusterEvent"];
+        ClusterEvent: components["schemas"]["ElectedClusterEvent"] | components["schemas"]["SilentClusterEvent"] | components["schemas"]["HeardClusterEvent"] | components["schemas"]["OutageClusterEvent"] | components["schemas"]["VotersClusterEvent"] | components["schemas"]["SkippedClusterEvent"] | components["schemas"]["FindingClusterEvent"];
         ClusterServerFrame: {
             /** @description The name that the operator gave the cluster. */
             cluster: string;
@@ -582,10 +586,14 @@ export interface components {
             epoch: number;
             gateway: string;
             leader?: components["schemas"]["NodeId"];
+            /** @description How many more voters can fail without stopping the cluster. */
+            may_fail: number;
             /** @description Whether this gateway can reach the membership service. */
             membership: boolean;
-            /** @description Whether a leader can reach a majority, so that messages can be committed. */
+            /** @description Whether a leader can reach a majority and decides this gateway's commands. */
             quorum: boolean;
+            /** @description So many disks are nearly full that new messages are rejected. */
+            read_only: boolean;
             /** @description Sorted by node. */
             replicas: components["schemas"]["Replica"][];
             /** @description The number of the Paxos group. */
@@ -595,7 +603,7 @@ export interface components {
              * @enum {string}
              */
             t: "cluster";
-            /** @description The number of voters that respond to this gateway. */
+            /** @description The number of voters that respond to this gateway and whose disk is not stalled. */
             up: number;
             /** @description The number of voters. */
             voters: number;
@@ -2038,6 +2046,15 @@ export interface components {
             /** @description Space-separated scopes. Defaults to `openid email profile` if empty. */
             scopes: string;
         };
+        /** @description Users could not send messages for a while, and now can again. */
+        OutageClusterEvent: {
+            duration_ms: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            what: "outage";
+        };
         /** @description A slash command or an outgoing webhook. */
         OutgoingHookEntry: {
             command?: string;
@@ -2568,12 +2585,18 @@ export interface components {
             /** @description The replica's display name, such as `r1`. */
             name: string;
             node: components["schemas"]["NodeId"];
+            problem?: components["schemas"]["ReplicaProblem"];
             role: components["schemas"]["Role"];
             /** @description The membership service has not heard from the replica. */
             suspected: boolean;
             /** @description The replica's uptime in milliseconds. */
             uptime_ms?: number;
         };
+        /**
+         * @description Why the cluster cannot rely on a replica that responds. `disk_stalled`: Its disk does not complete writes. `disk_full`: Its disk is nearly full. `network`: It has lost contact with a running voter, or receives no new entries. `data`: Its data is being restored or repaired, or it is quarantined.
+         * @enum {string}
+         */
+        ReplicaProblem: "disk_stalled" | "disk_full" | "network" | "data";
         /** @description Request body for `POST /api/v1/sign-in/passkey-challenge`. */
         RequestPasskeyChallenge: {
             /**
@@ -3956,6 +3979,7 @@ export type NotificationPreferences = components["schemas"]["NotificationPrefere
 export type NotificationSettings = components["schemas"]["NotificationSettings"];
 export type NotificationsAnswer = components["schemas"]["NotificationsAnswer"];
 export type OpenIdSettings = components["schemas"]["OpenIdSettings"];
+export type OutageClusterEvent = components["schemas"]["OutageClusterEvent"];
 export type OutgoingHookEntry = components["schemas"]["OutgoingHookEntry"];
 export type OutgoingHooksAnswer = components["schemas"]["OutgoingHooksAnswer"];
 export type OverviewAnswer = components["schemas"]["OverviewAnswer"];
@@ -4008,6 +4032,7 @@ export type RenameClientFrame = components["schemas"]["RenameClientFrame"];
 export type RenamedEvent = components["schemas"]["RenamedEvent"];
 export type RenamedKind = components["schemas"]["RenamedKind"];
 export type Replica = components["schemas"]["Replica"];
+export type ReplicaProblem = components["schemas"]["ReplicaProblem"];
 export type RequestPasskeyChallenge = components["schemas"]["RequestPasskeyChallenge"];
 export type ResetPassword = components["schemas"]["ResetPassword"];
 export type RestoredEvent = components["schemas"]["RestoredEvent"];

@@ -71,6 +71,8 @@ export class FakeGateway {
       quorum: cluster.quorum,
       voters: 3,
       up: cluster.quorum ? 3 : 1,
+      may_fail: cluster.quorum ? 1 : 0,
+      read_only: false,
       epoch: 1,
       replicas: [],
       membership: true,

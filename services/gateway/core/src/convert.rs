@@ -167,6 +167,9 @@ fn cluster_event(event: v1::Notice) -> Option<ClusterEvent> {
             node: NodeId(silent.node),
             for_ms: silent.for_ms,
         },
+        v1::notice::Kind::Heard(heard) if heard.ends_outage => ClusterEvent::Outage {
+            duration_ms: heard.after_ms,
+        },
         v1::notice::Kind::Heard(heard) => ClusterEvent::VoterReachable {
             node: NodeId(heard.node),
             after_ms: measured(heard.after_ms),
@@ -179,9 +182,8 @@ fn cluster_event(event: v1::Notice) -> Option<ClusterEvent> {
         },
         v1::notice::Kind::Skipped(step) => ClusterEvent::StepSkipped { slot: step.slot },
         v1::notice::Kind::Finding(_) => ClusterEvent::SharedFinding,
-        v1::notice::Kind::Outage(outage) => ClusterEvent::Outage {
-            duration_ms: outage.duration_ms,
-        },
+        // Only commands have this form.
+        v1::notice::Kind::Outage(_) => return None,
     })
 }
 

@@ -111,14 +111,21 @@ impl Files {
         if view.shares_files() {
             return self.store_shared(&view, request).await;
         }
-        let (mut voters, mut answers) = (0, JoinSet::new());
-        for node in view.voters() {
-            voters += 1;
-            let (files, node, request) = (self.clone(), node.clone(), request.clone());
-            answers.spawn(async move { files.put(&node, request).await });
-        }
+        let (voters, mut answers) = (view.voters().count(), JoinSet::new());
+        let mut targets = upload_order(&view).into_iter().peekable();
         let (mut holders, mut full, mut overfed) = (Vec::new(), 0, 0);
-        while let Some(answer) = answers.join_next().await {
+        loop {
+            // A distant voter gets the chunk only if the majority needs it, and otherwise fetches it from
+            // a follower. If an upload filled all of the leader's links, its heartbeats would be lost.
+            while let Some(node) = targets
+                .next_if(|node| !is_far(node) || (holders.len() + answers.len()) * 2 <= voters)
+            {
+                let (files, node, request) = (self.clone(), node.clone(), request.clone());
+                answers.spawn(async move { files.put(&node, request).await });
+            }
+            let Some(answer) = answers.join_next().await else {
+                break;
+            };
             match answer {
                 Ok(Ok(answer)) => holders.push(answer.node),
                 // The file was deleted meanwhile.
@@ -247,16 +254,30 @@ enum Missing {
     ForNow,
 }
 
+fn is_far(node: &Node) -> bool {
+    node.round_trip >= FILE_NEARBY_ROUND_TRIP
+}
+
+/// The voters, best first. The order is the same for each chunk, so that an upload keeps to the same links.
+fn upload_order(view: &View) -> Vec<&Node> {
+    let leader = view.leader().map(|node| node.id);
+    let mut voters: Vec<_> = view.voters().collect();
+    voters.sort_by_key(|node| {
+        let is_doubtful = !node.serves() || node.is_last_resort();
+        (is_doubtful, is_far(node), Some(node.id) == leader)
+    });
+    voters
+}
+
 /// Prefers nearby replicas, because a transfer over a slow link delays the heartbeats on it. Among those,
 /// it spreads transfers over the followers, because the leader has enough to do.
 fn sort_by_preference(nodes: &mut [&Node], view: &View) {
     let leader = view.leader().map(|node| node.id);
     nodes.sort_by_cached_key(|node| {
         let is_leader = Some(node.id) == leader;
-        let is_far = node.round_trip >= FILE_NEARBY_ROUND_TRIP;
         (
             node.is_last_resort(),
-            is_far,
+            is_far(node),
             is_leader,
             rand::random::<u8>(),
         )

@@ -44,6 +44,7 @@ async fn sends_cluster_events_as_data() {
         node,
         silent_slot,
         after_ms,
+        ends_outage: false,
     });
     cluster.submit(cluster_event_command(reachable));
     let seal = Seal {

@@ -119,6 +119,7 @@ impl Observer {
                         node: node.0,
                         silent_slot: slot.0,
                         after_ms,
+                        ends_outage: false,
                     })
                 }),
             };

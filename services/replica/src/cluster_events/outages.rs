@@ -85,6 +85,7 @@ async fn measure(member: &Member, own: Interruption, status: &Status) -> Option<
     Some(Outage {
         duration_ms: outage_ms(own, &others)?,
         ended_ms: asked_ms.saturating_sub(own.ended_ms_ago),
+        leader: status.node.0,
     })
 }
 

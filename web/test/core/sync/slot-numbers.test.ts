@@ -11,7 +11,7 @@ import { Device } from "../../fakes/device.ts";
 function stateWith(replica: Partial<Replica>): Cluster {
   const replicas: Replica[] = [{ node: 1, name: "r1", role: "leader", suspected: false, ...replica }];
   const rest = { shard: 0, quorum: true, voters: 1, up: 1, epoch: 1, membership: true, demo: false };
-  return { cluster: "test", gateway: "test", replicas, ...rest };
+  return { cluster: "test", gateway: "test", replicas, may_fail: 0, read_only: false, ...rest };
 }
 
 async function opened() {

@@ -4,13 +4,13 @@
 //! arrived before a connection breaks is kept, and any gateway can continue from there.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 use axum::body::{Body, BodyDataStream};
 use bytes::{Bytes, BytesMut};
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesOrdered;
 use proto::v1::{AppendFile, FileChunk, command};
+use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
 
@@ -74,19 +74,36 @@ struct Upload {
 }
 
 impl Upload {
-    async fn run(mut self) -> Result<u64, Error> {
-        let (uploads, user) = (Arc::clone(&self.files.uploads), self.position.user);
-        let permit = uploads.acquire_within(user, UPLOAD_WAIT_TIMEOUT).await;
+    /// Stores and appends side by side. With distant replicas, each takes a round trip per chunk.
+    async fn run(self) -> Result<u64, Error> {
+        let (files, position) = (self.files.clone(), self.position);
+        let permit = files
+            .uploads
+            .acquire_within(position.user, UPLOAD_WAIT_TIMEOUT)
+            .await;
         let _receiving = permit.ok_or_else(|| Error::overloaded("too many uploads", 1000))?;
+        let (sender, receiver) = mpsc::channel(UPLOAD_WINDOW);
+        let (stored, offset) = tokio::join!(
+            self.store_all(sender),
+            append_all(&files, position, receiver)
+        );
+        offset.and_then(|offset| stored.map(|()| offset))
+    }
+
+    async fn store_all(mut self, appends: mpsc::Sender<Stored>) -> Result<(), Error> {
         loop {
             self.fill_window().await;
             let may_read = !self.has_ended && self.waiting.is_empty();
+            if !may_read && self.chunks.is_empty() {
+                return Ok(());
+            }
             tokio::select! {
                 Some(stored) = self.chunks.next() => {
                     let stored = stored.unwrap_or_else(|_| Err(Error::internal("the upload failed")));
-                    let stored = stored?;
+                    let stored = (stored?, self.media_type);
                     self.fill_window().await;
-                    self.append(stored).await?;
+                    // If this fails, the next turn ends the loop.
+                    let _ = appends.send(stored).await;
                 }
                 piece = timeout(UPLOAD_STALL_TIMEOUT, self.body.next()), if may_read => {
                     match piece {
@@ -95,7 +112,8 @@ impl Upload {
                         Ok(Some(Err(_)) | None) | Err(_) => self.finish(),
                     }
                 }
-                else => return Ok(self.position.offset),
+                // An append has failed, and has the error.
+                () = appends.closed() => return Ok(()),
             }
         }
     }
@@ -153,25 +171,38 @@ impl Upload {
             stored
         }));
     }
+}
 
-    /// Adds a chunk to the file in the log. A retry needs no old `cid`: the state machine recognises
-    /// the chunk.
-    async fn append(&mut self, chunk: FileChunk) -> Result<(), Error> {
-        let size = u64::from(chunk.size);
+/// A chunk that a majority has, and the file's media type if this request has determined it.
+type Stored = (FileChunk, &'static str);
+
+/// Adds the chunks to the file in the log, as many at once as are waiting. Returns the file's new length.
+/// A retry needs no old `cid`: the state machine recognises the chunks.
+async fn append_all(
+    files: &Files,
+    position: Position,
+    mut stored: mpsc::Receiver<Stored>,
+) -> Result<u64, Error> {
+    let (mut offset, mut batch) = (position.offset, Vec::new());
+    while stored.recv_many(&mut batch, UPLOAD_WINDOW).await > 0 {
         let append = AppendFile {
-            file: self.position.file.0,
-            offset: self.position.offset,
-            chunks: vec![chunk],
-            media_type: self.media_type.to_owned(),
+            file: position.file.0,
+            offset,
+            media_type: batch[0].1.to_owned(),
+            chunks: batch.drain(..).map(|(chunk, _)| chunk).collect(),
         };
+        offset += append
+            .chunks
+            .iter()
+            .map(|chunk| u64::from(chunk.size))
+            .sum::<u64>();
         let until = Instant::now() + FILE_STORE_TIMEOUT;
-        let (replicas, user) = (&self.files.replicas, self.position.user);
-        let attempt = || replicas.submit_once(user, command::Body::AppendFile(append.clone()));
+        let body = || command::Body::AppendFile(append.clone());
+        let attempt = || files.replicas.submit_once(position.user, body());
         match with_retries(until, FILE_RETRY_DELAY, attempt).await {
             Err(error) if error.code == ErrorCode::NotFound => return Err(no_such_file()),
             result => result?,
         };
-        self.position.offset += size;
-        Ok(())
     }
+    Ok(offset)
 }

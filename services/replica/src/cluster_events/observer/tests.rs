@@ -249,6 +249,7 @@ fn reports_lasting_silence_and_its_end_only() {
         node: 2,
         silent_slot: slot.0,
         after_ms: reconnected_at - disconnected_at,
+        ends_outage: false,
     });
     assert_eq!(environment.wait(60_000), Some(heard.clone()));
     environment.post(&heard);
@@ -276,6 +277,7 @@ fn continues_the_reports_of_the_previous_leader() {
         node: 1,
         silent_slot: own_slot.0,
         after_ms: 0,
+        ends_outage: false,
     });
     assert_eq!(environment.wait(0), Some(own.clone()));
     environment.post(&own);
@@ -289,6 +291,7 @@ fn continues_the_reports_of_the_previous_leader() {
         node: 2,
         silent_slot: other_slot.0,
         after_ms: 0,
+        ends_outage: false,
     });
     assert_eq!(environment.wait(10_000), Some(heard));
 }

@@ -90,7 +90,7 @@ async fn a_long_message_that_no_route_carries_does_not_block_short_ones() -> Res
     Ok(())
 }
 
-/// Requests for the status are small, so only the commands themselves show this.
+/// Heartbeats are small, so they arrive on each new connection.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_voter_that_responds_but_receives_no_entries_does_not_count() -> Result<()> {
     let (cluster, links, mut user) = start().await?;

@@ -794,6 +794,7 @@ impl Draw<'_> {
             13 => notice::Kind::Outage(v1::Outage {
                 duration_ms: self.near(1),
                 ended_ms: self.time(),
+                leader: node,
             }),
             _ => notice::Kind::Voters(v1::VotersChanged::default()),
         }

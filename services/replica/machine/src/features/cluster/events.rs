@@ -112,7 +112,7 @@ impl Context<'_> {
             Some(Kind::Outage(_) | Kind::Voters(_)) | None => return Err(invalid),
         };
         if is_new {
-            self.emit_cluster_event(event)?;
+            self.emit_cluster_event(as_stored(event))?;
         }
         Ok(Answer::done())
     }
@@ -211,6 +211,20 @@ impl Context<'_> {
     }
 }
 
+/// During an upgrade, the gateways of a release show an outage as the return of the leader.
+fn as_stored(event: Notice) -> Notice {
+    let Some(Kind::Outage(outage)) = event.kind else {
+        return event;
+    };
+    let kind = Some(Kind::Heard(NodeHeard {
+        node: outage.leader,
+        silent_slot: 0,
+        after_ms: outage.duration_ms,
+        ends_outage: true,
+    }));
+    Notice { kind }
+}
+
 /// Whether a leader can have sent it.
 fn is_valid(event: &Notice) -> bool {
     match &event.kind {
@@ -263,6 +277,7 @@ mod tests {
                 node: 1,
                 silent_slot: 90,
                 after_ms: 0,
+                ends_outage: false,
             }),
             Kind::Voters(VotersChanged {
                 epoch: 3,

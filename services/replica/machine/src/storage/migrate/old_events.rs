@@ -233,6 +233,7 @@ fn cluster_event(row: &str) -> Option<Notice> {
             node: number()?,
             silent_slot: number()?,
             after_ms: number()?,
+            ends_outage: false,
         }),
         "voters" => Kind::Voters(VotersChanged {
             epoch: number()?,

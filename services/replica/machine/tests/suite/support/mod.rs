@@ -416,6 +416,7 @@ pub fn node_reachable(node: u64, unreachable_slot: u64) -> Command {
         node,
         silent_slot: unreachable_slot,
         after_ms: 9_000,
+        ends_outage: false,
     }))
 }
 

@@ -8,8 +8,8 @@ use machine::{Caller, HistoryRange, RoomId, UserId};
 use paxos::entry::EntryKind;
 use paxos::ids::{NodeId, Slot};
 use proto::v1::{
-    Command, Notice, Outage, PostNotice, RefusalCode, VotersChanged, command::Body, notice::Kind,
-    outcome, room_event,
+    Command, NodeHeard, Notice, Outage, PostNotice, RefusalCode, VotersChanged, command::Body,
+    notice::Kind, outcome, room_event,
 };
 
 const CLUSTER: u64 = RoomId::CLUSTER.0;
@@ -137,12 +137,19 @@ fn reports_each_outage_once() {
         Kind::Outage(Outage {
             duration_ms: 20_000,
             ended_ms,
+            leader: 1,
         })
     };
     for ended_ms in [1000, 1000, 2000] {
         f.one(machine::cluster_event_command(outage(ended_ms)));
     }
-    assert_eq!(cluster_events(&f)[1..], [outage(1000), outage(2000)]);
+    let stored = Kind::Heard(NodeHeard {
+        node: 1,
+        silent_slot: 0,
+        after_ms: 20_000,
+        ends_outage: true,
+    });
+    assert_eq!(cluster_events(&f)[1..], [stored.clone(), stored]);
 }
 
 /// Property: before the first report the room does not exist, a `Seal` emits no event, and the name
