@@ -210,3 +210,20 @@ tests:
               summary: Archiving is 7m 0s behind, so a restore would lose recent messages
               runbook: docs/runbooks/archive-behind.md
       - {eval_time: 21m, alertname: ChatterboxArchiveBehind, exp_alerts: []}
+  - name: the archive of an idle team breaks and is repaired, while a replica is cut off from the archiver
+    interval: 1m
+    input_series:
+      - {series: 'chatterbox_replica_leader{instance="r1"}', values: 1x20}
+      - {series: 'chatterbox_replica_leader{instance="r2"}', values: 0x20}
+      - {series: 'chatterbox_replica_archive_broken{instance="r1"}', values: 0x9 1x4 0x5}
+      - {series: 'chatterbox_replica_archive_broken{instance="r2"}', values: 1x20}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ChatterboxArchiveBroken, exp_alerts: []}
+      - eval_time: 11m
+        alertname: ChatterboxArchiveBroken
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox status shows the cause
+              runbook: docs/runbooks/archive-behind.md
+      - {eval_time: 16m, alertname: ChatterboxArchiveBroken, exp_alerts: []}

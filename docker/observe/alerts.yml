@@ -49,6 +49,13 @@ groups:
         annotations:
           summary: "Archiving is {{ $value | humanizeDuration }} behind, so a restore would lose recent messages"
           runbook: docs/runbooks/archive-behind.md
+      - alert: ChatterboxArchiveBroken
+        expr: max(chatterbox_replica_archive_broken * chatterbox_replica_leader) == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox status shows the cause
+          runbook: docs/runbooks/archive-behind.md
       - alert: ChatterboxRestoreNotTested
         expr: >-
           time() - max(chatterbox_replica_restore_test_timestamp_seconds) > 35 * 86400

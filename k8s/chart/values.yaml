@@ -147,8 +147,10 @@ httpRoute:
 archive:
   # Example: s3://BUCKET/archive. Leave empty to turn archiving off.
   url: ""
-  # How far back you can restore.
+  # How far back you can restore. A lower value than before takes effect only through `shortenWindow`.
   window: 14d
+  # Sets a shorter window and deletes the older history at once. Overrides `window`.
+  shortenWindow: ""
   # How often the archiver makes a base backup. Leave empty for 1d, or half the window if that is less.
   baseEvery: ""
 

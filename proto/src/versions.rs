@@ -1,7 +1,7 @@
 //! Which programs understand which command. Gateways and leaders both ask, so that during an upgrade
 //! no command reaches a replica that is too old for it.
 
-use crate::v1::{Command, Import, ImportRoom, command, import};
+use crate::v1::{Command, Import, ImportRoom, RecordBackup, command, import, record_backup};
 
 /// The highest batch version that the first release understands.
 pub const BATCH_VERSION_RELEASED: u32 = 7;
@@ -14,6 +14,10 @@ pub const BATCH_VERSION_GUARDED: u32 = 12;
 #[must_use]
 pub const fn batch_version_needed(command: &Command) -> u32 {
     match &command.body {
+        Some(command::Body::RecordBackup(RecordBackup {
+            kind: Some(record_backup::Kind::Settings(_)),
+            ..
+        })) => 14,
         Some(command::Body::ReportIdentity(_)) => 13,
         Some(command::Body::CreateBot(bot)) if bot.account != 0 => 13,
         Some(command::Body::Import(Import {

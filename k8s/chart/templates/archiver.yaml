@@ -50,6 +50,7 @@ spec:
             {{- include "chatterbox.optionalEnv" (dict
               "CHATTERBOX_ARCHIVE_TO" $archive.url
               "CHATTERBOX_ARCHIVE_WINDOW" $archive.window
+              "CHATTERBOX_ARCHIVE_SHORTEN_WINDOW" $archive.shortenWindow
               "CHATTERBOX_ARCHIVE_BASE_EVERY" $archive.baseEvery
               "CHATTERBOX_BACKUP_RECIPIENTS" (join "," $own.recipients)
               "CHATTERBOX_TLS" (and $hasTls "/tls/operator")

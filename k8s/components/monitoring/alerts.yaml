@@ -77,6 +77,17 @@ spec:
         labels:
           namespace: chatterbox
           severity: page
+      - alert: ChatterboxArchiveBroken
+        annotations:
+          runbook: docs/runbooks/archive-behind.md
+          summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox
+            status shows the cause
+        expr: max(chatterbox_replica_archive_broken{namespace="chatterbox"} * chatterbox_replica_leader{namespace="chatterbox"})
+          == 1
+        for: 1m
+        labels:
+          namespace: chatterbox
+          severity: page
       - alert: ChatterboxRestoreNotTested
         annotations:
           runbook: docs/operate/disaster-recovery.md

@@ -14,16 +14,16 @@ use archive::encryption::Recipients;
 use archive::{Backup, Chunk, Manifest, PartialBackup, PartialFiles};
 use bytes::Bytes;
 use cluster_client::backup::download::{receive, request_from};
-use cluster_client::backup::record;
 use cluster_client::backup::work::WorkDirectory;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use tokio::task::spawn_blocking;
 
+use crate::inventory::ChunkId;
 use crate::layout::names::{BaseName, Checksum, ChunkKind, ChunkName, checksum, group_of_file};
 use crate::replicas::{Cluster, POLL_INTERVAL};
 use crate::settings::Settings;
 use crate::writer::Writer;
-use crate::{chunks, prune};
+use crate::{chunks, prune, resume};
 
 /// A large copy takes minutes to start, so a hung replica is recognised by its missing status instead.
 const SILENCE_MAX: Duration = Duration::from_secs(3);
@@ -35,6 +35,9 @@ pub(crate) struct Job {
     /// No lower than the cluster's commit index at `made_ms`.
     pub(crate) at_least: u64,
     pub(crate) made_ms: u64,
+    pub(crate) window_ms: u64,
+    /// See [`resume::Resumed::trusted_to`].
+    pub(crate) trusted_to: u64,
 }
 
 /// A verified, unencrypted copy of the state, which is deleted when dropped.
@@ -45,9 +48,12 @@ struct State {
 }
 
 impl Job {
-    pub(crate) async fn run(mut self) -> anyhow::Result<BaseName> {
+    /// Returns the base backup, and the chunks that it needs.
+    pub(crate) async fn run(mut self) -> anyhow::Result<(BaseName, Vec<ChunkId>)> {
         // This comes first so that no replica copies its state for an unreachable store.
         let groups = self.writer.timeline.file_groups().await?;
+        // The archive may have been emptied.
+        resume::state_window(&self.writer, self.window_ms).await?;
         let mut state = self.download().await?;
         if state.files.origin_ms()? == 0 {
             // A new cluster is about to report its first election.
@@ -61,7 +67,8 @@ impl Job {
             work,
         } = state;
         let applied = &manifest.snapshot.applied;
-        self.update_files(&files, applied.slot.0, groups.into_iter().collect())
+        let needed = self
+            .update_files(&files, applied.slot.0, groups.into_iter().collect())
             .await?;
         let origin_ms = files.origin_ms()?;
         let packed = work.path().join("base.age");
@@ -77,13 +84,18 @@ impl Job {
             checksum: checksum.with_context(|| format!("cannot write {}", packed.display()))?,
         };
         let (timeline, bytes) = (&self.writer.timeline, packed.metadata()?.len());
+        self.writer.require_same_root().await?;
         timeline
             .store
             .put_file(&timeline.path(&name), &packed)
             .await?;
+        ensure!(
+            timeline.bases().await?.contains(&name),
+            "{} accepted the base backup, but does not list it",
+            timeline.store
+        );
         tracing::info!(slot = name.slot, bytes, "stored a base backup");
-        record::backup(&self.settings.cluster, bytes).await;
-        Ok(name)
+        Ok((name, needed))
     }
 
     async fn download(&self) -> anyhow::Result<State> {
@@ -124,14 +136,14 @@ impl Job {
         })
     }
 
-    /// Visits every group that has files in the state or in the archive.
+    /// Visits every group that has files in the state or in the archive. Returns the state's chunks.
     async fn update_files(
         &self,
         state: &PartialFiles,
         slot: u64,
         mut groups: BTreeSet<u64>,
-    ) -> anyhow::Result<()> {
-        let mut unvisited = state.chunks(None)?;
+    ) -> anyhow::Result<Vec<ChunkId>> {
+        let (mut unvisited, mut needed) = (state.chunks(None)?, Vec::new());
         while let Some(group) = unvisited.first().map(|chunk| group_of_file(chunk.file.0)) {
             let count = unvisited.partition_point(|chunk| group_of_file(chunk.file.0) == group);
             if count == unvisited.len() {
@@ -142,13 +154,17 @@ impl Job {
                 }
             }
             self.update_group(group, &unvisited[..count], slot).await?;
-            unvisited.drain(..count);
+            needed.extend(
+                unvisited
+                    .drain(..count)
+                    .map(|chunk| (chunk.file.0, chunk.start)),
+            );
             groups.remove(&group);
         }
         for group in groups {
             self.update_group(group, &[], slot).await?;
         }
-        Ok(())
+        Ok(needed)
     }
 
     async fn update_group(&self, group: u64, needed: &[Chunk], slot: u64) -> anyhow::Result<()> {
@@ -159,7 +175,7 @@ impl Job {
         let mut unused: BTreeSet<u64> = stored.iter().map(|name| name.file).collect();
         let present: BTreeSet<(u64, u64)> = stored
             .iter()
-            .filter(|name| name.kind == ChunkKind::Data)
+            .filter(|name| name.kind == ChunkKind::Data && name.slot <= self.trusted_to)
             .map(|name| (name.file, name.start))
             .collect();
         let mut missing = Vec::new();

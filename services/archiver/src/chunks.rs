@@ -57,15 +57,16 @@ async fn copy_one(
             (ChunkKind::Lost, Bytes::new())
         }
     };
-    writer
-        .put(content, |checksum| ChunkName {
-            file,
-            start,
-            slot,
-            kind,
-            checksum,
-        })
-        .await
+    let name = |checksum| ChunkName {
+        file,
+        start,
+        slot,
+        kind,
+        checksum,
+    };
+    writer.put(content, name).await?;
+    writer.inventory.add_chunk((file, start), slot);
+    Ok(())
 }
 
 /// An acknowledged chunk was stored on a majority of the voters, so it counts as lost if a majority

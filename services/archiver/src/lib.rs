@@ -1,17 +1,25 @@
 //! `chatterbox archive run`: copies a cluster's log, files and base backups to the archive.
 //!
 //! The archiver is an ordinary client of the replicas and has no state of its own. `replicas` tracks
-//! the cluster, and a `session` archives it: `log` writes segments, while `base` and `prune` take turns
-//! in the background. [`layout`] names and reads what they store. Tests: tests/api/archive.
+//! the cluster, `resume` finds where its archive ends, and a `session` continues from there: `log` writes
+//! segments, while `base` and `prune` take turns in the background. [`layout`] names and reads what they
+//! store. `inventory` confirms that it is still there, and `reporter` tells the cluster the resulting
+//! `health`. Tests: tests/api/archive.
 
 mod base;
 mod chunks;
+mod health;
+mod inventory;
 pub mod layout;
 mod log;
 mod prune;
 mod replicas;
+mod reporter;
+mod resume;
+mod retry;
 mod session;
 mod settings;
+mod window;
 mod writer;
 
 use std::process::ExitCode;
@@ -19,6 +27,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::bail;
+use cluster_client::backup::disk::shared_disk_warning;
 use ops::shutdown::Token;
 
 use self::replicas::Replicas;
@@ -33,6 +42,11 @@ pub async fn run(args: RunArgs) -> anyhow::Result<ExitCode> {
     ops::process::unmap_large_blocks();
     let settings = Arc::new(Settings::load(args)?);
     let _telemetry = ops::telemetry::start("archiver")?;
+    if let Some(warning) =
+        shared_disk_warning(&settings.store.location(), &settings.cluster.data.data)
+    {
+        tracing::warn!("{warning}");
+    }
     let stop = ops::shutdown::on_signals()?;
     let replicas = Replicas::watch(settings.cluster.clone());
     let deadline = async {

@@ -13,11 +13,11 @@ use prost::Message as _;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::command::Body;
 use proto::v1::import::Step;
-use proto::v1::{self as pb, AppendFile, Batch, Import, ReadLogRequest};
+use proto::v1::{self as pb, AppendFile, ArchivePosition, Batch, Import, ReadLogRequest};
 use tokio::time::{Instant, timeout};
 
 use crate::chunks;
-use crate::layout::names::{GROUP_SLOTS, SegmentName, group_of_slot};
+use crate::layout::names::{BaseName, GROUP_SLOTS, SegmentName, group_of_slot};
 use crate::replicas::{Cluster, Replica};
 use crate::writer::Writer;
 
@@ -36,6 +36,34 @@ const READ_TIMEOUT_MAX: Duration = Duration::from_secs(30);
 pub(crate) struct Position {
     pub(crate) slot: u64,
     pub(crate) time_ms: u64,
+}
+
+impl Position {
+    pub(crate) const fn of_base(base: &BaseName) -> Self {
+        Self {
+            slot: base.slot,
+            time_ms: base.time_ms,
+        }
+    }
+
+    pub(crate) const fn end_of(segment: &SegmentName) -> Self {
+        Self {
+            slot: segment.last,
+            time_ms: segment.last_ms,
+        }
+    }
+}
+
+impl From<Position> for ArchivePosition {
+    fn from(Position { slot, time_ms }: Position) -> Self {
+        Self { slot, time_ms }
+    }
+}
+
+impl From<ArchivePosition> for Position {
+    fn from(ArchivePosition { slot, time_ms }: ArchivePosition) -> Self {
+        Self { slot, time_ms }
+    }
 }
 
 /// The entries that are read but not yet written.
@@ -57,6 +85,8 @@ pub(crate) struct Follower {
     pub(crate) boundary: u64,
     /// Unknown before the first entry, because the archiver cannot decrypt the archive.
     chain: Option<Chain>,
+    /// Whether the last entry that a replica offered belongs to another history.
+    pub(crate) has_diverged: bool,
     pending: Pending,
     write_at: Instant,
     read_timeout: Duration,
@@ -69,6 +99,7 @@ impl Follower {
             written: Position { slot, time_ms: 0 },
             boundary: 0,
             chain: None,
+            has_diverged: false,
             pending: Pending::default(),
             write_at: Instant::now(),
             read_timeout: READ_TIMEOUT,
@@ -161,8 +192,9 @@ impl Follower {
 
     fn push(&mut self, mut row: pb::Entry) -> anyhow::Result<()> {
         let entry = segment::decode_entry(row.clone()).map_err(anyhow::Error::msg)?;
+        self.has_diverged = self.chain.is_some_and(|chain| !entry.follows(chain));
         ensure!(
-            row.slot == self.slot() + 1 && self.chain.is_none_or(|chain| entry.follows(chain)),
+            row.slot == self.slot() + 1 && !self.has_diverged,
             "the entry at slot {} does not continue the archived log: run `chatterbox verify`",
             row.slot
         );
@@ -280,7 +312,7 @@ mod tests {
         log.push(row(2001, first)).unwrap();
         let foreign = row(2002, Chain([2; 32]));
         let entry = segment::decode_entry(foreign.clone()).unwrap();
-        assert!(log.push(foreign).is_err());
+        assert!(log.push(foreign).is_err() && log.has_diverged);
         let next = first.extend(entry.slot, entry.kind, entry.timestamp, &[]);
         log.push(row(2002, next)).unwrap();
         assert!(log.slot() == 2002 && !log.has_changes());

@@ -14,37 +14,69 @@ use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use crate::layout::names::{BaseName, ChunkKind, ChunkName, Name};
 use crate::layout::store::{PARTIAL, Store};
 use crate::layout::timeline::Timeline;
+use crate::window::{self, Schedule};
 
 /// Concurrent requests that carry almost no data.
 pub(crate) const PARALLEL: usize = 16;
 
 /// Prunes a timeline and its predecessors. Returns the time at which the next base backup expires.
-pub(crate) async fn run(own: &Timeline, now_ms: u64, window_ms: u64) -> anyhow::Result<u64> {
-    let cutoff_ms = now_ms.saturating_sub(window_ms);
+pub(crate) async fn run(own: &Timeline, now_ms: u64, schedule: Schedule) -> anyhow::Result<u64> {
     let own_bases = own.bases().await?;
     let mut timelines = predecessors(own, &own_bases).await?;
     timelines.push((own.clone(), own_bases));
-    let made: Vec<u64> = timelines
+    let first_made: Vec<Option<u64>> = timelines
         .iter()
-        .flat_map(|(_, bases)| bases)
-        .map(|base| base.made_ms)
+        .map(|(_, bases)| bases.first().map(|base| base.made_ms))
         .collect();
-    // A timeline stays for a whole window after its successor began, so that a restore can be redone.
-    let replaced = timelines
-        .iter()
-        .rposition(|(_, bases)| bases.first().is_some_and(|base| base.made_ms <= cutoff_ms));
+    let bases = timelines.iter().flat_map(|(_, bases)| bases);
+    let made: Vec<u64> = bases.map(|base| base.made_ms).collect();
+    let step_max_ms = schedule.base_every_ms.saturating_mul(2);
+    let mut next_ms = u64::MAX;
     for (index, (timeline, bases)) in timelines.into_iter().enumerate() {
-        if Some(index) < replaced && last_change_ms(&timeline, &bases).await? <= cutoff_ms {
+        let window_ms = match timeline.cluster_id == own.cluster_id {
+            true => schedule.window_ms,
+            // This cluster may be a test copy, whose window says nothing about the original's.
+            false => match timeline.windows().await?.last() {
+                Some(stated) => stated.window_ms,
+                None => window::unstated_ms(&bases).max(schedule.window_ms),
+            },
+        };
+        let cutoff_ms = cutoff_ms(&made, now_ms, window_ms, step_max_ms);
+        if let Some(made_ms) = made.iter().filter(|made_ms| **made_ms > cutoff_ms).min() {
+            next_ms = next_ms.min(now_ms.saturating_add(made_ms - cutoff_ms));
+        }
+        // A timeline stays for a whole window after its successor began, so that a restore can be redone.
+        let mut successors = first_made[index + 1..].iter().flatten();
+        if successors.any(|made_ms| *made_ms <= cutoff_ms)
+            && last_change_ms(&timeline, &bases).await? <= cutoff_ms
+        {
             delete_timeline(&timeline, bases).await?;
         } else {
             trim(&timeline, bases, cutoff_ms).await?;
         }
     }
-    let next = made
-        .into_iter()
-        .filter(|made_ms| *made_ms > cutoff_ms)
-        .min();
-    Ok(next.map_or(u64::MAX, |made_ms| made_ms.saturating_add(window_ms)))
+    // Nothing more expires until the overdue base backup is made.
+    let is_overdue = made
+        .last()
+        .is_none_or(|made_ms| now_ms.saturating_sub(*made_ms) >= step_max_ms);
+    Ok(if is_overdue { u64::MAX } else { next_ms })
+}
+
+/// The time before which history has expired. `made`: the times of all base backups, oldest first.
+///
+/// The time from one base backup to the next counts as at most `step_max_ms`. With daily base backups, a
+/// clock that jumps a month ahead thus expires two days of history instead of all of it.
+fn cutoff_ms(made: &[u64], now_ms: u64, window_ms: u64, step_max_ms: u64) -> u64 {
+    let (mut time_ms, mut left_ms) = (now_ms, window_ms);
+    for made_ms in made.iter().rev() {
+        let step_ms = time_ms.saturating_sub(*made_ms).min(step_max_ms);
+        time_ms = time_ms.min(*made_ms);
+        if step_ms >= left_ms {
+            return time_ms + (step_ms - left_ms);
+        }
+        left_ms -= step_ms;
+    }
+    time_ms.saturating_sub(left_ms)
 }
 
 /// The timelines of the same team that ended before this one, oldest first, with their base backups.
@@ -59,7 +91,7 @@ async fn predecessors(
     for other in Timeline::all(&own.store).await? {
         let bases = other.bases().await?;
         let is_related = match other.cluster_id == own.cluster_id {
-            true => other.keys != own.keys,
+            true => other.keys != own.keys || other.rollbacks < own.rollbacks,
             false => bases.last().is_some_and(|base| {
                 base.origin_ms != 0
                     && base.origin_ms == newest.origin_ms
@@ -136,6 +168,7 @@ async fn delete_timeline(timeline: &Timeline, bases: Vec<BaseName>) -> anyhow::R
     for group in timeline.file_groups().await? {
         delete(timeline, timeline.chunks(group).await?).await?;
     }
+    delete(timeline, timeline.windows().await?).await?;
     delete(timeline, bases).await?;
     tracing::info!(%timeline, "deleted a timeline that ended before the window");
     Ok(())
@@ -164,7 +197,7 @@ pub(crate) async fn interrupted_writes(timeline: &Timeline) -> anyhow::Result<()
     Ok(())
 }
 
-async fn delete<N: Name>(timeline: &Timeline, names: Vec<N>) -> anyhow::Result<()> {
+pub(crate) async fn delete<N: Name>(timeline: &Timeline, names: Vec<N>) -> anyhow::Result<()> {
     let deletions = stream::iter(names)
         .map(|name| async move { timeline.store.delete(&timeline.path(&name)).await });
     deletions.buffer_unordered(PARALLEL).try_collect().await

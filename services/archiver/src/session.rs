@@ -1,22 +1,25 @@
-//! Archives one cluster: resumes from the listing, follows the log, and schedules base backups and pruning.
+//! Archives one cluster: follows the log, repairs losses, and schedules base backups and pruning.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster_client::backup::record::ArchiveRecorder;
 use ops::clock::now_ms;
 use ops::shutdown::Token;
+use proto::v1::{ArchiveProblem, ArchiveSettings};
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep};
 
+use crate::health::Health;
+use crate::inventory::{self, ChunkId, Loss};
 use crate::layout::names::BaseName;
-use crate::layout::store::Store;
-use crate::layout::timeline::Timeline;
 use crate::log::{Follower, Position};
 use crate::replicas::{Cluster, POLL_INTERVAL};
+use crate::resume::{self, Resumed};
+use crate::retry::Retry;
 use crate::settings::Settings;
+use crate::window::Schedule;
 use crate::writer::Writer;
-use crate::{base, prune};
+use crate::{base, prune, reporter};
 
 const TICK: Duration = Duration::from_millis(250);
 /// How long the next entry must be unavailable before the archiver accepts a gap. A replica that has
@@ -24,116 +27,86 @@ const TICK: Duration = Duration::from_millis(250);
 const GAP_AFTER: Duration = Duration::from_secs(2);
 /// The longest pause after a failed write of the log.
 const WRITE_PAUSE_MAX: Duration = Duration::from_secs(1);
+/// The longest pause after a failure to open the archive.
+const RESUME_PAUSE_MAX: Duration = Duration::from_secs(2);
+/// How often the archiver checks that an archive directory is still mounted.
+const ROOT_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// The longest pause after a failed job. Each base backup makes a replica copy its database.
 const JOB_PAUSE_MAX: Duration = Duration::from_mins(5);
-/// The minimum time between checks that a bucket still has the base backup. Each one is a paid request.
-const CHECK_INTERVAL: Duration = Duration::from_mins(1);
-/// The next segment waits for the check.
-const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
-const WARNING_INTERVAL: Duration = Duration::from_mins(1);
+/// How long the cluster must stay behind the archive before the archiver suspects a rollback. A status is
+/// up to half a second old, so it is often behind for a moment.
+const ROLLBACK_AFTER: Duration = Duration::from_secs(3);
+/// How long resuming may take before it begins to count as failing.
+const SLOW_RESUME: Duration = Duration::from_secs(20);
+const RESUME: &str = "open the archive";
 
 /// Returns after `stop` is cancelled, once everything available is archived.
 pub(crate) async fn run(settings: &Arc<Settings>, cluster: Cluster, stop: &Token) {
-    let recorder = ArchiveRecorder::start(&settings.cluster, &cluster.id.to_string());
-    let timeline = Timeline {
-        store: settings.store.clone(),
-        cluster_id: cluster.id,
-        keys: settings.recipients.fingerprint(),
-    };
-    let mut listing = Retry::new("list the archive", WRITE_PAUSE_MAX);
-    let (base, log) = loop {
-        if listing.is_due()
-            && let Some(decided) = cluster.decided()
-            && let Some(found) = listing.note(resume(&timeline, decided).await)
-        {
-            break found;
+    let (health, mut reporters) = (Health::default(), JoinSet::new());
+    reporters.spawn(reporter::send_heartbeats(cluster.clone(), health.clone()));
+    reporters.spawn(reporter::record_progress(
+        settings.cluster.clone(),
+        cluster.clone(),
+        health.clone(),
+    ));
+    loop {
+        let resumed = Box::pin(resume_with_retries(settings, &cluster, &health)).await;
+        let mut session = Session::start(settings, &cluster, resumed);
+        match Box::pin(session.run(stop)).await {
+            Ok(()) => return,
+            Err(error) => tracing::warn!("opening the archive again: {error:#}"),
         }
-        sleep(TICK).await;
-    };
-    tracing::info!(
-        after_slot = log.slot(),
-        "archiving to {}/{timeline}",
-        timeline.store
-    );
-    let mut session = Session {
-        settings: Arc::clone(settings),
-        writer: Writer {
-            timeline,
-            recipients: settings.recipients.clone(),
-        },
-        cluster,
-        log,
-        base,
-        restorable: Position::default(),
-        overtaken_since: None,
-        check_at: Instant::now(),
-        prune_at_ms: 0,
-        job: JoinSet::new(),
-        reads: Retry::new("read the log", Duration::ZERO),
-        writes: Retry::new("archive the log", WRITE_PAUSE_MAX),
-        bases: Retry::new("make a base backup", JOB_PAUSE_MAX),
-        prunes: Retry::new("prune the archive", JOB_PAUSE_MAX),
-    };
-    while !stop.is_cancelled() {
-        session.step(&recorder).await;
-    }
-    // Waits for statuses that are newer than the signal.
-    sleep(POLL_INTERVAL + TICK).await;
-    let last = session.cluster.decided().unwrap_or(u64::MAX);
-    while !session.has_archived(last) {
-        session.step(&recorder).await;
     }
 }
 
-/// Finds the newest base backup and the end of the unbroken log after it. Without a base backup, the
-/// log starts after `decided`.
-async fn resume(timeline: &Timeline, decided: u64) -> anyhow::Result<(Option<BaseName>, Follower)> {
-    prune::interrupted_writes(timeline).await?;
-    let mut bases = timeline.bases().await?;
-    let Some(base) = bases.pop() else {
-        return Ok((None, Follower::after(decided)));
-    };
-    // The log may have stopped short of this base backup. Skipping the rest would leave a gap.
-    if let Some(previous) = bases.last() {
-        let end = timeline.last_segment().await?.map_or(0, |last| last.last);
-        if end < base.slot {
-            let mut log = Follower::after(end.max(previous.slot));
-            log.boundary = base.slot;
-            return Ok((Some(base), log));
+async fn resume_with_retries(settings: &Settings, cluster: &Cluster, health: &Health) -> Resumed {
+    health.forget_failures();
+    let mut retry = Retry::new(RESUME, RESUME_PAUSE_MAX, Some(health));
+    loop {
+        if retry.is_due() {
+            let mut attempt = Box::pin(resume::run(settings, cluster, health));
+            let result = match tokio::time::timeout(SLOW_RESUME, &mut attempt).await {
+                Ok(result) => result,
+                Err(_) => {
+                    let error = anyhow::anyhow!("{} does not respond", settings.store);
+                    health.failed(RESUME, &error);
+                    attempt.await
+                }
+            };
+            if let Some(resumed) = retry.note(result) {
+                return resumed;
+            }
         }
+        sleep(TICK).await;
     }
-    let mut log = Follower::after(base.slot);
-    let mut segments = timeline.segments_after(base.slot).await?;
-    while let Some(segment) = segments.next().await?
-        && segment.first <= log.written.slot + 1
-    {
-        log.written = log.written.max(Position {
-            slot: segment.last,
-            time_ms: segment.last_ms,
-        });
-    }
-    Ok((Some(base), log))
 }
 
 enum Finished {
-    Base(anyhow::Result<BaseName>),
+    Base(anyhow::Result<(BaseName, Vec<ChunkId>)>),
     /// With the result of [`prune::run`].
     Prune(anyhow::Result<u64>),
 }
 
 struct Session {
     settings: Arc<Settings>,
+    schedule: Schedule,
     cluster: Cluster,
     writer: Writer,
     log: Follower,
     /// The newest base backup.
     base: Option<BaseName>,
+    /// See [`Resumed::trusted_to`].
+    trusted_to: u64,
     restorable: Position,
     overtaken_since: Option<Instant>,
-    check_at: Instant,
+    /// An archived slot that the cluster has not reached, and since when.
+    ahead: Option<(u64, Instant)>,
+    root_check_at: Instant,
     prune_at_ms: u64,
     /// At most one task, which is aborted when the session ends.
     job: JoinSet<Finished>,
+    /// Also aborted when the session ends.
+    _helpers: JoinSet<()>,
     reads: Retry,
     writes: Retry,
     bases: Retry,
@@ -141,45 +114,126 @@ struct Session {
 }
 
 impl Session {
-    async fn step(&mut self, recorder: &ArchiveRecorder) {
+    fn start(settings: &Arc<Settings>, cluster: &Cluster, resumed: Resumed) -> Self {
+        let Resumed {
+            writer,
+            schedule,
+            base,
+            log,
+            trusted_to,
+        } = resumed;
+        let timeline = &writer.timeline;
+        tracing::info!(
+            after_slot = log.slot(),
+            "archiving to {}/{timeline}",
+            timeline.store
+        );
+        let remembered = ArchiveSettings {
+            location: timeline.store.location(),
+            recipients: writer.recipients.to_string(),
+            window_ms: schedule.window_ms,
+        };
+        let mut helpers = JoinSet::new();
+        helpers.spawn(inventory::keep_checking(writer.clone()));
+        helpers.spawn(reporter::record_settings(
+            settings.cluster.clone(),
+            cluster.clone(),
+            remembered,
+        ));
+        let health = Some(&writer.health);
+        Self {
+            settings: Arc::clone(settings),
+            schedule,
+            cluster: cluster.clone(),
+            log,
+            base,
+            trusted_to,
+            restorable: Position::default(),
+            overtaken_since: None,
+            ahead: None,
+            root_check_at: Instant::now(),
+            prune_at_ms: 0,
+            job: JoinSet::new(),
+            _helpers: helpers,
+            reads: Retry::new("read the log", Duration::ZERO, health),
+            writes: Retry::new("archive the log", WRITE_PAUSE_MAX, health),
+            bases: Retry::new("make a base backup", JOB_PAUSE_MAX, health),
+            prunes: Retry::new("prune the archive", JOB_PAUSE_MAX, None),
+            writer,
+        }
+    }
+
+    /// Fails if the archive or the cluster is no longer the one that the session began with.
+    async fn run(&mut self, stop: &Token) -> anyhow::Result<()> {
+        while !stop.is_cancelled() {
+            self.step().await?;
+        }
+        // Waits for statuses that are newer than the signal.
+        sleep(POLL_INTERVAL + TICK).await;
+        let last = self.cluster.decided().unwrap_or(u64::MAX);
+        while !self.has_archived(last) {
+            self.step().await?;
+        }
+        Ok(())
+    }
+
+    async fn step(&mut self) -> anyhow::Result<()> {
+        self.require_same_history()?;
+        let loss = self.writer.inventory.take_loss();
+        if loss.is_some() || Instant::now() >= self.root_check_at {
+            self.root_check_at = Instant::now() + ROOT_CHECK_INTERVAL;
+            self.writer.require_same_root().await?;
+        }
+        if let Some(loss) = loss {
+            self.repair(&loss);
+        }
         self.finish_job();
-        self.report(recorder);
+        self.report();
         self.skip_gap();
         self.start_job();
         self.reads.note(self.log.read(&self.cluster).await);
         let was_full = self.log.is_full();
         if self.writes.is_due() {
-            self.check_base().await;
             self.writes
                 .note(self.log.write(&self.cluster, &self.writer).await);
+            self.report();
         }
         let is_catching_up = was_full && !self.log.is_full();
         if !is_catching_up {
             sleep(TICK).await;
         }
+        Ok(())
     }
 
-    /// Notices an emptied bucket or a replaced disk, where writes succeed but cannot be restored.
-    async fn check_base(&mut self) {
-        let is_due = self.log.has_changes() && Instant::now() >= self.check_at;
-        let Some(base) = self.base.filter(|_| is_due) else {
-            return;
-        };
-        let timeline = &self.writer.timeline;
-        if matches!(timeline.store, Store::Bucket(_)) {
-            self.check_at = Instant::now() + CHECK_INTERVAL;
-        }
-        // The write that follows reports an unreachable store.
-        if let Ok(Ok(stored)) = timeout(CHECK_TIMEOUT, timeline.bases()).await
-            && stored.iter().all(|stored| stored.slot < base.slot)
-        {
-            tracing::warn!(
-                "the newest base backup has disappeared from {}, so the archiver makes a new one",
-                timeline.store
-            );
-            (self.base, self.restorable) = (None, Position::default());
-            // A base backup in progress may rely on files that are gone too.
-            self.job = JoinSet::new();
+    /// Notices a rollback under a running archiver. This is only a suspicion: [`resume`] decides.
+    fn require_same_history(&mut self) -> anyhow::Result<()> {
+        anyhow::ensure!(!self.log.has_diverged, "the cluster's log has changed");
+        let archived = self.log.slot().max(self.restorable.slot);
+        let decided = self.cluster.leader().and_then(|_| self.cluster.decided());
+        let is_ahead = |slot: u64| decided.is_some_and(|decided| decided < slot);
+        let still_ahead = self.ahead.filter(|(slot, _)| is_ahead(*slot));
+        self.ahead = still_ahead.or_else(|| is_ahead(archived).then(|| (archived, Instant::now())));
+        anyhow::ensure!(
+            self.ahead
+                .is_none_or(|(_, since)| since.elapsed() < ROLLBACK_AFTER),
+            "the cluster's log ends before slot {archived}"
+        );
+        Ok(())
+    }
+
+    fn repair(&mut self, loss: &Loss) {
+        let lost_to = std::mem::take(&mut self.restorable).slot;
+        match (loss, self.base) {
+            (Loss::LogAfter(position), Some(base)) => {
+                // If the replicas have dropped these entries, `skip_gap` takes over.
+                self.log = Follower::after(base.slot);
+                (self.log.written, self.log.boundary) = (*position, lost_to);
+            }
+            _ => {
+                self.base = None;
+                // A base backup in progress may rely on files that are gone too.
+                self.job = JoinSet::new();
+            }
         }
     }
 
@@ -195,14 +249,17 @@ impl Session {
             && (self.log.written.slot >= slot || (is_read && !self.log.has_changes()))
     }
 
-    fn report(&mut self, recorder: &ArchiveRecorder) {
+    fn report(&mut self) {
         if let Some(BaseName { slot, time_ms, .. }) = self.base {
             self.restorable = self.restorable.max(Position { slot, time_ms });
         }
         if self.log_has_base() {
             self.restorable = self.restorable.max(self.log.written);
         }
-        recorder.archived(self.restorable.slot, self.restorable.time_ms);
+        let Writer {
+            inventory, health, ..
+        } = &self.writer;
+        inventory.set_point(self.base, self.restorable, health);
     }
 
     /// Continues further ahead if the replicas have compacted their logs past the archive.
@@ -219,10 +276,19 @@ impl Session {
         if since.elapsed() >= GAP_AFTER
             && let Some(slot) = base.or_else(|| self.cluster.decided())
         {
-            tracing::warn!(
-                after_slot = self.log.written.slot,
-                "the replicas no longer have the next log entries, so the archive continues from a new base backup"
+            let cause = format!(
+                "the replicas no longer have the log entries after slot {}, so the archive continues \
+                 from a new base backup",
+                self.log.written.slot
             );
+            match base {
+                // That base backup exists already, so only earlier points are affected.
+                Some(_) => tracing::warn!("{cause}"),
+                None => self
+                    .writer
+                    .health
+                    .found(ArchiveProblem::Incomplete, cause, slot),
+            }
             self.log = Follower::after(slot);
         }
     }
@@ -233,11 +299,11 @@ impl Session {
             return;
         };
         let now_ms = now_ms();
-        let is_old = |base: BaseName| now_ms.abs_diff(base.made_ms) >= self.settings.base_every_ms;
+        let is_old = |base: BaseName| now_ms.abs_diff(base.made_ms) >= self.schedule.base_every_ms;
         if self.log_has_base() && now_ms >= self.prune_at_ms && self.prunes.is_due() {
-            let (timeline, window_ms) = (self.writer.timeline.clone(), self.settings.window_ms);
+            let (timeline, schedule) = (self.writer.timeline.clone(), self.schedule);
             self.job.spawn(async move {
-                Finished::Prune(prune::run(&timeline, now_ms, window_ms).await)
+                Finished::Prune(prune::run(&timeline, now_ms, schedule).await)
             });
         } else if (!self.log_has_base() || self.base.is_some_and(is_old)) && self.bases.is_due() {
             // A segment that spanned this slot would keep earlier texts for as long as the new base.
@@ -248,6 +314,8 @@ impl Session {
                 writer: self.writer.clone(),
                 at_least: self.log.boundary,
                 made_ms: leader.asked_ms,
+                window_ms: self.schedule.window_ms,
+                trusted_to: self.trusted_to,
             };
             self.job
                 .spawn(async move { Finished::Base(job.run().await) });
@@ -257,8 +325,9 @@ impl Session {
     fn finish_job(&mut self) {
         match self.job.try_join_next() {
             Some(Ok(Finished::Base(result))) => {
-                if let Some(base) = self.bases.note(result) {
-                    (self.base, self.prune_at_ms) = (Some(base), 0);
+                if let Some((base, needed)) = self.bases.note(result) {
+                    self.writer.inventory.start_base(base, needed);
+                    (self.base, self.prune_at_ms, self.trusted_to) = (Some(base), 0, u64::MAX);
                 }
             }
             Some(Ok(Finished::Prune(result))) => {
@@ -267,50 +336,5 @@ impl Session {
             Some(Err(error)) => std::panic::resume_unwind(error.into_panic()),
             None => {}
         }
-    }
-}
-
-/// Exponential backoff and rate-limited warnings for one kind of operation.
-struct Retry {
-    operation: &'static str,
-    pause: Duration,
-    pause_max: Duration,
-    due: Instant,
-    warned: Option<Instant>,
-}
-
-impl Retry {
-    fn new(operation: &'static str, pause_max: Duration) -> Self {
-        Self {
-            operation,
-            pause: Duration::ZERO,
-            pause_max,
-            due: Instant::now(),
-            warned: None,
-        }
-    }
-
-    fn is_due(&self) -> bool {
-        Instant::now() >= self.due
-    }
-
-    fn note<T>(&mut self, result: anyhow::Result<T>) -> Option<T> {
-        if let Err(error) = &result {
-            self.pause = (self.pause * 2).max(TICK).min(self.pause_max);
-            self.due = Instant::now() + self.pause;
-            if self
-                .warned
-                .is_none_or(|at| at.elapsed() >= WARNING_INTERVAL)
-            {
-                self.warned = Some(Instant::now());
-                tracing::warn!("cannot {}, will retry: {error:#}", self.operation);
-            }
-        } else {
-            self.pause = Duration::ZERO;
-            if self.warned.take().is_some() {
-                tracing::info!("able to {} again", self.operation);
-            }
-        }
-        result.ok()
     }
 }

@@ -12,8 +12,7 @@ use cluster_client::backup::work::WorkDirectory;
 use cluster_client::remote;
 
 use crate::layout::store::Store;
-
-const DAY_MS: u64 = 24 * 3600 * 1000;
+use crate::window;
 
 // The values are parsed later, because containers pass an empty variable for an unset option.
 #[derive(Debug, Args)]
@@ -23,9 +22,17 @@ pub struct RunArgs {
     to: String,
     #[command(flatten)]
     recipients: RecipientArgs,
-    /// How long the archive keeps history, including deleted messages and files [default: 14d].
+    /// How long the archive keeps history, including deleted messages and files. It never shortens an
+    /// existing window [default: the cluster's previous window, or 14d].
     #[arg(long, env = "CHATTERBOX_ARCHIVE_WINDOW", value_name = "DURATION")]
     window: Option<String>,
+    /// Set the window even if that shortens it, and delete the older history at once. Overrides --window.
+    #[arg(
+        long,
+        env = "CHATTERBOX_ARCHIVE_SHORTEN_WINDOW",
+        value_name = "DURATION"
+    )]
+    shorten_window: Option<String>,
     /// Time between base backups [default: 1d, or half the window if that is shorter].
     #[arg(long, env = "CHATTERBOX_ARCHIVE_BASE_EVERY", value_name = "DURATION")]
     base_every: Option<String>,
@@ -40,8 +47,7 @@ pub struct RunArgs {
 pub(crate) struct Settings {
     pub(crate) store: Store,
     pub(crate) recipients: Recipients,
-    pub(crate) window_ms: u64,
-    pub(crate) base_every_ms: u64,
+    pub(crate) window: window::Options,
     pub(crate) work: Option<PathBuf>,
     pub(crate) cluster: ClusterArgs,
 }
@@ -52,12 +58,11 @@ impl Settings {
             "an archive is always encrypted: create a key with `chatterbox backup keygen`, and pass \
              its public key with --recipient",
         )?;
-        let (window_ms, base_every_ms) =
-            schedule(args.window.as_deref(), args.base_every.as_deref())?;
+        let window = window_options([args.window, args.shorten_window, args.base_every])?;
         for address in args.cluster.membership.iter().chain(&args.cluster.replica) {
             remote::endpoint(address)?;
         }
-        let store = Store::open(&args.to)?;
+        let store = open_store(&args.to)?;
         if let Store::Directory(root) = &store {
             require_writable(root)?;
         }
@@ -65,8 +70,7 @@ impl Settings {
         Ok(Self {
             store,
             recipients,
-            window_ms,
-            base_every_ms,
+            window,
             work: args.work,
             cluster: args.cluster,
         })
@@ -75,25 +79,55 @@ impl Settings {
 
 /// Checks a location, and the variables that an archiver would inherit from this process.
 pub fn check_environment(location: &str) -> anyhow::Result<()> {
-    let [window, base_every] = ["CHATTERBOX_ARCHIVE_WINDOW", "CHATTERBOX_ARCHIVE_BASE_EVERY"]
-        .map(|name| std::env::var(name).ok());
-    schedule(window.as_deref(), base_every.as_deref())?;
-    Store::open(location).map(drop)
+    let names = [
+        "CHATTERBOX_ARCHIVE_WINDOW",
+        "CHATTERBOX_ARCHIVE_SHORTEN_WINDOW",
+        "CHATTERBOX_ARCHIVE_BASE_EVERY",
+    ];
+    window_options(names.map(|name| std::env::var(name).ok()))?;
+    open_store(location).map(drop)
 }
 
-/// Returns the window and the time between base backups, in milliseconds.
-fn schedule(window: Option<&str>, base_every: Option<&str>) -> anyhow::Result<(u64, u64)> {
-    let window_ms =
-        milliseconds(window, "--window (CHATTERBOX_ARCHIVE_WINDOW)")?.unwrap_or(14 * DAY_MS);
-    let option = "--base-every (CHATTERBOX_ARCHIVE_BASE_EVERY)";
-    let base_every_ms =
-        milliseconds(base_every, option)?.unwrap_or_else(|| DAY_MS.min(window_ms / 2));
+fn open_store(location: &str) -> anyhow::Result<Store> {
+    let store = Store::open(location)?;
+    if let Store::Bucket(bucket) = &store {
+        bucket.require_listable()?;
+    }
+    Ok(store)
+}
+
+fn window_options(
+    [window, shorten_to, base_every]: [Option<String>; 3],
+) -> anyhow::Result<window::Options> {
+    let base_option = "--base-every (CHATTERBOX_ARCHIVE_BASE_EVERY)";
+    let options = window::Options {
+        window: window_ms(window.as_deref(), "--window (CHATTERBOX_ARCHIVE_WINDOW)")?,
+        shorten_to: window_ms(
+            shorten_to.as_deref(),
+            "--shorten-window (CHATTERBOX_ARCHIVE_SHORTEN_WINDOW)",
+        )?,
+        base_every: milliseconds(base_every.as_deref(), base_option)?,
+    };
+    let window_ms = options.shorten_to.or(options.window);
     ensure!(
-        base_every_ms < window_ms,
-        "{option} must be shorter than the window, because old data can be deleted only after a \
+        options.base_every < window_ms.or(Some(window::DEFAULT_MS)),
+        "{base_option} must be shorter than the window, because old data can be deleted only after a \
          newer base backup"
     );
-    Ok((window_ms, base_every_ms))
+    Ok(options)
+}
+
+/// Other backup tools read `6m` as six months.
+fn window_ms(text: Option<&str>, option: &str) -> anyhow::Result<Option<u64>> {
+    let given = text.unwrap_or_default();
+    ensure!(
+        given
+            .split(|letter: char| !letter.is_alphabetic())
+            .all(|unit| unit != "m"),
+        "{option} is `{given}`, but `m` could mean minutes or months: write `min` or `months`, or use \
+         days, such as 180d"
+    );
+    milliseconds(text, option)
 }
 
 fn milliseconds(text: Option<&str>, option: &str) -> anyhow::Result<Option<u64>> {

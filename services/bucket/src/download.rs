@@ -37,7 +37,7 @@ impl Bucket {
         if response.status() != StatusCode::PARTIAL_CONTENT {
             *written = 0;
         }
-        while let Some(piece) = response.chunk().await? {
+        while let Some(piece) = self.unless_stalled(response.chunk()).await? {
             file.write_all_at(&piece, *written)?;
             *written += piece.len() as u64;
         }

@@ -6,6 +6,8 @@ use reqwest::StatusCode;
 pub enum Error {
     #[error("`{0}` must be s3://BUCKET or s3://BUCKET/FOLDER")]
     Url(String),
+    #[error("`{0}` has an empty folder name, which some servers drop: replace `//` with `/`")]
+    EmptyFolderName(String),
     #[error(
         "no S3 credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or \
          AWS_PROFILE. To use an instance role, set AWS_EC2_METADATA_SERVICE_ENDPOINT to the URL \
@@ -30,6 +32,13 @@ pub enum Error {
     Status(StatusCode),
     #[error("cannot parse the server's response")]
     Answer,
+    #[error(
+        "the server reported success, but not as S3 storage does: check AWS_ENDPOINT_URL, and any \
+         proxy in front of the storage"
+    )]
+    NotStorage,
+    #[error("the server stopped responding")]
+    Stalled,
     #[error(
         "the server truncated a listing without a continuation token: it must support ListObjectsV2"
     )]
@@ -77,10 +86,19 @@ impl Error {
         matches!(self, Self::Refused { code, .. } if code == wanted)
     }
 
-    pub(crate) fn is_missing_object(&self) -> bool {
+    #[must_use]
+    pub fn is_missing_object(&self) -> bool {
         // The answer to HEAD has no body.
         self.has_code("NoSuchKey")
             || matches!(self, Self::Status(status) if *status == StatusCode::NOT_FOUND)
+    }
+
+    /// Whether the storage denies access to one object, for example because it is in cold storage or
+    /// its KMS key is disabled. Other objects may still be readable.
+    #[must_use]
+    pub fn is_unreadable_object(&self) -> bool {
+        matches!(self, Self::Refused { code, .. }
+            if ["InvalidObjectState", "AccessDenied"].contains(&code.as_str()) || code.starts_with("KMS."))
     }
 
     /// Whether the storage refuses the key in a way that a renewed one may mend.
@@ -97,7 +115,9 @@ impl Error {
             Self::Status(status) => is_temporary(*status),
             Self::Key { cause, .. } => cause.is_temporary(),
             Self::Http(error) => !error.is_builder(),
+            Self::NotStorage | Self::Stalled => true,
             Self::Url(_)
+            | Self::EmptyFolderName(_)
             | Self::NoKey
             | Self::Setting(_)
             | Self::Answer

@@ -23,7 +23,7 @@ use rusty_s3::actions::ListObjectsV2;
 
 pub use crate::error::Error;
 use crate::keys::Keys;
-use crate::request::Request;
+use crate::request::{Proof, Request};
 use crate::settings::{Settings, Values};
 
 /// A folder of a bucket, `s3://BUCKET/FOLDER`. The names of its objects do not contain the folder.
@@ -35,8 +35,9 @@ pub struct Bucket {
     /// Ends with a slash unless it is empty.
     folder: String,
     url: String,
-    /// [`limits::FIRST_PAUSE`] and [`limits::PART_BYTES`], which tests make smaller.
+    /// The constants of these names in [`limits`], which tests make smaller.
     first_pause: Duration,
+    stall_timeout: Duration,
     part_bytes: u64,
 }
 
@@ -63,8 +64,21 @@ impl Bucket {
             folder,
             url: url.trim_end_matches('/').to_owned(),
             first_pause: limits::FIRST_PAUSE,
+            stall_timeout: limits::STALL_TIMEOUT,
             part_bytes: limits::PART_BYTES,
         })
+    }
+
+    /// For a location that is written and later found by listing it. Reading stays possible, because
+    /// Amazon's storage keeps such names as they are.
+    ///
+    /// # Errors
+    /// When the folder contains `//`.
+    pub fn require_listable(&self) -> Result<(), Error> {
+        match self.folder.contains("//") {
+            true => Err(Error::EmptyFolderName(self.url.clone())),
+            false => Ok(()),
+        }
     }
 
     /// A folder below this one, or this one if `name` is empty.
@@ -131,7 +145,11 @@ impl Bucket {
     }
 
     async fn call_if_present(&self, method: Method, name: &str) -> Result<Option<Bytes>, Error> {
-        let request = self.request(method, name);
+        let proof = match method {
+            Method::Head => Proof::ETag,
+            _ => Proof::None,
+        };
+        let request = self.request(method, name).expecting(proof);
         match self.call(&request).await {
             Ok(answer) => Ok(Some(answer.body)),
             Err(error) if error.is_missing_object() => Ok(None),
@@ -144,6 +162,7 @@ impl Bucket {
         let mut next: Option<String> = None;
         loop {
             let mut list = Request::new(Method::Get, self.bucket.base_url().clone())
+                .expecting(Proof::Element("ListBucketResult"))
                 .query("list-type", "2")
                 .query("encoding-type", "url")
                 .query("prefix", &self.key(prefix));
@@ -181,9 +200,17 @@ fn parse(url: &str) -> Result<(&str, String), Error> {
     if bucket.is_empty() {
         return Err(wrong());
     }
-    let folder = folder.trim_matches('/');
-    Ok(match folder {
-        "" => (bucket, String::new()),
-        _ => (bucket, format!("{folder}/")),
-    })
+    // The HTTP client resolves `.` and `..` in an object's URL, so listings must use the same name.
+    let mut names = Vec::new();
+    for name in folder.trim_matches('/').split_terminator('/') {
+        match name {
+            "." => {}
+            ".." => _ = names.pop().ok_or_else(wrong)?,
+            name => names.push(name),
+        }
+    }
+    Ok((
+        bucket,
+        names.into_iter().flat_map(|name| [name, "/"]).collect(),
+    ))
 }

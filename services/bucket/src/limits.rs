@@ -9,6 +9,8 @@ pub(crate) const FIRST_PAUSE: Duration = Duration::from_millis(500);
 /// For one request, which is at most a part, at a tenth of a megabyte per second. A longer download
 /// continues with another request.
 pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_secs(600);
+/// How long a request without content waits for the response, and any request for the next piece of it.
+pub(crate) const STALL_TIMEOUT: Duration = Duration::from_secs(20);
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a signed request may be used; the clocks of both ends may differ by minutes.
 pub(crate) const SIGNATURE_VALIDITY_SECONDS: u64 = 3600;

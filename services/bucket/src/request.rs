@@ -23,6 +23,16 @@ pub(crate) struct Request {
     query: BTreeMap<&'static str, String>,
     headers: BTreeMap<&'static str, String>,
     body: Bytes,
+    proof: Proof,
+}
+
+/// What a successful response must contain. A proxy's maintenance page has the status 200 too.
+#[derive(Clone, Copy)]
+pub(crate) enum Proof {
+    None,
+    ETag,
+    /// An XML element with this name.
+    Element(&'static str),
 }
 
 impl Request {
@@ -33,7 +43,13 @@ impl Request {
             query: BTreeMap::new(),
             headers: BTreeMap::new(),
             body: Bytes::new(),
+            proof: Proof::None,
         }
+    }
+
+    pub(crate) const fn expecting(mut self, proof: Proof) -> Self {
+        self.proof = proof;
+        self
     }
 
     pub(crate) fn query(mut self, name: &'static str, value: &str) -> Self {
@@ -59,7 +75,10 @@ impl Request {
         // On another thread, because it would delay a replica's messages by milliseconds.
         let sum = tokio::task::spawn_blocking(move || STANDARD.encode(Md5::digest(&hashed[..])));
         let sum = sum.await.map_err(io::Error::other)?;
-        Ok(self.header("content-md5", sum).body(content))
+        Ok(self
+            .header("content-md5", sum)
+            .body(content)
+            .expecting(Proof::ETag))
     }
 }
 
@@ -104,13 +123,34 @@ impl Bucket {
     pub(crate) async fn call_once(&self, request: &Request) -> Result<Answer, Error> {
         let response = self.send(request).await?;
         let (status, headers) = (response.status(), response.headers().clone());
-        let body = response.bytes().await?;
+        let body = self.body(response).await?;
         let answer = Answer { headers, body };
-        // The storage may begin its answer to a POST before it knows the result.
-        if request.method == Method::Post && answer.xml().contains("<Error") {
+        // The storage may begin its answer to a POST or a copy before it knows the result.
+        if matches!(request.method, Method::Post | Method::Put) && answer.xml().contains("<Error") {
             return Err(Error::of_response(status, &answer.xml()));
         }
-        Ok(answer)
+        let is_proven = match request.proof {
+            Proof::None => true,
+            Proof::ETag => answer.header("etag").is_some(),
+            Proof::Element(name) => answer.xml().contains(&format!("<{name}")),
+        };
+        is_proven.then_some(answer).ok_or(Error::NotStorage)
+    }
+
+    async fn body(&self, mut response: Response) -> Result<Bytes, Error> {
+        let mut body = Vec::new();
+        while let Some(piece) = self.unless_stalled(response.chunk()).await? {
+            body.extend_from_slice(&piece);
+        }
+        Ok(body.into())
+    }
+
+    pub(crate) async fn unless_stalled<T>(
+        &self,
+        read: impl Future<Output = reqwest::Result<T>>,
+    ) -> Result<T, Error> {
+        let read = tokio::time::timeout(self.stall_timeout, read).await;
+        Ok(read.map_err(|_| Error::Stalled)??)
     }
 
     /// Counts a failure and waits for the next attempt. Returns the error if there will be none.
@@ -154,7 +194,8 @@ impl Bucket {
             Method::Post => self.http.post(url),
             Method::Put => self.http.put(url),
         };
-        if matches!(request.method, Method::Post | Method::Put) {
+        let is_upload = matches!(request.method, Method::Post | Method::Put);
+        if is_upload {
             // The client names no length for an empty body, which Google refuses with 411.
             http = http
                 .header(CONTENT_LENGTH, request.body.len())
@@ -163,12 +204,17 @@ impl Bucket {
         for (name, value) in headers {
             http = http.header(name, value);
         }
-        let response = http.send().await?;
+        // The client does not report an upload's progress, so only REQUEST_TIMEOUT limits that.
+        let response = match is_upload {
+            true => http.send().await?,
+            false => self.unless_stalled(http.send()).await?,
+        };
         let status = response.status();
         if status.is_success() {
             return Ok(response);
         }
-        Err(Error::of_response(status, &response.text().await?))
+        let body = self.body(response).await?;
+        Err(Error::of_response(status, &String::from_utf8_lossy(&body)))
     }
 }
 

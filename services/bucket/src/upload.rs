@@ -5,10 +5,13 @@ use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use bytes::Bytes;
+use md5::{Digest as _, Md5};
 use rusty_s3::Method;
 use rusty_s3::actions::CreateMultipartUpload;
 
+use crate::error::element;
 use crate::limits::PARTS_MAX;
+use crate::request::Proof;
 use crate::{Bucket, Error};
 
 impl Bucket {
@@ -34,6 +37,32 @@ impl Bucket {
             let _ = self.call(&abort).await;
         }
         sent
+    }
+
+    /// Stores a file that the object `twin` probably equals. The storage then copies that object, which
+    /// saves the upload. If the copy fails or differs from the file, the file is uploaded after all.
+    ///
+    /// # Errors
+    /// As [`Bucket::put_file`].
+    pub async fn copy_or_put_file(&self, name: &str, path: &Path, twin: &str) -> Result<(), Error> {
+        if path.metadata()?.len() <= self.part_bytes {
+            let digest = Md5::digest(std::fs::read(path)?);
+            let md5: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
+            let source = self.bucket.object_url(&self.key(twin));
+            let key = source.path().strip_prefix(self.bucket.base_url().path());
+            let source = format!("/{}/{}", self.bucket.name(), key.unwrap_or_default());
+            let copy = self
+                .request(Method::Put, name)
+                .header("x-amz-copy-source", source)
+                .header("x-amz-copy-source-if-match", format!("\"{md5}\""));
+            // Not every server evaluates the condition, so the result is compared as well.
+            if let Ok(copied) = self.call_once(&copy).await
+                && element(&copied.xml(), "ETag").is_some_and(|tag| tag.contains(&md5))
+            {
+                return Ok(());
+            }
+        }
+        self.put_file(name, path).await
     }
 
     async fn put_parts(
@@ -76,7 +105,9 @@ impl Bucket {
         length: u64,
     ) -> Result<(), Error> {
         let request = self.request(Method::Post, name).query("uploadId", upload);
-        let request = request.body(parts);
+        let request = request
+            .body(parts)
+            .expecting(Proof::Element("CompleteMultipartUploadResult"));
         let mut failures = 0;
         loop {
             let Err(error) = self.call_once(&request).await else {

@@ -11,6 +11,7 @@ use crate::archiving::ArchiveCommand;
 use crate::backup::args::BackupArgs;
 use crate::ca::CaCommand;
 use crate::chat::args::{ChatArgs, SendArgs};
+use crate::compact::CompactArgs;
 use crate::demo::DemoArgs;
 use crate::health::HealthArgs;
 use crate::import_export::args::{ExportArgs, ImportCommand};
@@ -80,6 +81,8 @@ pub(crate) enum Command {
     ///
     /// Reports which data may be lost and asks for confirmation.
     Rescue(RescueArgs),
+    /// Free the space of deleted messages in the database of a stopped replica.
+    Compact(CompactArgs),
     /// List users, reset a password or two-factor authentication (2FA), or make a user an owner.
     #[command(subcommand)]
     User(UserCommand),

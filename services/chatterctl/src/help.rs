@@ -11,7 +11,7 @@ const GROUPS: [(&str, &[&str]); 8] = [
         "Inspect any cluster",
         &["status", "health", "verify", "log"],
     ),
-    ("Maintain a cluster", &["node", "ca", "user"]),
+    ("Maintain a cluster", &["node", "ca", "user", "compact"]),
     ("Import and export", &["import", "export"]),
     (
         "Back up and recover",

@@ -5,10 +5,12 @@ mod backup;
 mod ca;
 mod chat;
 mod cli;
+mod compact;
 mod demo;
 mod health;
 mod help;
 mod import_export;
+mod interrupt;
 mod log;
 mod new_cluster;
 mod node;
@@ -90,6 +92,7 @@ fn needs_certificate(command: &Command) -> bool {
         Command::Health(args) => !args.alive && args.url.starts_with("grpc://"),
         Command::Ca(_) | Command::Chat(_) | Command::Send(_) | Command::Demo(_) => false,
         Command::Restore(_)
+        | Command::Compact(_)
         | Command::Supervise(_)
         | Command::ReplayBatch { .. }
         | Command::Archive(ArchiveCommand::List(_) | ArchiveCommand::Check(_)) => false,
@@ -108,6 +111,7 @@ async fn run(command: Command, output: &mut Output) -> anyhow::Result<ExitCode> 
         Command::Backup(args) => backup::run(args, output).await,
         Command::Restore(args) => restore::run(&args, output).await,
         Command::Rescue(args) => rescue::run(args, &mut std::io::stdin().lock(), output).await,
+        Command::Compact(args) => compact::run(&args, output),
         Command::User(command) => user::run(command, output).await,
         Command::Import(command) => import_export::import::run(command, output),
         Command::Export(args) => import_export::export::run(&args, output),

@@ -387,7 +387,7 @@ fn body(command: &Command) -> (&'static str, Value) {
             json!({"for_ms": c.for_ms, "progress": c.progress.len(), "results": c.results.len()}),
         ),
         Body::SetTeamLogo(c) => ("set_team_logo", json!({"file": c.file})),
-        Body::RecordBackup(c) => ("record_backup", record::to_json(c.kind)),
+        Body::RecordBackup(c) => ("record_backup", record::to_json(c.kind.as_ref())),
         Body::RecordTestMail(_) => ("record_test_mail", json!({})),
         Body::SetPicture(c) => ("set_picture", json!({"user": c.user, "file": c.file})),
         Body::AddEmoji(c) => ("add_emoji", json!({"name": c.name, "file": c.file})),

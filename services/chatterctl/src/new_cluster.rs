@@ -3,17 +3,20 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
-use archive::{Audit, CreatedCluster, Plan, PlannedVoter, Source};
+use archive::{Audit, CLOCK_TOLERANCE_MS, CreatedCluster, Plan, PlannedVoter, Source};
 use clap::Args;
 use local_cluster::kind::Kind;
 use local_cluster::plan::{LOCAL_CLUSTER, Plan as LocalPlan};
 use local_cluster::state::State;
 use ops::clock::now_ms;
+use proto::v1::ArchiveSettings;
 use serde_json::{Value, json};
-use terminal::{Output, shell_word};
+use terminal::{Output, duration, shell_word};
 
 pub(crate) struct NewCluster {
     pub(crate) plan: Plan,
+    /// Where to continue archiving, if that is known better than the restored state knows it.
+    pub(crate) archive: Option<ArchiveSettings>,
     /// Data directory and processes, if the cluster is a local one.
     local: Option<(PathBuf, LocalPlan)>,
 }
@@ -60,7 +63,11 @@ impl NewCluster {
             voters,
         };
         plan.check()?;
-        Ok(Self { plan, local })
+        Ok(Self {
+            plan,
+            archive: None,
+            local,
+        })
     }
 
     /// Checks the flags before the old cluster is known, so that a long restore does not fail at its end.
@@ -76,15 +83,29 @@ impl NewCluster {
     /// Creates the data and prints how to start the cluster.
     pub(crate) fn create(
         &self,
-        source: &Source,
+        mut source: Source,
         audit: &Audit,
         output: &mut Output,
     ) -> anyhow::Result<()> {
-        let created = archive::create_cluster(source, &self.plan, audit)?;
+        source.changes.restored_ms = Some(audit.made_ms);
+        let created = archive::create_cluster(&source, &self.plan, audit)?;
         if let Some((data, local)) = &self.local {
             State::new(local.clone()).save(data)?;
         }
-        output.line(&self.summary(&created, source))?;
+        let ahead_ms = source
+            .manifest
+            .applied
+            .timestamp
+            .0
+            .saturating_sub(audit.made_ms);
+        if ahead_ms > CLOCK_TOLERANCE_MS {
+            output.line(&format!(
+                "WARNING: the log's time is {} ahead of this machine's clock. If the clock is right, \
+                 new messages will be dated in the future until it catches up.",
+                duration(ahead_ms)
+            ))?;
+        }
+        output.line(&self.summary(&created, &source))?;
         Ok(())
     }
 
@@ -100,9 +121,24 @@ impl NewCluster {
             let PlannedVoter { directory, address } = planned_voter;
             lines.push(format!("  r{number}  {address}  {}", directory.display()));
         }
+        let archive = self.archive.as_ref().or(created.archive.as_ref());
+        let options = archive.map_or_else(String::new, |archive| {
+            format!(
+                " --archive-to {} --recipient {}",
+                shell_word(&archive.location),
+                archive.recipients
+            )
+        });
+        if created.expects_archiver || archive.is_some() {
+            lines.push(
+                "To continue archiving, start the new cluster with your archive settings. For a test \
+                 copy, leave them out and run `chatterbox archive off` in the copy."
+                    .to_owned(),
+            );
+        }
         lines.push(match &self.local {
             Some((data, _)) => format!(
-                "Start it with: chatterbox up --data {}",
+                "Start it with: chatterbox up --data {}{options}",
                 shell_word(data.display())
             ),
             None => format!(

@@ -103,7 +103,7 @@ pub(crate) async fn run(
             "LEFT OUT: {failure}. The cause is a bug, or corruption in this replica's state."
         ))?;
     }
-    new.create(&source, &audit, output)?;
+    new.create(source, &audit, output)?;
     fs::remove_dir_all(&scratch).with_context(|| format!("cannot remove {}", scratch.display()))?;
     output.line(&format!(
         "A record of this rescue is in {} and next to the new data.\nDo not start {} again.",

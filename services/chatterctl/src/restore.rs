@@ -3,6 +3,7 @@
 pub(crate) mod args;
 mod create;
 mod from_archive;
+mod undone;
 
 use std::process::ExitCode;
 
@@ -12,6 +13,7 @@ use terminal::Output;
 use self::args::{RecoveryArgs, RestoreArgs};
 use self::create::create;
 use crate::backup::readable;
+use crate::interrupt::require_no_signal;
 use crate::new_cluster::{NewCluster, OldCluster};
 
 pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
@@ -25,7 +27,10 @@ pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Resu
          backup, omit the options for archives, such as --to-time and --dry-run",
         args.backup.display()
     );
+    // Without a handler, a signal would leave the decrypted backup behind.
+    let stop = ops::shutdown::on_signals()?;
     let (backup, _decrypted) = readable::open(&args.backup, &args.identity, args.work.as_deref())?;
+    require_no_signal(&stop)?;
     let manifest = backup.manifest();
     let old = OldCluster {
         cluster_name: &manifest.cluster_name,
@@ -34,14 +39,20 @@ pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Resu
     };
     let new = NewCluster::new(&args.new, &old)?;
     backup.check().context("the backup is corrupt")?;
+    require_no_signal(&stop)?;
     let skipped = backup.skipped_files();
+    let deleted = backup.deleted_files()?;
     if skipped > 0 {
         output.line(&format!(
-            "WARNING: uploaded files without content in this backup: {skipped}. They were deleted \
-             during the backup, or were already lost. The new cluster will report missing chunks \
-             until you delete their messages."
+            "WARNING: uploaded files without content in this backup: {skipped}. Their messages are \
+             restored, but the files cannot be downloaded."
         ))?;
     }
-    create(args, &new, &backup, output)?;
+    if skipped > deleted.len() {
+        output.line(
+            "The new cluster will report missing chunks for the lost files until you delete their messages.",
+        )?;
+    }
+    create(args, &new, &backup, deleted, output)?;
     Ok(ExitCode::SUCCESS)
 }

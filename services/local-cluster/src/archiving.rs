@@ -3,8 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// The archiver inherits its other settings, and the S3 credentials, from the environment of `up`.
-/// The next `up` does not reuse these two, because it might lack that environment: the archiver
-/// would then prune with the default window.
+/// The next `up` does not reuse these two, because it might lack that environment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Archiving {
     /// An S3 URL or an absolute path.

@@ -35,6 +35,7 @@ mod state;
 mod files;
 
 // The cluster around this replica.
+mod archiver_watch;
 mod cluster_events;
 pub mod genesis;
 mod membership;

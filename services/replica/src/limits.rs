@@ -435,6 +435,10 @@ pub const STOP_STREAMS_TIMEOUT: Duration = Duration::from_millis(1500);
 /// How long the process waits for its threads to end.
 pub const STOP_THREADS_TIMEOUT: Duration = Duration::from_millis(1000);
 
+/// How long the archiver may be silent before its archive counts as broken. It reports every five
+/// seconds, so this leaves time for a restart.
+pub(crate) const ARCHIVER_SILENCE_MAX: Duration = Duration::from_secs(30);
+
 const _: () = assert!(
     CLOCK_READING_MAX_AGE.as_millis() >= 4 * paxos::limits::SLEEP_MS as u128,
     "the clocks of sleeping replicas count"

@@ -3,6 +3,9 @@
 use std::path::Path;
 
 use anyhow::Context;
+use cluster_client::args::{ClusterArgs, DataArgs};
+use cluster_client::backup::disk::shared_disk_warning;
+use cluster_client::backup::record;
 use local_cluster::archiving::Archiving;
 use local_cluster::kind::Kind;
 use local_cluster::state::State;
@@ -38,13 +41,25 @@ pub(crate) fn from_args(args: &UpArgs, check: CheckArchive) -> anyhow::Result<Op
     Ok(Some(Archiving { to, recipients }))
 }
 
-/// Reports on the archiver once the cluster is ready. A failing archiver never stops the chat.
-pub(crate) fn report(data: &Path, output: &mut Output) -> anyhow::Result<()> {
+/// Reports on the archiver once the cluster is ready, and tells the cluster to expect it, so that an
+/// archiver that never connects raises an alert. A failing archiver never stops the chat.
+pub(crate) async fn report(data: &Path, output: &mut Output) -> anyhow::Result<()> {
     let state = State::require(data)?;
     let archiver = state.processes_of(Kind::Archiver).next();
     let Some((archiver, archiving)) = archiver.zip(state.plan.archiving.as_ref()) else {
         return Ok(());
     };
+    let cluster = ClusterArgs {
+        data: DataArgs { data: data.into() },
+        membership: None,
+        replica: Vec::new(),
+    };
+    if let Err(error) = Box::pin(record::archiving(&cluster, true)).await {
+        output.line(&format!("WARNING: {error:#}. Run `chatterbox archive on`."))?;
+    }
+    if let Some(warning) = shared_disk_warning(&archiving.to, data) {
+        output.line(&format!("WARNING: {warning}"))?;
+    }
     if archiver.pid.is_some() && archiver.restarts == 0 {
         output.line(&format!("  archiving to {}", archiving.to))?;
     } else {

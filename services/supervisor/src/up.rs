@@ -104,7 +104,7 @@ pub async fn run(
     let mut supervisor = spawn_supervisor(&data)?;
     let is_alive = || matches!(supervisor.try_wait(), Ok(None));
     ready::wait(&data, within, output, is_alive).await?;
-    archiving::report(&data, output)?;
+    archiving::report(&data, output).await?;
     output.line(&welcome(&plan, directory, started.elapsed()))?;
     Ok(ExitCode::SUCCESS)
 }
@@ -336,7 +336,7 @@ async fn foreground(
         .await;
     match waited {
         Some(Ok(())) => {
-            archiving::report(data, output)?;
+            archiving::report(data, output).await?;
             output.line(&welcome(plan, data, started.elapsed()))?;
             output.line("Press Ctrl+C to stop.")?;
         }

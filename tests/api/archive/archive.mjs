@@ -31,6 +31,8 @@ export async function startBucket() {
 export class Archive {
   /** The archiver that was started last. @type {Command | undefined} */
   archiver;
+  /** More variables for the commands. @type {Record<string, string>} */
+  env = {};
 
   /**
    * @param {Team} team stops everything that this archive starts
@@ -44,7 +46,7 @@ export class Archive {
 
   /** Starts `chatterbox` with the bucket's credentials. @type {(...args: string[]) => Command} */
   run(...args) {
-    const command = new Command(CHATTERBOX, args, { env: { ...process.env, ...this.bucket?.env } });
+    const command = new Command(CHATTERBOX, args, { env: { ...process.env, ...this.bucket?.env, ...this.env } });
     this.team.onStop(() => command.kill());
     return command;
   }
@@ -87,6 +89,25 @@ export class Archive {
       if (this.archiver?.running === false) assert.fail((await this.archiver.ended).stderr);
       return lastSlot((await this.names()).filter((name) => name.startsWith(id))) >= slot;
     });
+  }
+
+  /** Waits until the cluster reports the archive as verified up to a slot, and returns that status. */
+  healthy({ slot } = { slot: 1 }) {
+    return until(`a healthy archive at slot ${slot}`, async () => {
+      const { archive } = (await this.team.cluster.status()).backups;
+      return archive?.slot >= slot && archive.verified_ms && !archive.problem && archive;
+    });
+  }
+
+  /** Waits until the cluster reports the archive as broken for this reason. @param {RegExp} reason */
+  async broken(reason) {
+    const { issues } = await until(`a problem that matches ${reason}`, async () => {
+      const status = await this.team.cluster.status();
+      return reason.test(status.backups.archive?.problem ?? "") && status;
+    });
+    const issue = issues.find(({ message }) => reason.test(message));
+    assert.match(issue.remedy, /archive-behind\.md/);
+    assert.equal(issue.severe, false);
   }
 
   /**

@@ -95,6 +95,21 @@ test("deleted and lost files do not block the archive", async (t) => {
   assert.match(`${await named(archive, `/${lost}-`)}`, /-lost-/);
 });
 
+test("a restore drops a file that was deleted before it was archived, instead of reporting it as lost", async (t) => {
+  const { archive, room, owner } = await start(t);
+  await archive.stop();
+  const file = await owner.upload("deleted.bin", randomBytes(100));
+  const { seq, slot } = await owner.post(room, "mistake", { files: [file] });
+  await owner.request({ t: "delete", room: room.id, seq });
+  archive.start();
+  await archive.archived(await owner.post(room, "later"));
+  const restored = await archive.restore("--to-slot", String(slot));
+  assert.deepEqual(await restored.owner.texts(room), ["mistake"]);
+  assert.equal((await restored.owner.send("GET", `/files/${file}`)).status, 404);
+  await restored.cluster.ctl("verify", "--deep");
+  await restored.owner.request({ t: "delete", room: room.id, seq });
+});
+
 test("a storage outage that outlasts the replicas' logs ends with a new base backup", async (t) => {
   const { archive, room, owner } = await start(t, { env: { CHATTERBOX_REPLICA_KEEP_LOG_MIB: "1" } });
   await rename(archive.folder, `${archive.folder}.away`);
@@ -119,6 +134,7 @@ test("bad settings fail at once", async (t) => {
     archive.run("archive", "run", "--data", archive.team.cluster.data, ...options).error();
   const key = ["--recipient", archive.key.recipient];
   assert.match(await archive.start("--window", "14").error(), /such as 12h or 14d/);
+  assert.match(await archive.start("--window", "6m").error(), /`6m`.*minutes or months/);
   assert.match(await archive.start("--base-every", "14d").error(), /shorter than the window/);
   assert.match(await run("--to", archive.folder), /always encrypted/);
   assert.match(await run(...key, "--to", "file:///archive"), /a directory or s3:/);

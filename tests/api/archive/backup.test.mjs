@@ -178,3 +178,18 @@ test("a fetch survives a damaged upload, but not a damaged database", async () =
   );
   assert.ok(!existsSync(failed) && !existsSync(`${failed}.partial`));
 });
+
+test("an interrupted check leaves neither its cluster nor decrypted data behind", async () => {
+  const backup = team.path("backup");
+  await team.run("backup", backup, "--recipient", first.recipient).output();
+  const check = run("backup", "check", backup, "--identity", first.identity);
+  const replica = async () => {
+    const name = (await readdir(work, { recursive: true })).find((one) => one.endsWith("cluster.json"));
+    const state = name && JSON.parse(await readFile(path.join(work, name), "utf8"));
+    return state?.processes.find((one) => one.name === "r1").pid;
+  };
+  await check.holdWhen(replica);
+  const pid = await replica();
+  assert.match((await check.kill("SIGINT")).stderr, /interrupted/);
+  assert.deepEqual([await readdir(work), existsSync(`/proc/${pid}`)], [[], false]);
+});

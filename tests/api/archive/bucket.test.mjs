@@ -11,6 +11,8 @@ import { Archive, startBucket } from "./archive.mjs";
 
 /** Several times as long as the archiver takes to write a segment. */
 const QUIET_MS = 3_000;
+/** The time between two checks of a bucket that is written to. */
+const CHECK_INTERVAL_MS = 60_000;
 
 const bucket = await startBucket();
 const team = await Team.start();
@@ -45,12 +47,13 @@ for (const [name, setDown] of Object.entries(OUTAGES)) {
   });
 }
 
-test("an idle team causes no request, even when the archiver records its progress in the log", async () => {
+test("an idle team causes no request once its last change is verified", async () => {
   await owner.stayConnected();
   const last = await owner.post(await owner.create("idle"), "Good night");
   await archive.archived(last);
+  const written = Date.now();
+  await until("the check of the last write", async () => (await archive.healthy(last)).verified_ms > written);
   const requests = bucket.requests.length;
-  await until("the record", async () => (await cluster.status()).backups.archive.slot >= last.slot);
-  await sleep(QUIET_MS);
+  await sleep(CHECK_INTERVAL_MS + QUIET_MS);
   assert.deepEqual(bucket.requests.slice(requests), []);
 });

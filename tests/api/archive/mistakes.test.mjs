@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { randomBytes, randomUUID } from "node:crypto";
-import { mkdir, rename } from "node:fs/promises";
+import { mkdir, readdir, rename } from "node:fs/promises";
+import path from "node:path";
 import { test } from "node:test";
 
 import { writeZip } from "../../support/exports/archive.mjs";
@@ -58,9 +59,10 @@ test("does not warn about the empty folder of a pruned timeline", async () => {
   assert.equal((await archive.run("archive", "list", archive.location).ended).stderr, "");
 });
 
-test("starts over when the archive disappears under a running archiver", async () => {
-  await rename(archive.location, team.path("removed-disk"));
-  await archive.archived(await owner.post(general, "on the new disk"));
+test("starts over when the archive is emptied under a running archiver", async () => {
+  for (const name of await readdir(archive.location))
+    await rename(path.join(archive.location, name), team.path(name));
+  await archive.archived(await owner.post(general, "in the emptied directory"));
   const restored = await archive.restore();
   assert.deepEqual(await readEverything(restored.owner), await readEverything(owner));
 });

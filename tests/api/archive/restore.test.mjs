@@ -124,3 +124,9 @@ test("never chooses between clusters, and exceeds all their restore generations"
   assert.match(restored.output, /restore generation 9000000001,/);
   assert.deepEqual(await restored.owner.texts(room), await owner.texts(room));
 });
+
+test("names an invalid FAILPOINTS instead of panicking", async () => {
+  const [original] = (await team.cluster.status()).cluster_id.split("-");
+  archive.env = { FAILPOINTS: "step=nonsense" };
+  assert.match(await dryRun("--timeline", original).error(), /FAILPOINTS has the invalid entry 'step=nonsense'/);
+});

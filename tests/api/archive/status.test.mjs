@@ -20,6 +20,8 @@ const team = await Team.start({
 const { cluster, owner } = team;
 const room = await owner.create("plans");
 const archive = new Archive(team);
+// The commands date their records, so they share the cluster's clock.
+archive.env = clock.env;
 const identity = ["--identity", archive.key.identity];
 
 const backups = async () => (await cluster.status()).backups;
@@ -45,32 +47,44 @@ test("lags from the start if the bucket is unreachable", async () => {
   await until("a lag", async () => (await metric("archive_lag_seconds")) > 0);
   assert.equal(await metric("archive_enabled"), 1);
   assert.match(await cluster.ctl("status"), /archive: waiting for the first base backup/);
+  await unreachable.broken(/cannot open the archive/);
   await unreachable.stop("SIGKILL");
 });
 
 test("has no lag and records nothing while the team is quiet", async () => {
   const { slot } = await owner.post(room, "first");
   archive.start();
-  await until("no lag", async () => (await backups()).archive.lag_ms === 0);
-  const records = async () => (await cluster.ctl("log", "r1", "--decode")).match(/record_backup/g).length;
+  await archive.healthy({ slot });
+  const log = () => cluster.ctl("log", "r1", "--decode");
+  const records = async () => (await log()).match(/record_backup/g).length;
+  await until("the record", async () => /archived_slot\D+[1-9]/.test(await log()));
   const before = await records();
   await sleep(QUIET_MS);
   assert.equal(await records(), before);
   const { archive: found, last_backup_ms } = await backups();
   assert.ok(found.slot >= slot);
-  assert.deepEqual((await overview()).archive, { newest_ms: found.newest_ms, lag_ms: 0, behind: false });
+  const { verified_ms, ...shown } = (await overview()).archive;
+  assert.deepEqual(shown, { newest_ms: found.newest_ms, lag_ms: 0, behind: false });
+  assert.ok(verified_ms > 0);
+  assert.equal(await metric("archive_broken"), 0);
   assert.equal(await metric("archive_newest_timestamp_seconds"), Math.floor(found.newest_ms / 1000));
-  assert.equal(await metric("backup_timestamp_seconds"), Math.floor(last_backup_ms / 1000));
+  assert.equal(last_backup_ms, null, "a base backup must not hide a dead backup job");
 });
 
-test("lags once a message waits for a dead archiver", async () => {
+test("a dead archiver shows although the team is quiet, and a waiting message adds a lag", async () => {
   const { slot } = await owner.post(room, "second");
-  await until("the progress", async () => (await backups()).archive.slot >= slot);
+  await until("the record", async () => {
+    const records = (await cluster.ctl("log", "r1", "--decode")).matchAll(/archived_slot\D+(\d+)/g);
+    return [...records].some(([, recorded]) => Number(recorded) >= slot);
+  });
   await archive.stop("SIGKILL");
   clock.advance(10);
+  await archive.broken(/no archiver is reporting/);
   assert.equal((await backups()).archive.lag_ms, 0);
+  assert.match(await cluster.ctl("status"), /archive: BROKEN/);
+  assert.deepEqual([await metric("archive_broken"), (await overview()).archive.problem], [1, "no_archiver"]);
   await owner.post(room, "third");
-  assert.deepEqual((await cluster.status()).issues, []);
+  assert.equal((await backups()).archive.behind, false);
   clock.advance(6);
   assert.ok((await metric("archive_lag_seconds")) >= 360);
   assert.match(await cluster.ctl("status"), /archiving is 6m \d+s behind\n.*archive-behind\.md/);
@@ -80,6 +94,7 @@ test("lags once a message waits for a dead archiver", async () => {
 test("records test restores, also over TLS, but not a check of the checksums", async () => {
   const backup = team.path("backup");
   await cluster.ctl("backup", backup, "--recipient", archive.key.recipient);
+  assert.equal(await metric("backup_timestamp_seconds"), Math.floor((await backups()).last_backup_ms / 1000));
   const remote = ["--membership", `http://127.0.0.1:${cluster.port + 1}`];
   remote.push("--tls", path.join(cluster.data, "tls/operator"));
   for (const [command, source] of Object.entries({ backup, archive: archive.location })) {
@@ -93,16 +108,20 @@ test("records test restores, also over TLS, but not a check of the checksums", a
   }
 });
 
-test("a restored cluster is not archived, and does not record a test of the old archive", async () => {
+test("a restored cluster expects an archiver, and does not record a test of the old archive", async () => {
   const { cluster: restored } = await archive.restore();
   await archive.run("archive", "check", archive.location, ...identity, "--data", restored.data).output();
   const { backups: found } = await restored.status();
-  assert.deepEqual([found.archive, found.restore_tested_ms], [null, null]);
+  assert.deepEqual([found.archive.slot, found.restore_tested_ms], [0, null]);
+  await new Archive({ cluster: restored, path: () => "" }, { key: archive.key }).broken(/no archiver/);
 });
 
-test("turning archiving off clears the lag", async () => {
+test("turning archiving off clears the alerts, and turning it on expects an archiver", async () => {
   await team.run("archive", "off").output();
   assert.match(await cluster.ctl("status"), /archive: off/);
   assert.equal((await overview()).archive, undefined);
   assert.deepEqual([await metric("archive_enabled"), await metric("archive_lag_seconds")], [0, 0]);
+  assert.equal(await metric("archive_broken"), 0);
+  await team.run("archive", "on").output();
+  await archive.broken(/no archiver/);
 });

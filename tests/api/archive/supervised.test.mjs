@@ -35,6 +35,7 @@ test("the chat starts even if the archiver cannot, and status reports it", async
   await owner.post(room, "without an archiver");
   await until("a warning", async () => (await cluster.ctl("status")).includes("chatterbox logs archiver"));
   assert.match(await cluster.ctl("logs", "archiver"), /cannot write to the archive directory/);
+  await archive.broken(/no archiver is reporting/);
 });
 
 test("a killed archiver restarts, and down archives the last message", async () => {

@@ -6,13 +6,14 @@ import { rm } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 
+import { DAY_MS } from "../../support/moved-clock.mjs";
 import { Team } from "../../support/team.mjs";
 import { eventually } from "../../support/waiting.mjs";
 import { Archive, startBucket } from "./archive.mjs";
 import { newKey } from "./objects.mjs";
 
 const bucket = await startBucket();
-const WINDOW = ["--window", "4s"];
+const WINDOW = ["--shorten-window", "4s"];
 
 /** @type {(archive: Archive) => Promise<string[]>} */
 const timelines = async (archive) => [...new Set((await archive.names()).map((name) => name.split("/")[0]))];
@@ -105,4 +106,35 @@ test("a new cluster at the same address spares the old timeline, and a restored 
   await eventually(async () => assert.ok(!(await timelines(archive)).includes(original)));
   await archive.stop();
   assert.equal((await timelines(archive)).length, 2);
+});
+
+test("a forgotten or shorter setting keeps the window, also after a restore", async (t) => {
+  const team = await Team.start({ t });
+  const archive = new Archive(team);
+  const window = async (cluster) => (await cluster.status()).backups.archive?.window_ms / DAY_MS;
+  const bases = async () => (await archive.names()).filter((name) => name.includes("/base/"));
+  archive.start("--window", "90d");
+  await eventually(async () => assert.equal(await window(team.cluster), 90));
+  await archive.archived(await team.owner.post(await team.owner.create("plans"), "hello"));
+  await archive.stop();
+  const [first] = await bases();
+
+  archive.start("--window", "2s", "--base-every", "1s");
+  await eventually(async () => assert.ok((await bases()).length >= 5));
+  assert.match((await archive.stop()).stderr, /the window stays at .* --shorten-window/);
+  assert.equal((await bases())[0], first);
+
+  // A test copy that shares the location, first with the remembered window and then with a short one.
+  const { cluster: copy } = await archive.restore();
+  assert.equal(await window(copy), 90);
+  const [original, { cluster_id: id }] = [await archive.names(), await copy.status()];
+  const run = ["archive", "run", "--to", archive.location, "--recipient", archive.key.recipient];
+  const archiver = archive.run(...run, "--data", copy.data, "--work", team.path(), "--shorten-window", "2s");
+  const own = await eventually(async () => (await bases()).find((name) => name.startsWith(id)) ?? assert.fail());
+  await eventually(async () => assert.ok(!(await bases()).includes(own)));
+  await archiver.kill("SIGTERM");
+  assert.deepEqual(
+    (await archive.names()).filter((name) => !name.startsWith(id)),
+    original,
+  );
 });

@@ -24,6 +24,11 @@ export class SeaweedFs {
   requests = [];
   /** While true, the proxy drops the connection of every new request. */
   unreachable = false;
+  /**
+   * If it returns a reply, the proxy sends that instead of forwarding the request.
+   * @type {((request: http.IncomingMessage) => {status: number, headers?: object, body?: string} | false) | undefined}
+   */
+  intercept;
   /** @type {(() => void)[] | undefined} */
   #stalled;
   #directory;
@@ -78,6 +83,11 @@ export class SeaweedFs {
     if (this.#stalled) await new Promise((resume) => this.#stalled.push(resume));
     if (this.unreachable) {
       response.destroy();
+      return;
+    }
+    const own = this.intercept?.(request);
+    if (own) {
+      request.resume().on("end", () => response.writeHead(own.status, own.headers).end(own.body));
       return;
     }
     const upstream = http.request({ host: HOST, port, method, path: url, headers }, (reply) => {

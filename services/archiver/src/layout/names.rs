@@ -10,6 +10,7 @@ use sha2::{Digest as _, Sha256};
 
 pub(crate) const BASES: &str = "base";
 pub(crate) const LOG: &str = "log";
+pub(crate) const WINDOW: &str = "window";
 pub const FILES: &str = "files";
 /// The slots that share a folder, which bounds the length of a listing.
 pub(crate) const GROUP_SLOTS: u64 = 10_000;
@@ -191,6 +192,32 @@ impl Name for ChunkName {
             start,
             slot,
             kind,
+            checksum,
+        })
+    }
+
+    fn checksum(&self) -> Checksum {
+        self.checksum
+    }
+}
+
+/// An empty object that states the timeline's window, for the archivers of clusters restored from it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct WindowName {
+    pub(crate) window_ms: u64,
+    pub(crate) checksum: Checksum,
+}
+
+impl Name for WindowName {
+    fn path(&self) -> String {
+        format!("{WINDOW}/{}-{:032x}.age", self.window_ms, self.checksum)
+    }
+
+    fn parse(name: &str) -> Option<Self> {
+        let (fields, checksum) = split_checksum(name)?;
+        let [window_ms] = numbers(fields)?;
+        Some(Self {
+            window_ms,
             checksum,
         })
     }

@@ -11,9 +11,10 @@ use bytes::Bytes;
 use tokio::task::spawn_blocking;
 
 use super::names::{BaseName, Name, SegmentName, checksum};
+use super::store::Unreadable;
 use super::timeline::Timeline;
 
-/// An object is missing, damaged or foreign. Unlike after other errors, trying again does not help.
+/// An object is missing, unreadable, damaged or foreign. Unlike after other errors, trying again does not help.
 #[derive(Debug, thiserror::Error)]
 pub enum BadObject {
     #[error("{0} is missing")]
@@ -33,7 +34,8 @@ const WRONG_CHECKSUM: &str = "is damaged: it does not match its checksum";
 impl Timeline {
     /// The verified ciphertext of a segment or chunk.
     pub async fn fetch(&self, name: &impl Name) -> anyhow::Result<Bytes> {
-        let found = self.store.find(&self.path(name)).await?;
+        let found = self.store.find(&self.path(name)).await;
+        let found = found.map_err(|error| self.read_error(name, error))?;
         let ciphertext = found.ok_or_else(|| BadObject::Missing(self.path(name)))?;
         ensure!(
             checksum(&ciphertext[..])? == name.checksum(),
@@ -44,9 +46,11 @@ impl Timeline {
 
     /// The verified ciphertext of a base backup, which may need space in `work`.
     pub async fn fetch_base(&self, name: &BaseName, work: &Path) -> anyhow::Result<File> {
-        let mut file = self.store.open_file(&self.path(name), work).await?;
+        let file = self.store.open_file(&self.path(name), work).await;
+        let mut file = file.map_err(|error| self.read_error(name, error))?;
         let hashed = file.try_clone()?;
-        let found = spawn_blocking(move || checksum(hashed)).await??;
+        let found = spawn_blocking(move || checksum(hashed)).await?;
+        let found = found.map_err(|error| self.bad(name, &format!("cannot be read: {error}")))?;
         ensure!(found == name.checksum, self.bad(name, WRONG_CHECKSUM));
         file.rewind()?;
         Ok(file)
@@ -129,6 +133,13 @@ impl Timeline {
                 self.bad(name, "is foreign: it was encrypted for another key")
             }
             error => self.bad(name, &format!("is damaged: {error}")),
+        }
+    }
+
+    fn read_error(&self, name: &impl Name, error: anyhow::Error) -> anyhow::Error {
+        match error.downcast_ref() {
+            Some(Unreadable(cause)) => self.bad(name, &format!("cannot be read: {cause}")).into(),
+            None => error,
         }
     }
 

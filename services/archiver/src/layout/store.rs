@@ -5,6 +5,7 @@
 use std::fmt;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -16,6 +17,10 @@ use tokio::task::spawn_blocking;
 
 /// In a directory, an object is written in this subfolder of its top folder and then renamed.
 pub(crate) const PARTIAL: &str = "partial";
+
+/// The device and inode of an archive directory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct RootId(u64, u64);
 
 /// Names of objects and folders are relative paths without a final slash.
 #[derive(Clone, Debug)]
@@ -35,6 +40,33 @@ impl Store {
             "the archive's location must be a directory or s3://BUCKET/FOLDER"
         );
         Ok(Self::Directory(location.into()))
+    }
+
+    /// The location as the cluster remembers it: an absolute path or a URL.
+    pub fn location(&self) -> String {
+        match self {
+            Self::Directory(root) => {
+                let absolute = std::path::absolute(root).unwrap_or_else(|_| root.clone());
+                absolute
+                    .components()
+                    .collect::<PathBuf>()
+                    .display()
+                    .to_string()
+            }
+            Self::Bucket(bucket) => bucket.url().to_owned(),
+        }
+    }
+
+    /// Changes when a disk is mounted or unmounted at the directory. `None` for a bucket.
+    pub(crate) async fn root_id(&self) -> anyhow::Result<Option<RootId>> {
+        let Self::Directory(root) = self else {
+            return Ok(None);
+        };
+        let found = on_disk(root, "", |root, _| if_present(root.metadata())).await;
+        let found = found.with_context(|| format!("cannot access {self}"))?;
+        let found =
+            found.with_context(|| format!("{self} has disappeared: mount its disk again"))?;
+        Ok(Some(RootId(found.dev(), found.ino())))
     }
 
     pub async fn put(&self, name: &str, content: Bytes) -> anyhow::Result<()> {
@@ -64,29 +96,33 @@ impl Store {
     /// Reads a small object. Returns `None` if it is missing.
     pub async fn find(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
         match self {
-            Self::Bucket(bucket) => bucket.find(name).await.map_err(Into::into),
-            Self::Directory(root) => {
-                on_disk(root, name, |root, name| {
-                    if_present(fs::read(root.join(name)).map(Bytes::from))
-                })
-                .await
-            }
+            Self::Bucket(bucket) => bucket.find(name).await.map_err(bucket_read_error),
+            Self::Directory(root) => on_disk(root, name, |root, name| {
+                if_present(fs::read(root.join(name)).map(Bytes::from))
+            })
+            .await
+            .map_err(|error| Unreadable(error.to_string()).into()),
         }
         .with_context(|| format!("cannot read {self}/{name}"))
     }
 
     /// Opens a large object. An object in a bucket is downloaded to a temporary file in `work`.
     pub(crate) async fn open_file(&self, name: &str, work: &Path) -> anyhow::Result<File> {
-        let opened = async {
-            match self {
-                Self::Bucket(bucket) => {
-                    let file = tempfile::tempfile_in(work)?;
-                    bucket.get_file(name, &file).await?;
-                    anyhow::Ok(file)
+        let opened =
+            async {
+                match self {
+                    Self::Bucket(bucket) => {
+                        let file = tempfile::tempfile_in(work)?;
+                        bucket
+                            .get_file(name, &file)
+                            .await
+                            .map_err(bucket_read_error)?;
+                        anyhow::Ok(file)
+                    }
+                    Self::Directory(root) => Ok(File::open(root.join(name))
+                        .map_err(|error| Unreadable(error.to_string()))?),
                 }
-                Self::Directory(root) => Ok(File::open(root.join(name))?),
-            }
-        };
+            };
         opened
             .await
             .with_context(|| format!("cannot read {self}/{name}"))
@@ -133,6 +169,18 @@ impl fmt::Display for Store {
     }
 }
 
+/// The storage cannot deliver one object, although it may deliver others.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(super) struct Unreadable(pub(super) String);
+
+fn bucket_read_error(error: bucket::Error) -> anyhow::Error {
+    match error.is_unreadable_object() || error.is_missing_object() {
+        true => Unreadable(error.to_string()).into(),
+        false => error.into(),
+    }
+}
+
 async fn on_disk<T: Send + 'static>(
     root: &Path,
     name: &str,
@@ -150,6 +198,8 @@ fn if_present<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 }
 
 fn write(root: &Path, name: &Path, mut content: impl Read) -> io::Result<()> {
+    // Creating the root would put the archive on the disk that contains the mount point.
+    root.metadata()?;
     let partial = root
         .join(name.iter().next().unwrap_or_default())
         .join(PARTIAL);

@@ -1,12 +1,13 @@
 //! Lists a timeline: the self-contained folder with the history of one cluster, encrypted for one set
-//! of recipients. A restore or a change of recipients starts a new timeline.
+//! of recipients. A restore, a rollback or a change of recipients starts a new timeline.
 
 use std::{fmt, vec};
 
 use uuid::Uuid;
 
 use super::names::{
-    BASES, BaseName, ChunkName, FILES, LOG, Name, SegmentName, group_folder, group_of_slot,
+    BASES, BaseName, ChunkName, FILES, LOG, Name, SegmentName, WINDOW, WindowName, group_folder,
+    group_of_slot,
 };
 use super::store::Store;
 
@@ -17,6 +18,8 @@ pub struct Timeline {
     pub cluster_id: Uuid,
     /// The fingerprint of the recipients.
     pub keys: String,
+    /// How often the cluster's disks were rolled back to an earlier state, as far as the archive knows.
+    pub rollbacks: u32,
 }
 
 impl Timeline {
@@ -26,11 +29,14 @@ impl Timeline {
         folders.sort();
         let parse = |folder: &String| {
             let (cluster_id, keys) = folder.rsplit_once('-')?;
+            let (keys, rollbacks) = keys.split_once('.').unwrap_or((keys, "0"));
             Some(Self {
                 store: store.clone(),
                 cluster_id: cluster_id.parse().ok()?,
                 keys: keys.to_owned(),
+                rollbacks: rollbacks.parse().ok()?,
             })
+            .filter(|timeline| timeline.to_string() == *folder)
         };
         Ok(folders.iter().filter_map(parse).collect())
     }
@@ -42,6 +48,25 @@ impl Timeline {
 
     pub async fn bases(&self) -> anyhow::Result<Vec<BaseName>> {
         self.names(BASES).await
+    }
+
+    /// Usually one. Timelines of version 1.0.0 have none.
+    pub(crate) async fn windows(&self) -> anyhow::Result<Vec<WindowName>> {
+        self.names(WINDOW).await
+    }
+
+    /// The last segment of the unbroken log after `slot`.
+    pub async fn end_of_log_after(&self, slot: u64) -> anyhow::Result<Option<SegmentName>> {
+        let (mut segments, mut end) = (self.segments_after(slot).await?, None);
+        let last = |end: Option<SegmentName>| end.map_or(slot, |end| end.last);
+        while let Some(segment) = segments.next().await?
+            && segment.first <= last(end).saturating_add(1)
+        {
+            if segment.last > last(end) {
+                end = Some(segment);
+            }
+        }
+        Ok(end)
     }
 
     /// The segments that contain a slot after `slot`, in the order of their first slots.
@@ -105,7 +130,11 @@ impl Timeline {
 
 impl fmt::Display for Timeline {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}-{}", self.cluster_id, self.keys)
+        write!(formatter, "{}-{}", self.cluster_id, self.keys)?;
+        match self.rollbacks {
+            0 => Ok(()),
+            count => write!(formatter, ".{count}"),
+        }
     }
 }
 

@@ -5,9 +5,10 @@ use tempfile::TempDir;
 use uuid::Uuid;
 
 use crate::layout::names::ChunkKind::{self, Data, Unused};
-use crate::layout::names::{BaseName, ChunkName, Name, SegmentName};
+use crate::layout::names::{BaseName, ChunkName, Name, SegmentName, WindowName};
 use crate::layout::store::Store;
 use crate::layout::timeline::Timeline;
+use crate::window::Schedule;
 
 const WINDOW: u64 = 100;
 const TEAM: u64 = 7;
@@ -18,7 +19,9 @@ async fn timeline(root: &TempDir, origin_ms: u64, generation: u64, slots: &[u64]
         store: Store::Directory(root.path().to_owned()),
         cluster_id: Uuid::new_v4(),
         keys: "a".to_owned(),
+        rollbacks: 0,
     };
+    put(&timeline, &[window(WINDOW)]).await;
     for &slot in slots {
         put(
             &timeline,
@@ -43,6 +46,13 @@ async fn put(timeline: &Timeline, names: &[impl Name]) {
             .put(&timeline.path(name), Bytes::new())
             .await
             .unwrap();
+    }
+}
+
+fn window(window_ms: u64) -> WindowName {
+    WindowName {
+        window_ms,
+        checksum: 0,
     }
 }
 
@@ -77,7 +87,15 @@ async fn bases(timeline: &Timeline) -> Vec<u64> {
 }
 
 async fn prune(timeline: &Timeline, now_ms: u64) -> u64 {
-    super::run(timeline, now_ms, WINDOW).await.unwrap()
+    prune_with(timeline, now_ms, WINDOW, u64::MAX).await
+}
+
+async fn prune_with(timeline: &Timeline, now_ms: u64, window_ms: u64, base_every_ms: u64) -> u64 {
+    let schedule = Schedule {
+        window_ms,
+        base_every_ms,
+    };
+    super::run(timeline, now_ms, schedule).await.unwrap()
 }
 
 #[tokio::test]
@@ -143,4 +161,51 @@ async fn spares_other_teams_later_restores_and_clusters_that_still_run() {
     for other in [unrelated, unknown, later, running] {
         assert_eq!(bases(&other).await, [10, 50]);
     }
+}
+
+#[tokio::test]
+async fn a_test_copy_with_a_short_window_keeps_the_original_for_its_own_window() {
+    let root = TempDir::new().unwrap();
+    let original = timeline(&root, TEAM, 1, &[10, 50]).await;
+    let copy = timeline(&root, TEAM, 2, &[60, 70]).await;
+    prune_with(&copy, 100, 5, u64::MAX).await;
+    assert_eq!(bases(&copy).await, [70]);
+    assert_eq!(bases(&original).await, [10, 50]);
+    // Version 1.0.0 stated no window.
+    super::delete(&original, vec![window(WINDOW)])
+        .await
+        .unwrap();
+    prune_with(&copy, 9000, 5, u64::MAX).await;
+    assert_eq!(bases(&original).await, [10, 50]);
+}
+
+#[tokio::test]
+async fn a_clock_that_jumps_ahead_expires_only_the_oldest_history() {
+    let root = TempDir::new().unwrap();
+    let own = timeline(&root, TEAM, 1, &[10, 30, 50, 70, 90]).await;
+    assert_eq!(prune_with(&own, 9000, WINDOW, 20).await, u64::MAX);
+    assert_eq!(bases(&own).await, [50, 70, 90]);
+}
+
+#[tokio::test]
+async fn deletes_an_abandoned_history_one_window_after_the_rollback() {
+    let root = TempDir::new().unwrap();
+    let abandoned = timeline(&root, TEAM, 1, &[10, 50]).await;
+    let own = Timeline {
+        rollbacks: 1,
+        ..abandoned.clone()
+    };
+    let first = abandoned.bases().await.unwrap()[0];
+    put(
+        &own,
+        &[BaseName {
+            made_ms: 500,
+            ..first
+        }],
+    )
+    .await;
+    prune(&own, 599).await;
+    assert_eq!(bases(&abandoned).await, [50]);
+    prune(&own, 600).await;
+    assert_eq!(own.store.folders("").await.unwrap(), [own.to_string()]);
 }

@@ -3,9 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
+use testkit::http::{Request, Response, Server};
 use testkit::s3::{FakeS3, Fault};
 
 use super::{KEY, open};
+use crate::Error;
 use crate::limits::ATTEMPTS_MAX;
 
 /// Four parts.
@@ -105,4 +107,61 @@ async fn continues_downloads_that_break_off() {
     bucket.get_file("state.db", file.as_file()).await.unwrap();
     assert_eq!(std::fs::read(file.path()).unwrap(), content);
     assert!(s3.requests().pop().unwrap().header("range").is_some());
+}
+
+#[tokio::test]
+async fn does_not_take_a_proxy_page_for_success() {
+    let proxy = Server::start(|_: &Request| Response::new(200, "<html>Back soon</html>")).unwrap();
+    let bucket = open(proxy.url(), &KEY);
+    for result in [
+        bucket.put("a", Bytes::from("content")).await,
+        bucket.has("a").await.map(drop),
+        bucket.list("").await.map(drop),
+    ] {
+        assert!(matches!(result, Err(Error::NotStorage)), "{result:?}");
+    }
+}
+
+#[tokio::test]
+async fn repeats_the_steps_of_an_upload_that_the_storage_does_not_confirm() {
+    let (s3, directory) = (FakeS3::start().unwrap(), tempfile::tempdir().unwrap());
+    let (bucket, path) = (open(s3.url(), &KEY), large_file(directory.path()));
+    s3.fail_once("PUT", "partNumber", Fault::ProxyPage);
+    s3.fail_once("POST", "uploadId", Fault::ProxyPage);
+    bucket.put_file("large", &path).await.unwrap();
+    assert_eq!(s3.object("chat/large").unwrap(), LARGE);
+}
+
+#[tokio::test]
+async fn gives_up_on_a_listing_or_download_that_hangs() {
+    // The kernel accepts connections, but nothing reads them.
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let mut bucket = open(&format!("http://{}", silent.local_addr().unwrap()), &KEY);
+    bucket.stall_timeout = std::time::Duration::from_millis(10);
+    assert!(matches!(bucket.list("").await, Err(Error::Stalled)));
+    let file = tempfile::tempfile().unwrap();
+    assert!(matches!(
+        bucket.get_file("a", &file).await,
+        Err(Error::Stalled)
+    ));
+}
+
+#[tokio::test]
+async fn lists_what_it_wrote_to_a_folder_with_dots() {
+    let s3 = FakeS3::start().unwrap();
+    let at = |url| {
+        let mut variables = super::variables(&KEY);
+        variables.set("AWS_ENDPOINT_URL_S3", s3.url());
+        crate::Bucket::open_with(url, variables)
+    };
+    let bucket = at("s3://bucket/./a/../chat").unwrap();
+    bucket.put("one", Bytes::new()).await.unwrap();
+    assert_eq!(s3.keys(), ["chat/one"]);
+    assert_eq!(bucket.list("").await.unwrap(), ["one"]);
+    assert!(matches!(at("s3://bucket/../other"), Err(Error::Url(_))));
+    let error = at("s3://bucket/a//b")
+        .unwrap()
+        .require_listable()
+        .unwrap_err();
+    assert!(error.to_string().contains("`s3://bucket/a//b`"), "{error}");
 }

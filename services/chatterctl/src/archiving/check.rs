@@ -2,26 +2,31 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::ensure;
+use anyhow::{bail, ensure};
 use archive::encryption::Identities;
 use archiver::layout::objects::BadObject;
 use archiver::layout::timeline::Timeline;
 use clap::Args;
 use cluster_client::args::ClusterArgs;
+use cluster_client::backup::history::{self, Ancestry};
 use cluster_client::backup::keys::IdentityArgs;
 use cluster_client::backup::record;
 use cluster_client::backup::work::WorkDirectory;
+use cluster_client::status::{Services, collect};
+use cluster_client::{leader, remote};
 use futures_util::{StreamExt as _, stream};
+use proto::v1::ArchivePosition;
 use terminal::Output;
 
 use super::list::print_spans;
 use super::prefetch::{PREFETCH, Prefetcher};
+use super::recovery::Recovered;
 use super::recovery::catalog::{Catalog, History, TimelineArgs};
 use super::recovery::inputs::Recovery;
 use super::recovery::replay::breaks_chain;
 use super::recovery::target::Target;
-use super::recovery::{Recovered, interruptible};
 use crate::backup;
+use crate::interrupt::interruptible;
 
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
@@ -42,11 +47,12 @@ pub(crate) struct CheckArgs {
 pub(super) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<()> {
     ops::process::unmap_large_blocks();
     let work = WorkDirectory::create(args.work.as_deref())?.outside(&args.archive)?;
+    let stop = ops::shutdown::on_signals()?;
     let verified = interruptible(Box::pin(verify(args, work.path(), output))).await?;
     let Some(Recovered { backup, point, .. }) = verified else {
         return Ok(output.line("To test a restore as well, add --identity.")?);
     };
-    backup::check::start_restored(&backup, work.path()).await?;
+    backup::check::start_restored(&backup, work.path(), &stop).await?;
     let cluster_id = backup.manifest().cluster_id.to_string();
     output.line(&format!(
         "Restored and started cluster {cluster_id} at {point}."
@@ -64,6 +70,7 @@ async fn verify(
     let identities = args.identity.load()?;
     let catalog = Catalog::read(&args.archive, &args.timeline).await?;
     let newest = catalog.newest()?;
+    Box::pin(require_same_history(&args.cluster, newest)).await?;
     let mut recovered = None;
     if let Some(identities) = &identities {
         let recovery = Recovery {
@@ -93,6 +100,40 @@ async fn verify(
         tally.intact
     ))?;
     Ok(recovered)
+}
+
+/// An abandoned history restores well, but says nothing about the messages of the running cluster.
+async fn require_same_history(cluster: &ClusterArgs, newest: &History) -> anyhow::Result<()> {
+    let end = ArchivePosition {
+        slot: newest.newest.slot,
+        time_ms: newest.newest.time_ms,
+    };
+    let compared = async {
+        remote::use_configured_certificate()?;
+        let services = Services::of(cluster)?;
+        if services.is_guess() {
+            return Ok(Ancestry::Unknown);
+        }
+        let view = collect(&services).await;
+        if view.cluster_id != newest.timeline.cluster_id.to_string() {
+            return Ok(Ancestry::Unknown);
+        }
+        history::compare(leader::connect_in(&view).await?, end).await
+    };
+    match compared.await {
+        Ok(Ancestry::Other) => bail!(
+            "timeline {} is from another history: the running cluster does not have its last entry, {}. \
+             The cluster's disks were probably rolled back. Start the archiver, and wait for the base \
+             backup of its new timeline",
+            newest.timeline,
+            newest.newest
+        ),
+        Ok(Ancestry::Same | Ancestry::Unknown) => {}
+        Err(error) => Output::stderr_line(&format!(
+            "warning: cannot compare the archive with the running cluster: {error:#}"
+        )),
+    }
+    Ok(())
 }
 
 #[derive(Default)]

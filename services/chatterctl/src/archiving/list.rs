@@ -6,13 +6,13 @@ use anyhow::Context as _;
 use clap::Args;
 use cluster_client::backup::keys::IdentityArgs;
 use cluster_client::backup::work::WorkDirectory;
-use proto::v1::AuditEntry;
+use proto::v1::{AuditAction, AuditEntry};
 use terminal::{Output, table};
 
 use super::recovery::catalog::{Catalog, History, Span, TimelineArgs};
 use super::recovery::inputs::Recovery;
-use super::recovery::interruptible;
 use super::recovery::target::{Target, format_time};
+use crate::interrupt::interruptible;
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
@@ -91,12 +91,16 @@ pub(crate) fn audit_table(entries: &[AuditEntry]) -> String {
             .action()
             .as_str_name()
             .trim_start_matches("AUDIT_ACTION_");
+        let detail = match (record.action(), record.detail.parse()) {
+            (AuditAction::ClusterRestored, Ok(time_ms)) => format_time(time_ms),
+            _ => record.detail.clone(),
+        };
         let details = [
             &entry.user_name,
             &entry.room_name,
             &record.group,
             &record.provider,
-            &record.detail,
+            &detail,
         ];
         let details: Vec<_> = details
             .into_iter()

@@ -23,6 +23,8 @@ pub(crate) enum ArchiveCommand {
     List(list::ListArgs),
     /// Verify an archive's checksums and look for gaps. With --identity, also test a restore.
     Check(check::CheckArgs),
+    /// Tell the cluster to expect an archiver, so that an alert fires if none connects.
+    On(ClusterArgs),
     /// Tell the cluster that archiving was stopped on purpose, which clears its alerts.
     ///
     /// Stop the archiver first. The archive itself is not changed.
@@ -37,8 +39,13 @@ pub(crate) async fn run(command: ArchiveCommand, output: &mut Output) -> anyhow:
         ArchiveCommand::Check(args) => Box::pin(check::run(&args, output))
             .await
             .map(|()| ExitCode::SUCCESS),
+        ArchiveCommand::On(cluster) => {
+            record::archiving(&cluster, true).await?;
+            output.line("Archiving is recorded as on. The cluster now expects an archiver.")?;
+            Ok(ExitCode::SUCCESS)
+        }
         ArchiveCommand::Off(cluster) => {
-            record::archive_off(&cluster).await?;
+            record::archiving(&cluster, false).await?;
             output.line("Archiving is recorded as off. A running archiver turns it on again.")?;
             Ok(ExitCode::SUCCESS)
         }

@@ -11,17 +11,21 @@ pub(crate) mod inputs;
 pub(super) mod replay;
 pub(crate) mod target;
 
-use anyhow::{Context as _, bail};
-use archive::Backup;
+use anyhow::{Context as _, bail, ensure};
+use archive::{Backup, CLOCK_TOLERANCE_MS, FileId};
+use ops::clock::now_ms;
 use proto::v1::AuditEntry;
 use terminal::Output;
 
 use self::inputs::Recovery;
-use self::target::{Point, Target};
+use self::replay::Replayed;
+use self::target::{Point, Target, format_time};
 
 pub(crate) struct Recovered {
     pub(crate) backup: Backup,
     pub(crate) point: Point,
+    /// The files that were deleted before they could be archived.
+    pub(crate) deleted_files: Vec<FileId>,
     /// The entry that [`Target::BeforeAudit`] names.
     pub(crate) undone: Option<AuditEntry>,
 }
@@ -41,6 +45,9 @@ impl Recovery<'_> {
                 point.slot
             );
         }
+        if let Target::Time(ms) = target {
+            self.require_true_times(ms, &replayed)?;
+        }
         for failure in replayed.state.skipped()? {
             output.line(&format!("LEFT OUT: {failure}. The cause is a bug."))?;
         }
@@ -58,23 +65,36 @@ impl Recovery<'_> {
             })?);
         }
         drop(replayed);
-        self.fetch_files(&backup, allow_missing_files).await?;
+        let deleted_files = self.fetch_files(&backup, allow_missing_files).await?;
         Ok(Recovered {
             backup,
             point,
+            deleted_files,
             undone,
         })
     }
-}
 
-/// Drops `task` on SIGINT or SIGTERM, so that its decrypted files are deleted.
-pub(crate) async fn interruptible<T>(
-    task: impl Future<Output = anyhow::Result<T>>,
-) -> anyhow::Result<T> {
-    let stop = ops::shutdown::on_signals()?;
-    tokio::select! {
-        biased;
-        () = stop.cancelled() => bail!("interrupted"),
-        result = task => result,
+    /// After a clock has jumped ahead, the log's time stays ahead until the clock catches up. Changes that
+    /// were made before `target_ms` may then be dated after it.
+    fn require_true_times(&self, target_ms: u64, replayed: &Replayed) -> anyhow::Result<()> {
+        let is_ahead = |log_ms: u64, clock_ms| log_ms.saturating_sub(clock_ms) > CLOCK_TOLERANCE_MS;
+        let next_ms = replayed.next.as_ref().map_or(0, |next| next.timestamp.0);
+        // A base backup also has the archiver's clock, which still shows the jump when it is long past.
+        let mut earlier = self
+            .history
+            .bases
+            .iter()
+            .filter(|base| base.made_ms <= target_ms);
+        ensure!(
+            !is_ahead(next_ms, now_ms()) && !earlier.any(|base| is_ahead(base.time_ms, target_ms)),
+            "the log's time jumps ahead of the clock after {}, to {}, so --to-time would leave out \
+             changes that were made before {}. Use --before-audit or --to-slot instead. To restore the \
+             point before the jump, use --to-slot {}",
+            replayed.point,
+            format_time(next_ms),
+            format_time(target_ms),
+            replayed.point.slot
+        );
+        Ok(())
     }
 }

@@ -4,7 +4,7 @@
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use archive::{Backup, StoredBackup};
@@ -14,10 +14,13 @@ use cluster_client::backup::keys::IdentityArgs;
 use cluster_client::backup::record;
 use cluster_client::backup::work::WorkDirectory;
 use cluster_client::remote;
+use local_cluster::state::Lock;
+use ops::shutdown::Token;
 use serde_json::json;
 use supervisor::args::UpArgs;
 use terminal::Output;
 
+use crate::interrupt::require_no_signal;
 use crate::new_cluster::{NewCluster, NewClusterArgs, OldCluster, audit};
 
 /// Time until the restored cluster is ready. A large state is read several times on the way.
@@ -40,8 +43,11 @@ pub(crate) struct CheckArgs {
 
 pub(crate) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let started = Instant::now();
+    // Without a handler, a signal would leave the decrypted data and the restored cluster behind.
+    let stop = ops::shutdown::on_signals()?;
     if let StoredBackup::Encrypted(backup) = StoredBackup::open(&args.backup)? {
         backup.check().context("the backup is corrupt")?;
+        require_no_signal(&stop)?;
         if args.identity.identity.is_empty() {
             output.line(&format!(
                 "{}: encrypted; all checksums match, up to slot {}. To test a restore, add --identity FILE.",
@@ -53,13 +59,14 @@ pub(crate) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result
     }
     let (backup, _decrypted) =
         super::readable::open(&args.backup, &args.identity, args.work.as_deref())?;
+    require_no_signal(&stop)?;
     backup.check().context("the backup is corrupt")?;
     let access = backup.access()?;
     let slot = backup.manifest().snapshot.applied.slot.0;
     // Beside the plain backup by default, because that disk holds a state of this size already.
     let plain = backup.directory().canonicalize()?;
     let work = WorkDirectory::create(args.work.as_deref().or_else(|| plain.parent()))?;
-    start_restored(&backup, work.path()).await?;
+    start_restored(&backup, work.path(), &stop).await?;
     output.line(&format!(
         "{}: restored and started in {:.1} s; {} accounts, everything up to slot {slot}",
         args.backup.display(),
@@ -70,11 +77,17 @@ pub(crate) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result
     Ok(ExitCode::SUCCESS)
 }
 
-/// Restores a backup in `work`, starts the cluster, and stops it again.
-pub(crate) async fn start_restored(backup: &Backup, work: &Path) -> anyhow::Result<()> {
+/// Restores a backup in `work`, starts the cluster, and stops it again, also if `stop` is cancelled.
+pub(crate) async fn start_restored(
+    backup: &Backup,
+    work: &Path,
+    stop: &Token,
+) -> anyhow::Result<()> {
+    require_no_signal(stop)?;
     let slot = backup.manifest().snapshot.applied.slot.0;
     let data = work.join("data");
     let port = restore(backup, &data)?;
+    require_no_signal(stop)?;
 
     let mut quiet = Output::discard();
     let data = DataArgs { data };
@@ -93,13 +106,24 @@ pub(crate) async fn start_restored(backup: &Backup, work: &Path) -> anyhow::Resu
         foreground: false,
         timeout: READY_SECONDS,
     };
-    let started_cluster = supervisor::up::run(up, archiver::check_environment, &mut quiet).await;
+    // A supervisor that has just been spawned is not yet visible to `down`.
+    let interrupted = async {
+        stop.cancelled().await;
+        while !Lock::is_held(&data.data).unwrap_or(false) {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    let started_cluster = tokio::select! {
+        started = supervisor::up::run(up, archiver::check_environment, &mut quiet) => started,
+        () = interrupted => Err(anyhow::anyhow!("interrupted")),
+    };
     let answered = match &started_cluster {
         Ok(_) => remote::status(&format!("127.0.0.1:{}", port + REPLICA_OFFSET)).await,
         Err(_) => Err(anyhow::anyhow!("not asked")),
     };
     // Stops it before anything is reported, so that an error leaves no process behind.
     let stopped = supervisor::down::run(&data, &mut quiet).await;
+    require_no_signal(stop)?;
     started_cluster.context("the restored cluster failed to start")?;
     let applied = answered
         .context("the restored replica does not respond")?
@@ -133,7 +157,7 @@ fn restore(backup: &Backup, data: &Path) -> anyhow::Result<u16> {
         restore_generation: manifest.restore_generation,
     };
     let audit = audit("check", json!({ "backup": backup.directory() }), None);
-    NewCluster::new(&new, &old)?.create(&backup.source(), &audit, &mut Output::discard())?;
+    NewCluster::new(&new, &old)?.create(backup.source(), &audit, &mut Output::discard())?;
     Ok(port)
 }
 

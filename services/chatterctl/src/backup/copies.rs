@@ -1,8 +1,10 @@
 //! Copies of backups in S3-compatible storage: one folder for each, with the files of the backup.
 //!
 //! [`OWNER`] is sent first and `backup.json` last. So a folder with `backup.json` is complete, and one
-//! without it still names the cluster that may delete it.
+//! without it still names the cluster that may delete it. Uploaded files that the previous copy has are
+//! copied within the bucket, so each folder is complete without another upload.
 
+use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
@@ -70,10 +72,25 @@ async fn send(bucket: &Bucket, backup: &StoredBackup, name: &str) -> anyhow::Res
     }
     let owner = Bytes::from(format!("{cluster}\n"));
     bucket.put(&format!("{name}/{OWNER}"), owner).await?;
+    // Without permission to list, everything is uploaded.
+    let previous = newest_complete(bucket).await.ok().flatten();
+    let mut twins = BTreeSet::new();
+    if let Some(previous) = &previous {
+        let listed = bucket
+            .list(&format!("{previous}/{CONTENT_DIRECTORY}/"))
+            .await;
+        twins.extend(listed.unwrap_or_default());
+    }
+    let (previous, twins) = (&previous.unwrap_or_default(), &twins);
     let sent = stream::iter(content_paths(backup)?).map(|path| async move {
         let below = path.strip_prefix(backup.directory())?.to_str();
         let below = below.context("a file name is not valid UTF-8")?;
-        anyhow::Ok(bucket.put_file(&format!("{name}/{below}"), &path).await?)
+        let (object, twin) = (format!("{name}/{below}"), format!("{previous}/{below}"));
+        match twins.contains(&twin) {
+            true => bucket.copy_or_put_file(&object, &path, &twin).await?,
+            false => bucket.put_file(&object, &path).await?,
+        }
+        anyhow::Ok(())
     });
     sent.buffer_unordered(PARALLEL).try_collect::<()>().await?;
     for file in backup.files() {

@@ -6,8 +6,8 @@ use std::path::Path;
 use anyhow::{Context, bail};
 use archive::encrypted::{Index, Label, Part, PartialEncrypted};
 use archive::{
-    Backup, CONTENT_DIRECTORY, Chunk, Content, Gaps, MISSING_LIST, PartialCopy, PartialFiles,
-    chunk_name,
+    Backup, CONTENT_DIRECTORY, Chunk, Content, FileId, Gaps, LOST_LIST, MISSING_LIST, PartialCopy,
+    PartialFiles, chunk_name,
 };
 use bucket::Bucket;
 use bytes::Bytes;
@@ -113,19 +113,26 @@ async fn fetch_plain(bucket: &Bucket, target: &Path) -> anyhow::Result<BTreeSet<
         file.sync_all()?;
     }
     let mut partial = copy.finish_state()?;
-    let lacking = fetch_content(bucket, &mut partial).await?;
-    let list = format!("{CONTENT_DIRECTORY}/{MISSING_LIST}");
-    let list = bucket.find(&list).await?.unwrap_or_default();
-    let lost = &lacking - &parse_ids(&list);
+    let lacking = fetch_content(bucket, &partial).await?;
+    let mut lists = [BTreeSet::new(), BTreeSet::new()];
+    for (ids, name) in lists.iter_mut().zip([MISSING_LIST, LOST_LIST]) {
+        let list = bucket.find(&format!("{CONTENT_DIRECTORY}/{name}")).await?;
+        *ids = parse_ids(&list.unwrap_or_default());
+    }
+    let [skipped, lost_before] = lists;
+    for id in &lacking {
+        match skipped.contains(id) && !lost_before.contains(id) {
+            true => partial.note_missing([FileId(*id)]),
+            false => partial.note_lost(FileId(*id)),
+        }
+    }
+    let lost = &lacking - &skipped;
     tokio::task::spawn_blocking(move || partial.publish()).await??;
     Ok(lost)
 }
 
 /// Returns the ids of the files that lack content.
-async fn fetch_content(
-    bucket: &Bucket,
-    partial: &mut PartialFiles,
-) -> anyhow::Result<BTreeSet<u64>> {
+async fn fetch_content(bucket: &Bucket, partial: &PartialFiles) -> anyhow::Result<BTreeSet<u64>> {
     let store = partial.store();
     let store = &*store;
     let (mut after, mut lacking) = (None, BTreeSet::new());
@@ -143,10 +150,7 @@ async fn fetch_content(
             Ok(None)
         });
         let missing: Vec<_> = fetched.buffer_unordered(PARALLEL).try_collect().await?;
-        for file in missing.into_iter().flatten() {
-            lacking.insert(file.0);
-            partial.note_lost(file);
-        }
+        lacking.extend(missing.into_iter().flatten().map(|file| file.0));
     }
 }
 
@@ -158,15 +162,21 @@ async fn fetch_chunk(bucket: &Bucket, chunk: Chunk) -> anyhow::Result<Option<Con
     fetch_verified(bucket, &name, |data| Content::verify(chunk.hash, data).ok()).await
 }
 
-/// `None`: the object is missing or damaged in the bucket.
+/// `None`: the object is missing, unreadable or damaged in the bucket.
 async fn fetch_verified<T>(
     bucket: &Bucket,
     name: &str,
     verify: impl Fn(Bytes) -> Option<T>,
 ) -> anyhow::Result<Option<T>> {
     for _ in 0..DOWNLOADS_MAX {
-        let Some(data) = bucket.find(name).await? else {
-            break;
+        let data = match bucket.find(name).await {
+            Ok(Some(data)) => data,
+            Ok(None) => break,
+            Err(error) if error.is_unreadable_object() => {
+                Output::stderr_line(&format!("warning: cannot read {name}: {error}"));
+                break;
+            }
+            Err(error) => return Err(error.into()),
         };
         if let Some(content) = verify(data) {
             return Ok(Some(content));

@@ -35,6 +35,7 @@ use tonic::Streaming;
 
 use self::args::{BackupArgs, BackupCommand};
 use self::destination::Destination;
+use crate::interrupt::interruptible;
 
 /// Between two attempts to find the leader.
 const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -52,10 +53,16 @@ pub(crate) async fn run(args: BackupArgs, output: &mut Output) -> anyhow::Result
         }
         None => {}
     }
+    // An encrypted backup has a plain copy of the state in its work directory.
+    interruptible(Box::pin(make(&args, output))).await
+}
+
+async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     // A wrong setting is reported before the work.
     let recipients = args.recipients.load()?;
     let copy_to = args.copy_to.as_deref().filter(|url| !url.is_empty());
     let bucket = copy_to.map(Bucket::open).transpose()?;
+    bucket.iter().try_for_each(Bucket::require_listable)?;
     let target = match (&args.target, &args.into) {
         (Some(target), _) => target.clone(),
         (None, Some(directory)) => series::next(directory, SystemTime::now()),

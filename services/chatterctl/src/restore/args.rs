@@ -40,7 +40,7 @@ pub(crate) struct RecoveryArgs {
     /// Verify the restore from an archive and report what would be lost, without creating a cluster.
     #[arg(long)]
     pub(super) dry_run: bool,
-    /// Restore an archive even if uploaded files are missing or damaged.
+    /// Restore an archive even if uploaded files are missing, unreadable or damaged.
     #[arg(long)]
     pub(super) allow_missing_files: bool,
 }

@@ -1,18 +1,19 @@
 //! Creates the new cluster, and reports who has access to it.
 
 use anyhow::ensure;
-use archive::{Access, Backup, Source};
+use archive::{Access, Backup, Changes, FileId, Source};
 use serde_json::json;
 use terminal::Output;
 
 use super::args::RestoreArgs;
 use crate::new_cluster::{NewCluster, audit};
 
-/// Creates the cluster from a verified backup.
+/// Creates the cluster from a verified backup, without the files that were deleted before they could be saved.
 pub(crate) fn create(
     args: &RestoreArgs,
     new: &NewCluster,
     backup: &Backup,
+    deleted_files: Vec<FileId>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let manifest = backup.manifest();
@@ -33,14 +34,22 @@ pub(crate) fn create(
         "end_sessions": args.end_sessions,
     });
     let state = Source {
-        end_sessions: args.end_sessions,
+        changes: Changes {
+            end_sessions: args.end_sessions,
+            restored_ms: None,
+            deleted_files,
+        },
         ..backup.source()
     };
     output.line(&access_summary(&access, args.end_sessions))?;
     if let Some(integrations) = integrations_summary(&access) {
         output.line(&integrations)?;
     }
-    new.create(&state, &audit("restore", source, None), output)
+    output.line(
+        "IDs that were assigned after this point, such as those of users, rooms and files, will be \
+         assigned again. Check integrations that grant access by ID.",
+    )?;
+    new.create(state, &audit("restore", source, None), output)
 }
 
 /// Reports who will have access, because changes after the backup are undone.

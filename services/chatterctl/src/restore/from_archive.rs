@@ -3,19 +3,20 @@
 use std::path::Path;
 
 use anyhow::Context as _;
-use archive::{Additions, Backup};
+use archive::{Backup, CLOCK_TOLERANCE_MS};
 use archiver::layout::store::Store;
 use archiver::layout::timeline::Timeline;
 use cluster_client::backup::work::WorkDirectory;
+use proto::v1::ArchiveSettings;
 use terminal::{Output, duration};
 
 use super::args::RestoreArgs;
 use super::create::create;
+use super::undone;
 use crate::archiving::list::audit_table;
 use crate::archiving::recovery::catalog::Catalog;
 use crate::archiving::recovery::inputs::Recovery;
-use crate::archiving::recovery::interruptible;
-use crate::archiving::recovery::target::{Point, Target};
+use crate::interrupt::interruptible;
 use crate::new_cluster::{NewCluster, OldCluster};
 
 pub(crate) async fn is_archive(location: &Path) -> bool {
@@ -51,10 +52,25 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
         work: work.path(),
     };
     output.line(&format!("Replaying timeline {}.", history.timeline))?;
+    let (latest, current) = (catalog.continuation(history), &catalog.newest()?.timeline);
+    if history.timeline.rollbacks < current.rollbacks {
+        output.line(&format!(
+            "WARNING: the cluster's disks were rolled back later, so this timeline may contain abandoned \
+             changes. The restore leaves out all of timeline {current}."
+        ))?;
+    }
+    let ahead_ms = latest.newest.time_ms.saturating_sub(ops::clock::now_ms());
+    if ahead_ms > CLOCK_TOLERANCE_MS {
+        output.line(&format!(
+            "WARNING: the archive ends {} ahead of this machine's clock, so its latest times are not \
+             the real ones.",
+            duration(ahead_ms)
+        ))?;
+    }
     let recovered = recovery
         .run(target, options.allow_missing_files, output)
         .await?;
-    let (point, newest) = (recovered.point, catalog.newest()?.newest);
+    let (point, newest) = (recovered.point, latest.newest);
     output.line(&format!("Restore point: {point}"))?;
     if let Some(entry) = recovered.undone {
         output.line(&format!("This is just before:\n{}", audit_table(&[entry])))?;
@@ -68,13 +84,11 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
         output.line(&format!(
             "The restore leaves out the last {span} of the archive, up to {newest}."
         ))?;
-        if options.dry_run {
-            recovery.history = catalog.newest()?;
-            let loss = describe_loss(&recovery, point).await;
-            output.line(
-                &loss.unwrap_or_else(|error| format!("Cannot count what would be lost: {error:#}")),
-            )?;
-        }
+        recovery.history = latest;
+        let loss = undone::describe(&recovery, point).await;
+        output.line(
+            &loss.unwrap_or_else(|error| format!("Cannot list what is left out: {error:#}")),
+        )?;
     }
     if options.dry_run {
         return Ok(output.line("This was a dry run. Nothing was created.")?);
@@ -86,26 +100,19 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
         // Clients may have seen a cluster that was restored from this one.
         restore_generation: manifest.restore_generation.max(catalog.generation),
     };
-    let new = NewCluster::new(&args.new, &old)?;
-    create(args, &new, &recovered.backup, output)?;
-    Ok(output.line("To continue archiving, start the new cluster with your archive settings.")?)
-}
-
-/// Counts in the latest state, so that a gap between the two points does not matter.
-async fn describe_loss(recovery: &Recovery<'_>, point: Point) -> anyhow::Result<String> {
-    let latest = recovery.replay(Target::Latest).await?;
-    let Additions {
-        messages,
-        files,
-        audit_entries,
-    } = latest.state.additions_after(point.slot)?;
-    let uncounted = latest.problem.map_or_else(String::new, |problem| {
-        format!(
-            "\n  and everything after {}, which cannot be counted because {problem}",
-            latest.point
-        )
+    let mut new = NewCluster::new(&args.new, &old)?;
+    // The state may be older than the archiver's first record of its settings.
+    let recipients = identities.recipients();
+    new.archive = (recipients.fingerprint() == current.keys).then(|| ArchiveSettings {
+        location: current.store.location(),
+        recipients: recipients.to_string(),
+        window_ms: 0,
     });
-    Ok(format!(
-        "Would be lost:\n  messages: {messages}\n  files: {files}\n  audit entries: {audit_entries}{uncounted}"
-    ))
+    create(
+        args,
+        &new,
+        &recovered.backup,
+        recovered.deleted_files,
+        output,
+    )
 }

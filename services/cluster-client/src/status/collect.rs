@@ -364,16 +364,18 @@ async fn gateways(
     (found.into_values().collect(), issues)
 }
 
-/// Adds the status of backups from the replica that has applied the most, which also works without a
-/// quorum. A replica of an earlier release cannot answer, and the view then stays as it is.
+/// Adds the status of backups from the leader, as the alerts do. Without a leader, it asks the replica
+/// that has applied the most. A replica of an earlier release cannot answer, and the view then stays as
+/// it is.
 pub async fn add_backups(view: &mut View) {
     let members = view.replicas.iter().filter(|one| one.applied.is_some());
-    let Some(newest) = members.max_by_key(|one| one.applied) else {
+    let leads = |one: &Replica| view.leader.as_ref() == Some(&one.name);
+    let Some(newest) = members.max_by_key(|one| (leads(one), one.applied)) else {
         return;
     };
     if let Ok(status) = remote::backup_status(&newest.address).await {
         let backups = Backups::new(status);
-        view.issues.extend(backups.issue());
+        view.issues.extend(backups.issues());
         view.backups = Some(backups);
     }
 }

@@ -32,6 +32,7 @@ pub enum AuditAction {
     RoomMadePrivate,
     RoomControlsChanged,
     RoomDeleted,
+    ClusterRestored,
     RoomRestored,
     MemberRemoved,
     MessageRemoved,
@@ -128,6 +129,7 @@ impl AuditAction {
             v1::AuditAction::RoomMadePrivate => Self::RoomMadePrivate,
             v1::AuditAction::RoomControlsChanged => Self::RoomControlsChanged,
             v1::AuditAction::RoomDeleted => Self::RoomDeleted,
+            v1::AuditAction::ClusterRestored => Self::ClusterRestored,
             v1::AuditAction::SyncHeld => Self::SyncHeld,
             v1::AuditAction::SyncApproved => Self::SyncApproved,
             v1::AuditAction::NameSynced => Self::NameSynced,
@@ -275,6 +277,44 @@ pub struct ArchiveStatus {
     pub lag_ms: u64,
     /// Whether the lag is more than five minutes.
     pub behind: bool,
+    /// When a running archiver last confirmed that the archive is complete, as Unix time in
+    /// milliseconds. Omitted if none has.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub verified_ms: Option<u64>,
+    /// Omitted unless the archive is broken.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub problem: Option<ArchiveProblem>,
+}
+
+/// Why the archive is not known to contain the latest changes. `chatterbox status` shows the details.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ArchiveProblem {
+    NoArchiver,
+    Failing,
+    Incomplete,
+    OtherHistory,
+}
+
+impl From<v1::ArchiveStatus> for ArchiveStatus {
+    fn from(status: v1::ArchiveStatus) -> Self {
+        let time = |ms: u64| (ms > 0).then_some(ms);
+        let problem = match v1::ArchiveProblem::try_from(status.problem) {
+            Ok(v1::ArchiveProblem::Unspecified) => None,
+            Ok(v1::ArchiveProblem::NoArchiver) => Some(ArchiveProblem::NoArchiver),
+            Ok(v1::ArchiveProblem::Incomplete) => Some(ArchiveProblem::Incomplete),
+            Ok(v1::ArchiveProblem::OtherHistory) => Some(ArchiveProblem::OtherHistory),
+            Ok(v1::ArchiveProblem::Failing) | Err(_) => Some(ArchiveProblem::Failing),
+        };
+        Self {
+            newest_ms: time(status.newest_ms),
+            lag_ms: status.lag_ms,
+            behind: status.behind,
+            verified_ms: time(status.verified_ms),
+            problem,
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

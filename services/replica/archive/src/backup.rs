@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use machine::{Chunk, snapshot};
+use machine::{Chunk, FileId, snapshot};
 
 use crate::durable::{self, hex};
 use crate::limits::MANIFEST_BYTES_MAX;
@@ -14,6 +14,8 @@ use crate::{Access, Error, Manifest, Source, content};
 pub(crate) const STATE: &str = "state.db";
 pub(crate) const MANIFEST: &str = "backup.json";
 pub(crate) const SUMS: &str = "SHA256SUMS";
+/// Backups with an earlier state format do not tell lost files from deleted ones.
+const LOST_LIST_SINCE_FORMAT: u32 = 20;
 
 /// A complete backup.
 #[derive(Clone, Debug)]
@@ -107,6 +109,17 @@ impl Backup {
         content::read_missing(&self.directory).lines().count()
     }
 
+    /// The skipped files that were deleted during the backup, rather than lost.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn deleted_files(&self) -> Result<Vec<FileId>, Error> {
+        match self.manifest.snapshot.state_format < LOST_LIST_SINCE_FORMAT {
+            true => Ok(Vec::new()),
+            false => content::read_deleted(&self.directory),
+        }
+    }
+
     /// Reads everything: verifies the state against the manifest, and the content of each file.
     ///
     /// # Errors
@@ -141,7 +154,7 @@ impl Backup {
             state: self.directory.join(STATE),
             files: self.directory.clone(),
             manifest: self.manifest.snapshot.clone(),
-            end_sessions: false,
+            changes: snapshot::Changes::default(),
         }
     }
 }

@@ -61,6 +61,20 @@ pub(crate) fn read_missing(backup: &Path) -> String {
     fs::read_to_string(backup.join(files::DIRECTORY).join(MISSING)).unwrap_or_default()
 }
 
+/// The files that are in [`MISSING`] but not in [`LOST`].
+pub(crate) fn read_deleted(backup: &Path) -> Result<Vec<FileId>, Error> {
+    let path = backup.join(files::DIRECTORY).join(LOST);
+    let lost = match fs::read_to_string(&path) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => String::new(),
+        read => read.map_err(io("read", &path))?,
+    };
+    let (missing, lost) = (read_missing(backup), BTreeSet::from_iter(lost.lines()));
+    let deleted = missing.lines().filter(|id| !lost.contains(id));
+    Ok(deleted
+        .filter_map(|id| id.parse().ok().map(FileId))
+        .collect())
+}
+
 /// Reads all chunks of a backup.
 pub(crate) fn check(state: &Path, backup: &Path) -> Result<(), Error> {
     let path = backup.join(files::DIRECTORY);

@@ -16,7 +16,7 @@ use machine::snapshot;
 use paxos::ids::NodeId;
 use paxos::limits::VOTERS_MAX;
 use prost::Message as _;
-use proto::v1::{Genesis, GenesisVoter};
+use proto::v1::{ArchiveSettings, Genesis, GenesisVoter};
 use serde_json::json;
 use uuid::Uuid;
 use wal::{AppliedState, Wal};
@@ -40,9 +40,7 @@ pub struct Source {
     pub files: PathBuf,
     /// Describes the copy, which is verified against it.
     pub manifest: snapshot::Manifest,
-    /// Ends all sessions and invitations, so that every user has to sign in again. Webhooks and the
-    /// tokens of bots stay.
-    pub end_sessions: bool,
+    pub changes: snapshot::Changes,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -69,6 +67,10 @@ pub struct CreatedCluster {
     pub cluster_id: Uuid,
     /// The disk ids, in the order of [`Plan::voters`].
     pub disks: Vec<Uuid>,
+    /// Whether archiving was on in the old cluster, and so is on in the new one.
+    pub expects_archiver: bool,
+    /// The old cluster's archiver, if it is expected and has recorded its settings.
+    pub archive: Option<ArchiveSettings>,
 }
 
 /// The restore generation of a cluster restored from one with `before`, at the Unix time `now_ms`.
@@ -162,6 +164,8 @@ pub fn create_cluster(
         are_new.push(!voter.directory.exists());
         logs.push(prepare(source, &voter.directory.join(STAGING))?);
     }
+    let first_state = plan.voters[0].directory.join(STAGING).join(STATE);
+    let (backups, _) = machine::Reader::open(first_state)?.backup_status(audit.made_ms, None)?;
     let cluster_id = Uuid::new_v4();
     let disks: Vec<Uuid> = logs.iter().map(|log| log.identity().disk_id).collect();
     let genesis = plan.genesis(cluster_id, &disks);
@@ -197,7 +201,12 @@ pub fn create_cluster(
             durable::sync_directory(durable::parent(&voter.directory))?;
         }
     }
-    Ok(CreatedCluster { cluster_id, disks })
+    Ok(CreatedCluster {
+        cluster_id,
+        disks,
+        expects_archiver: backups.archive.is_some(),
+        archive: backups.archive.and(backups.archive_settings),
+    })
 }
 
 /// Prepares a directory with the state and a log that begins after it. It belongs to no cluster
@@ -206,7 +215,7 @@ fn prepare(source: &Source, staging: &Path) -> Result<Wal, Error> {
     durable::create_directory(staging)?;
     let copy = staging.join("state.db.part");
     durable::copy_new(&source.state, &copy)?;
-    let state = snapshot::prepare_for_new_cluster(&copy, &source.manifest, source.end_sessions)?;
+    let state = snapshot::prepare_for_new_cluster(&copy, &source.manifest, &source.changes)?;
     let applied = &state.manifest().applied;
     let position = AppliedState {
         slot: applied.slot,

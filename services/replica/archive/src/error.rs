@@ -18,6 +18,8 @@ pub enum Error {
     /// The text never contains a key, because that could be a private one.
     #[error("{0}")]
     InvalidKey(String),
+    #[error("FAILPOINTS has the invalid entry '{0}'; write NAME=ACTION, or unset it")]
+    InvalidFailpoint(String),
     #[error("cannot create this cluster: {0}")]
     InvalidPlan(String),
     #[error("{directory} cannot be used for a rescue: {why}")]

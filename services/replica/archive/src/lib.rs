@@ -33,12 +33,14 @@ mod replay;
 mod survivor;
 
 // The files of a stopped replica.
+mod compaction;
 mod inspection;
 
 mod durable;
 
 pub use audit::Audit;
 pub use backup::Backup;
+pub use compaction::compact;
 pub use content::{Gaps, LOST as LOST_LIST, MISSING as MISSING_LIST};
 pub use create::{
     CreatedCluster, Plan, PlannedVoter, Source, create_cluster, next_restore_generation,
@@ -48,8 +50,8 @@ pub use files::{
     ChunkStore, Content, DIRECTORY as CONTENT_DIRECTORY, chunk_name, create_private_directory,
 };
 pub use inspection::{Digest, Inspection, NotInspected, inspect};
-pub use machine::limits::PANICS_KEPT_MAX;
-pub use machine::snapshot::Access;
+pub use machine::limits::{CLOCK_TOLERANCE_MS, PANICS_KEPT_MAX};
+pub use machine::snapshot::{Access, Changes};
 pub use machine::{Additions, Chunk, FileId, slot_of_audit_entry};
 pub use manifest::Manifest;
 pub use partial::{PartialBackup, PartialCopy, PartialFiles};

@@ -57,9 +57,14 @@ pub fn rehearse(directory: &Path, scratch: &Path) -> Result<(), Error> {
 }
 
 /// Runs `work` in a child process, which a panic ends after its step has been recorded.
-pub fn recording_panics<T>(work: impl FnOnce() -> T) -> T {
+///
+/// # Errors
+/// Those of `work`, and [`Error::InvalidFailpoint`].
+pub fn recording_panics<T>(work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
     // A test plants a panic through the environment.
-    let _failpoints = fail::has_failpoints().then(fail::FailScenario::setup);
+    if let Some(list) = std::env::var_os("FAILPOINTS").filter(|_| fail::has_failpoints()) {
+        set_failpoints(&list.to_string_lossy())?;
+    }
     // Does not call the previous hook, which may abort the process before the step is recorded.
     std::panic::set_hook(Box::new(|panic| {
         let _ = writeln!(std::io::stderr(), "{panic}");
@@ -69,4 +74,13 @@ pub fn recording_panics<T>(work: impl FnOnce() -> T) -> T {
         std::process::exit(1);
     }));
     work()
+}
+
+fn set_failpoints(list: &str) -> Result<(), Error> {
+    let entries = list.split(';').map(str::trim);
+    for entry in entries.filter(|entry| !entry.is_empty()) {
+        let (name, actions) = entry.split_once('=').unwrap_or((entry, ""));
+        fail::cfg(name, actions).map_err(|_| Error::InvalidFailpoint(entry.to_owned()))?;
+    }
+    Ok(())
 }

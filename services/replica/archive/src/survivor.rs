@@ -176,7 +176,7 @@ impl Survivor {
             state: exported.path().to_path_buf(),
             files: self.report.directory.clone(),
             manifest: exported.manifest().clone(),
-            end_sessions: false,
+            changes: snapshot::Changes::default(),
         };
         Ok((source, skipped))
     }

@@ -22,9 +22,13 @@ pub const FORMAT_VERSIONS_RELEASED: [i32; 3] = [FORMAT_VERSION_OLDEST, 14, 20];
 pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this program understands. It writes this version once all voters
 /// understand it. rules.rs lists what each version has changed.
-pub const BATCH_VERSION: u32 = 13;
+pub const BATCH_VERSION: u32 = 14;
 /// The lowest batch version whose programs know the cluster events about bugs.
 pub const BATCH_VERSION_BUG_EVENTS: u32 = 12;
+/// The lag at which an archive counts as behind. The alert in docker/observe uses the same limit.
+pub const ARCHIVE_LAG_MS_MAX: u64 = 5 * 60_000;
+/// How far the log's time may be ahead of a clock before one of them counts as wrong.
+pub const CLOCK_TOLERANCE_MS: u64 = 60_000;
 /// For how many slots upkeep rests after it was skipped.
 pub const UPKEEP_PAUSE_SLOTS: u64 = 10_000;
 /// The length to which the text of a failure is cut.

@@ -18,6 +18,8 @@ pub(super) struct BackupGauges {
     archiving: Gauge,
     newest_archived: Gauge,
     archive_lag: Gauge,
+    archive_broken: Gauge,
+    log_ahead: Gauge,
 }
 
 impl BackupGauges {
@@ -48,6 +50,16 @@ impl BackupGauges {
                 "How long the oldest unarchived change has been waiting; 0 if there is none",
                 &self.archive_lag,
             ),
+            (
+                "archive_broken",
+                "1 if archiving is on, but the archiver is silent or failing, or the archive is incomplete",
+                &self.archive_broken,
+            ),
+            (
+                "log_time_ahead_seconds",
+                "How far the log's time is ahead of this replica's clock; 0 if less than a minute",
+                &self.log_ahead,
+            ),
         ] {
             registry.register(name, help, gauge.clone());
         }
@@ -58,8 +70,9 @@ impl BackupGauges {
         let Ok(Ok(found)) = timeout(READ_TIMEOUT, status::backups(&member)).await else {
             return;
         };
-        let archive = found.archive.unwrap_or_default();
         self.archiving.set(i64::from(found.archive.is_some()));
+        let archive = found.archive.unwrap_or_default();
+        self.archive_broken.set(i64::from(archive.problem != 0));
         for (seconds, ms) in [
             (
                 &self.last_backup,
@@ -68,6 +81,7 @@ impl BackupGauges {
             (&self.restore_tested, found.restore_tested_ms),
             (&self.newest_archived, archive.newest_ms),
             (&self.archive_lag, archive.lag_ms),
+            (&self.log_ahead, found.log_ahead_ms),
         ] {
             seconds.set(gauge(ms / 1000));
         }

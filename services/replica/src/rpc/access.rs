@@ -24,11 +24,12 @@ pub(crate) const ACCESS: Table = &[
         "chatterbox.v1.Admin/GetStatus",
         &[Replica, Gateway, Membership, Operator],
     ),
-    // Only times and sizes. `chatterbox status` runs in any container, with that service's certificate.
+    // Contains no secrets. `chatterbox status` runs in any container, with that service's certificate.
     (
         "chatterbox.v1.Admin/GetBackupStatus",
         &[Replica, Gateway, Membership, Operator],
     ),
+    ("chatterbox.v1.Admin/ReportArchiver", &[Operator]),
     // Bootstrapping, and changes of the voters.
     ("chatterbox.v1.Admin/GetIdentity", &[Membership, Operator]),
     ("chatterbox.v1.Admin/InstallGenesis", &[Membership]),

@@ -189,6 +189,20 @@ impl admin_server::Admin for Admin {
         Ok(Response::new(status::backups(&member).await?))
     }
 
+    async fn report_archiver(
+        &self,
+        request: Request<pb::ArchiverReport>,
+    ) -> Result<Response<pb::ReportArchiverResponse>, Status> {
+        let (member, report) = (self.0.member()?, request.into_inner());
+        if report.cluster_id.parse() != Ok(member.cluster.cluster_id) {
+            return Err(Status::failed_precondition(
+                "the report is about another cluster",
+            ));
+        }
+        member.archiver.note(report, std::time::Instant::now());
+        Ok(Response::new(pb::ReportArchiverResponse {}))
+    }
+
     async fn hash_state(
         &self,
         request: Request<pb::HashStateRequest>,

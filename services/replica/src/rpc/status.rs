@@ -57,13 +57,16 @@ pub(crate) fn non_member(shared: &Shared) -> pb::GetStatusResponse {
     }
 }
 
-/// The recorded backups and the archive's lag. Unlike the other status, this reads the database.
+/// The recorded backups and the archive's health. Unlike the other status, this reads the database.
 pub(crate) async fn backups(member: &Member) -> Result<pb::BackupStatus, RpcError> {
-    let now_ms = ops::clock::now_ms();
+    let (now, now_ms) = (std::time::Instant::now(), ops::clock::now_ms());
+    let reported = member.archiver.position(now);
+    let read = move |reader: &mut machine::Reader| reader.backup_status(now_ms, reported);
+    let (mut status, last_change) = member.reads.read(0, read).await?;
     member
-        .reads
-        .read(0, move |reader| reader.backup_status(now_ms))
-        .await
+        .archiver
+        .complete(status.archive.as_mut(), last_change, now, now_ms);
+    Ok(status)
 }
 
 /// The status of a member, as of this call.

@@ -249,9 +249,17 @@ async fn refuses_a_backup_with_damaged_files() -> Result<()> {
         content.join("missing.txt"),
         format!("{deleted}\n{changed}\n{lost}\n"),
     )?;
+    std::fs::write(content.join("lost.txt"), format!("{lost}\n"))?;
     let (output, restored) = chatterctl(&["restore", backup, "--data", new]).await?;
     let warning = "uploaded files without content in this backup: 3.";
     ensure!(restored && output.contains(warning), "{output}");
+    ensure!(output.contains("will report missing chunks"), "{output}");
+    // The deleted files are gone from the state, but the lost one can still be put back.
+    let state = data.join("r1").join("state.db");
+    let state = rusqlite::Connection::open(state)?;
+    let query = "SELECT 1 FROM file_chunks WHERE file = CAST(?1 AS INTEGER)";
+    let is_named = |id: &str| state.prepare(query)?.exists([id]);
+    ensure!(!is_named(deleted)? && !is_named(changed)? && is_named(lost)?);
     Ok(())
 }
 

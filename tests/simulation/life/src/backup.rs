@@ -15,7 +15,7 @@ pub(crate) fn back_up_and_restore(
     end_sessions: bool,
 ) -> Checked<PathBuf> {
     let mut source = back_up(made, &parent.join("backup"))?.source();
-    source.end_sessions = end_sessions;
+    source.changes.end_sessions = end_sessions;
     let directory = parent.join("restored");
     let plan = Plan {
         cluster_name: "restored".to_owned(),

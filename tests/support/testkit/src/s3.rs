@@ -23,6 +23,8 @@ pub enum Fault {
     BreakOff,
     /// Executes the request, and changes the bytes of the answer.
     Garble,
+    /// Answers with the status 200 and a web page, and changes nothing.
+    ProxyPage,
 }
 
 #[derive(Debug, Default)]
@@ -101,6 +103,7 @@ impl State {
         match due.map(|index| self.faults.remove(index).2) {
             None => self.execute(request),
             Some(Fault::Refuse(status, code)) => refusal(status, code),
+            Some(Fault::ProxyPage) => Response::new(200, "<html>Back soon</html>"),
             Some(Fault::BreakOff) => Response {
                 breaks_off: true,
                 ..self.execute(request)
@@ -132,7 +135,7 @@ impl State {
             "GET" | "HEAD" => self.get(request, key),
             "PUT" => {
                 self.objects.insert(key.to_owned(), request.body.clone());
-                Response::new(200, "")
+                with_tag(Response::new(200, ""))
             }
             "POST" if request.query("uploads").is_some() => {
                 self.uploads.insert(key.to_owned(), BTreeMap::new());
@@ -152,7 +155,7 @@ impl State {
             return refusal(404, "NoSuchKey");
         };
         let Some(range) = request.header("range") else {
-            return Response::new(200, content.clone());
+            return with_tag(Response::new(200, content.clone()));
         };
         let start = range.trim_start_matches("bytes=").trim_end_matches('-');
         match start.parse::<usize>() {
@@ -224,6 +227,11 @@ impl State {
         ));
         document("ListBucketResult", &elements.concat())
     }
+}
+
+fn with_tag(mut response: Response) -> Response {
+    response.headers.push(("etag", "whole".to_owned()));
+    response
 }
 
 fn document(root: &str, content: &str) -> Response {

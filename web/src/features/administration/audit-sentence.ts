@@ -4,6 +4,7 @@ import { isolated } from "../../core/i18n/isolated.ts";
 import { fill } from "../../core/i18n/message.ts";
 import type { AuditEntry } from "../../generated/api.ts";
 import { administration } from "../../core/i18n/administration/words.ts";
+import { exactDate } from "../../ui/dates.ts";
 
 export function sentenceOf(entry: AuditEntry): string {
   const { author, action, user, room_name, role, group, emoji, method, provider, detail = "" } = entry;
@@ -22,6 +23,7 @@ export function sentenceOf(entry: AuditEntry): string {
     method: method ?? "",
     detail,
     count: Number(detail),
+    time: action === "cluster_restored" ? exactDate(Number(detail)) : "",
     retention: Number(detail) === 0 ? "unset" : detail,
     provider: isolated(provider ?? ""),
     is_own: user?.id === author.id,

@@ -117,12 +117,22 @@ function Archive({ archive }: { archive: ArchiveStatus | undefined }): VNode {
         <p>{text.archiveOffHint}</p>
       </Card>
     );
-  const { newest_ms, lag_ms, behind } = archive;
+  const { newest_ms, lag_ms, behind, verified_ms, problem } = archive;
+  if (problem !== undefined)
+    return (
+      <Card name="archive">
+        <Status isGood={false}>{text.archiveBroken}</Status>
+        <p>{text.archiveProblems[problem]}</p>
+        <p>{text.archiveRunbook}</p>
+        <code>docs/runbooks/archive-behind.md</code>
+      </Card>
+    );
   const hasBase = newest_ms !== undefined;
-  const onTime = hasBase ? text.archiveCurrent : text.archiveStarting;
+  const isVerified = hasBase && verified_ms !== undefined;
+  const onTime = isVerified ? text.archiveCurrent : text.archiveStarting;
   return (
     <Card name="archive">
-      <Status isGood={hasBase && !behind}>{behind ? text.archiveBehind : onTime}</Status>
+      <Status isGood={isVerified && !behind}>{behind ? text.archiveBehind : onTime}</Status>
       <p>{hasBase ? text.archiveNewest(shortDate(newest_ms)) : text.archiveNoBase}</p>
       {behind && <p>{text.archiveLag(durationText(lag_ms))}</p>}
     </Card>

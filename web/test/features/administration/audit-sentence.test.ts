@@ -105,3 +105,9 @@ test("writes a sentence for a change that only a newer gateway knows", async () 
   const sentence = written("moon_landed" as AuditAction);
   assert.equal(sentence, administration.value.audit.sentences.other("Ann"));
 });
+
+test("a restore names the time of the restored state", async () => {
+  await switchTo("en");
+  const about = { author: { id: 0, name: "" }, by_operator: true, detail: String(Date.UTC(2026, 11, 20, 12)) };
+  assert.match(written("cluster_restored", about), /^An operator restored the chat to its state of .*2026/);
+});

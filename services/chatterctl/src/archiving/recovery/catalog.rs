@@ -32,6 +32,15 @@ impl Catalog {
         }
         histories
             .sort_by_key(|history| (history.newest.time_ms, history.newest.slot, history.oldest));
+        // Within one cluster, the history after a rollback is the current one, whatever its times are.
+        let ids: Vec<_> = histories
+            .iter()
+            .map(|history| history.timeline.cluster_id)
+            .collect();
+        histories.sort_by_key(|History { timeline, .. }| {
+            let activity = ids.iter().rposition(|id| *id == timeline.cluster_id);
+            (activity, timeline.rollbacks)
+        });
         let bases = histories.iter().flat_map(|history| &history.bases);
         let generation = bases.map(|base| base.generation).max().with_context(|| {
             format!(
@@ -42,7 +51,13 @@ impl Catalog {
         })?;
         if let Some(name) = &args.timeline {
             let choices = choices(&histories);
-            histories.retain(|history| history.timeline.to_string().starts_with(name));
+            // The name of an abandoned timeline is also the start of its successor's name.
+            let names = || histories.iter().map(|history| history.timeline.to_string());
+            let is_exact = names().any(|other| other == *name);
+            histories.retain(|history| match is_exact {
+                true => history.timeline.to_string() == *name,
+                false => history.timeline.to_string().starts_with(name),
+            });
             ensure!(
                 !histories.is_empty(),
                 "the archive has no timeline {name}. Choose one:{choices}"
@@ -55,7 +70,7 @@ impl Catalog {
     }
 
     /// Never chooses between clusters, because the newest one may be a drill or an empty reinstallation.
-    /// The timelines of one cluster differ only in their keys and in the period that they cover.
+    /// Among the timelines of one cluster, it chooses the latest one that reaches back to the target.
     pub(crate) fn choose(&self, target: Target) -> anyhow::Result<&History> {
         let newest = self.newest()?;
         let cluster_id = newest.timeline.cluster_id;
@@ -73,6 +88,16 @@ impl Catalog {
             .rfind(|history| target.includes(history.oldest));
         let earliest = self.histories.iter().min_by_key(|history| history.oldest);
         Ok(covering.or(earliest).unwrap_or(newest))
+    }
+
+    /// The timeline that reaches furthest among those with the same log as `history`.
+    pub(crate) fn continuation<'a>(&'a self, history: &'a History) -> &'a History {
+        let log = |history: &History| (history.timeline.cluster_id, history.timeline.rollbacks);
+        let found = self
+            .histories
+            .iter()
+            .rfind(|other| log(other) == log(history));
+        found.unwrap_or(history)
     }
 
     pub(crate) fn newest(&self) -> anyhow::Result<&History> {
@@ -132,6 +157,9 @@ impl History {
             0 | 1 => "never restored".to_owned(),
             generation => format!("restore generation {generation}"),
         };
+        if timeline.rollbacks > 0 {
+            origin = format!("{origin}, after rollback {}", timeline.rollbacks);
+        }
         if last.origin_ms > 0 {
             origin = format!(
                 "installed {}, {origin}",
@@ -157,13 +185,8 @@ impl History {
             {
                 continue;
             }
-            let mut last = first;
-            let mut segments = self.timeline.segments_after(first.slot).await?;
-            while let Some(segment) = segments.next().await?
-                && segment.first <= last.slot.saturating_add(1)
-            {
-                last = last.max(Point::end_of(&segment));
-            }
+            let end = self.timeline.end_of_log_after(first.slot).await?;
+            let last = end.as_ref().map_or(first, Point::end_of);
             spans.push(Span { first, last });
         }
         Ok(spans)

@@ -12,21 +12,24 @@ use crate::archiving::prefetch::PREFETCH;
 
 enum Found {
     Content(Content),
-    /// The archiver could not copy the chunk, for this reason. The archive itself is intact.
-    NeverArchived(&'static str),
+    /// The file was deleted before the archiver could copy the chunk. The archive itself is intact.
+    Deleted,
+    /// The same for a chunk that the cluster had lost.
+    Lost,
     Problem(String),
 }
 
 impl Recovery<'_> {
+    /// Returns the files that were deleted before they could be archived.
     pub(super) async fn fetch_files(
         &self,
         backup: &Backup,
         allow_missing: bool,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<Vec<FileId>> {
         let store = ChunkStore::for_copy(backup.directory());
         let group = |chunk: &Chunk| group_of_file(chunk.file.0);
         let (mut listed, mut names) = (None, Vec::new());
-        let mut first_bad = None;
+        let (mut first_bad, mut deleted) = (None, Vec::new());
         let mut page = backup.chunks(None)?;
         while !page.is_empty() {
             for chunks in page.chunk_by(|one, next| group(one) == group(next)) {
@@ -34,20 +37,21 @@ impl Recovery<'_> {
                 if listed.replace(current) != Some(current) {
                     names = self.history.timeline.chunks(current).await?;
                 }
-                let bad = Box::pin(self.fetch_group(chunks, &names, &store)).await?;
+                let bad = Box::pin(self.fetch_group(chunks, &names, &store, &mut deleted)).await?;
                 first_bad = first_bad.or(bad);
             }
             page = backup.chunks(page.last().copied())?;
         }
         let Some(file) = first_bad.filter(|_| !allow_missing) else {
-            return Ok(());
+            deleted.dedup();
+            return Ok(deleted);
         };
         let earlier = match file.created_at().0.saturating_sub(1) {
             slot if slot < self.history.oldest.slot => String::new(),
             slot => format!(" To restore the last point before their upload, use --to-slot {slot}"),
         };
         bail!(
-            "uploaded files are missing or damaged, starting with file {}.\nTo restore everything \
+            "uploaded files are missing, unreadable or damaged, starting with file {}.\nTo restore everything \
              else, use --allow-missing-files.{earlier}",
             file.0
         )
@@ -59,6 +63,7 @@ impl Recovery<'_> {
         chunks: &[Chunk],
         names: &[ChunkName],
         store: &ChunkStore,
+        deleted: &mut Vec<FileId>,
     ) -> anyhow::Result<Option<FileId>> {
         let mut reads = stream::iter(chunks)
             .map(|chunk| async move { anyhow::Ok((chunk.file, self.find(chunk, names).await?)) })
@@ -71,7 +76,11 @@ impl Recovery<'_> {
                     stored.with_context(|| format!("cannot write to {}", self.work.display()))?;
                     continue;
                 }
-                Found::NeverArchived(reason) => *reason,
+                Found::Deleted => {
+                    deleted.push(file);
+                    "it was deleted before it could be archived"
+                }
+                Found::Lost => "the cluster lost it before it could be archived",
                 Found::Problem(problem) => {
                     first_bad.get_or_insert(file);
                     problem.as_str()
@@ -112,14 +121,14 @@ impl Recovery<'_> {
                         Err(error) => return Err(error),
                     }
                 }
-                ChunkKind::Deleted => marker = Some("it was deleted before it could be archived"),
-                ChunkKind::Lost => marker = Some("the cluster lost it before it could be archived"),
+                ChunkKind::Deleted => marker = Some(Found::Deleted),
+                ChunkKind::Lost => marker = Some(Found::Lost),
                 ChunkKind::Unused => {}
             }
         }
         Ok(match (problem, marker) {
             (Some(problem), _) => Found::Problem(problem),
-            (None, Some(reason)) => Found::NeverArchived(reason),
+            (None, Some(marker)) => marker,
             (None, None) => {
                 let folder = group_folder(FILES, group_of_file(file));
                 Found::Problem(format!("{timeline}/{folder}/{file}-{start}-* is missing"))

@@ -121,11 +121,7 @@ async fn overview(
             bytes: backup.bytes,
         }),
         restore_tested_ms: Some(backups.restore_tested_ms).filter(|ms| *ms > 0),
-        archive: backups.archive.map(|archive| ArchiveStatus {
-            newest_ms: Some(archive.newest_ms).filter(|ms| *ms > 0),
-            lag_ms: archive.lag_ms,
-            behind: archive.behind,
-        }),
+        archive: backups.archive.map(ArchiveStatus::from),
     }))
 }
 

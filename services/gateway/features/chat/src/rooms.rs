@@ -2,8 +2,11 @@
 
 use axum::Json;
 use axum::extract::{Path, State};
+use proto::v1::get_history_request::Range;
 use proto::v1::list_messages_request::Which;
-use proto::v1::{ListMembersRequest, ListMessagesRequest, ListRoomsRequest, outcome};
+use proto::v1::{
+    GetHistoryRequest, ListMembersRequest, ListMessagesRequest, ListRoomsRequest, outcome,
+};
 use serde::Deserialize;
 
 use crate::Chat;
@@ -127,11 +130,30 @@ async fn events(
     };
     let limit = query.limit.get()?;
     let reads = &replicas.reads;
-    Ok(Json(
-        reads
-            .history(caller.user.id, room, page, limit, query.min_slot)
-            .await?,
-    ))
+    let found = reads
+        .history(caller.user.id, room, page, limit, query.min_slot)
+        .await?;
+    if let Some(after) = query.after.filter(|after| *after > found.head) {
+        // The replica may only be lagging. If the leader lacks the event too, the client has seen a
+        // history that a restore has undone, and would skip new events until the room catches up.
+        let request = GetHistoryRequest {
+            user: caller.user.id.0,
+            room: room.0,
+            range: Some(Range::After(after.0)),
+            limit: 1,
+            ..GetHistoryRequest::default()
+        };
+        if let Ok(Some(latest)) = reads.query_leader(request).await
+            && after.0 > latest.head
+        {
+            return Err(Error::bad_request(format!(
+                "after is {}, but the room's head is {}. The chat may have been restored from a \
+                 backup, so load the room again",
+                after.0, latest.head
+            )));
+        }
+    }
+    Ok(Json(found))
 }
 
 async fn pins(

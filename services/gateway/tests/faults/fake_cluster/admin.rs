@@ -112,6 +112,13 @@ impl Admin for FakeReplica {
         Err(Status::unimplemented("gateways do not call this"))
     }
 
+    async fn report_archiver(
+        &self,
+        _: Request<proto::v1::ArchiverReport>,
+    ) -> Result<Response<proto::v1::ReportArchiverResponse>, Status> {
+        Err(Status::unimplemented("gateways do not call this"))
+    }
+
     async fn get_backup_status(
         &self,
         _: Request<proto::v1::GetBackupStatusRequest>,

@@ -168,6 +168,13 @@ impl Admin for FakeAdmin {
         Err(Status::unimplemented("not part of the fake"))
     }
 
+    async fn report_archiver(
+        &self,
+        _: Request<v1::ArchiverReport>,
+    ) -> Result<Response<v1::ReportArchiverResponse>, Status> {
+        Err(Status::unimplemented("not part of the fake"))
+    }
+
     async fn get_backup_status(
         &self,
         _: Request<v1::GetBackupStatusRequest>,

@@ -260,7 +260,10 @@ fn ends_sessions_and_invitations_on_request_and_keeps_integrations() {
     assert_eq!(access.owners_with_sign_in, 1);
     for end_sessions in [false, true] {
         let source = Source {
-            end_sessions,
+            changes: archive::Changes {
+                end_sessions,
+                ..Default::default()
+            },
             ..made.source()
         };
         let target = root.path().join(format!("new-{end_sessions}"));

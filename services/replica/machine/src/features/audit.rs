@@ -4,4 +4,4 @@ mod log;
 mod queries;
 pub(crate) mod recovery;
 
-pub(crate) use log::{about, in_room};
+pub(crate) use log::{about, in_room, record_restore};

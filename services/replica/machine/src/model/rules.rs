@@ -105,6 +105,9 @@ impl Rule {
     pub(crate) const HERE_IN_LARGE_TEAMS: Self = Self(13);
     /// Delayed push notifications are stored for the next lease holder.
     pub(crate) const DELAYED_PUSHES: Self = Self(13);
+
+    /// A backup or test restore is dated by its sender's clock if the log's time is ahead of it.
+    pub(crate) const BACKUP_CLOCK: Self = Self(14);
 }
 
 /// All rules up to a batch version.

@@ -1,7 +1,7 @@
 //! The row that stores the job runner's lease and results.
 
 use prost::Message as _;
-use proto::v1::Jobs;
+use proto::v1::{ArchivePosition, Jobs};
 use rusqlite::Connection;
 
 use crate::model::error::{CommandError, StorageError};
@@ -23,16 +23,19 @@ pub(crate) fn write(connection: &Connection, jobs: &Jobs) -> Result<(), StorageE
     Ok(())
 }
 
-/// Prepares the state for a new cluster. The lease holder and the archive belong to the old one.
-pub(crate) fn forget_cluster(connection: &Connection) -> Result<(), StorageError> {
+/// Prepares the state for a new cluster. The lease holder and the archive's timeline belong to the old
+/// one. If that was archived, the new one waits for its first base backup from `now_ms` on.
+pub(crate) fn forget_cluster(connection: &Connection, now_ms: u64) -> Result<(), StorageError> {
     let mut jobs = read(connection)?;
-    match (
-        std::mem::take(&mut jobs.lease_until_ms),
-        jobs.archived.take(),
-    ) {
-        (0, None) => Ok(()),
-        _ => write(connection, &jobs),
+    if jobs.lease_until_ms == 0 && jobs.archived.is_none() {
+        return Ok(());
     }
+    jobs.lease_until_ms = 0;
+    jobs.archived = jobs.archived.map(|_| ArchivePosition {
+        slot: 0,
+        time_ms: now_ms,
+    });
+    write(connection, &jobs)
 }
 
 impl Context<'_> {

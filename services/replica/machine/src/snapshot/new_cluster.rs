@@ -15,13 +15,15 @@ use std::path::Path;
 
 use rusqlite::{Connection, OpenFlags};
 
+use crate::features::audit;
 use crate::features::credentials::factors;
+use crate::features::files::commands::forget_file;
 use crate::features::settings::rows::policy;
 use crate::features::sign_in::providers;
 use crate::limits;
 use crate::model::applied::Applied;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{RoomId, UserId, from_sql};
+use crate::model::ids::{FileId, RoomId, UserId, from_sql};
 use crate::shared::job_lease;
 use crate::snapshot::make::describe;
 use crate::snapshot::manifest::Manifest;
@@ -138,9 +140,21 @@ fn sign_in_condition(connection: &Connection) -> Result<String, StorageError> {
     ))
 }
 
+/// What an operator changes on the way to a new cluster. It must be the same for all its replicas.
+#[derive(Clone, Debug, Default)]
+pub struct Changes {
+    /// Signs all people out, and ends their access tokens, the descendants of those, and all invitations
+    /// and links that set a password. Webhooks and the tokens of bots stay.
+    pub end_sessions: bool,
+    /// If set, the audit log records the restore at this time.
+    pub restored_ms: Option<u64>,
+    /// Files that the old cluster deleted before their content could be saved. The new cluster would
+    /// otherwise report them as lost for ever.
+    pub deleted_files: Vec<FileId>,
+}
+
 /// Changes the copy of a snapshot in place, durably. Slot, chain and time stay, because the log of
-/// the new cluster continues after them. `end_sessions`: signs all people out, and ends
-/// their access tokens, the descendants of those, and all invitations and links that set a password.
+/// the new cluster continues after them.
 ///
 /// # Errors
 ///
@@ -149,7 +163,7 @@ fn sign_in_condition(connection: &Connection) -> Result<String, StorageError> {
 pub fn prepare_for_new_cluster(
     copy: &Path,
     manifest: &Manifest,
-    end_sessions: bool,
+    changes: &Changes,
 ) -> Result<Verified, Error> {
     verify(copy, manifest)?;
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
@@ -164,7 +178,7 @@ pub fn prepare_for_new_cluster(
     // have other columns, and then gets the full check.
     let shared = damage::failing_events(&connection).ok();
     migrate::migrate(&mut connection, copy)?;
-    remove_cluster(&mut connection, end_sessions).map_err(|error| error.at("write", copy))?;
+    remove_cluster(&mut connection, changes).map_err(|error| error.at("write", copy))?;
     connection
         .close()
         .map_err(|(_, source)| Error::sqlite("close", copy, source))?;
@@ -172,7 +186,7 @@ pub fn prepare_for_new_cluster(
     verify(copy, &describe(copy, shared)?)
 }
 
-fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(), StorageError> {
+fn remove_cluster(connection: &mut Connection, changes: &Changes) -> Result<(), StorageError> {
     let transaction = connection.transaction()?;
     let applied = Applied {
         configuration: None,
@@ -180,8 +194,17 @@ fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(),
     };
     schema::write_applied(&transaction, &applied)?;
     transaction.execute("DELETE FROM nodes", [])?;
-    job_lease::forget_cluster(&transaction)?;
-    if end_sessions {
+    job_lease::forget_cluster(
+        &transaction,
+        changes.restored_ms.unwrap_or(applied.timestamp.0),
+    )?;
+    if let Some(restored_ms) = changes.restored_ms {
+        audit::record_restore(&transaction, &applied, restored_ms)?;
+    }
+    for file in &changes.deleted_files {
+        forget_file(&transaction, *file)?;
+    }
+    if changes.end_sessions {
         transaction.execute_batch(&format!(
             "DELETE FROM sessions WHERE token_hash NOT IN ({BOT_TOKENS} AND {HAS_NO_PARENT});
              DELETE FROM token_parents;

@@ -14,6 +14,7 @@ use paxos::restored::{Options, Restored};
 use wal::{Completion, Recovery, Writer};
 
 use super::{Recovered, Shared, recover};
+use crate::archiver_watch::ArchiverWatch;
 use crate::config::Options as Settings;
 use crate::diagnosis::findings::Findings;
 use crate::driver::pending_requests::PendingRequests;
@@ -74,6 +75,8 @@ pub(crate) struct Member {
     pub(crate) pinned_states: PinnedStates,
     /// Entries that fail, and bugs.
     pub(crate) findings: Arc<Findings>,
+    /// The archiver's latest report.
+    pub(crate) archiver: ArchiverWatch,
     /// The origin of the core's clock.
     pub(crate) started: Instant,
     /// Cancelled when this member ends: the process stops, or a new state replaces this one.
@@ -202,6 +205,7 @@ impl Member {
             wal: log,
             files: listeners.files,
             findings: listeners.findings,
+            archiver: ArchiverWatch::new(started),
             snapshots,
             pinned_states,
             started,

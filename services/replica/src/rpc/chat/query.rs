@@ -42,7 +42,12 @@ pub(in crate::rpc) async fn answer(
     } else {
         member.reads.read(min_slot, work).await?
     };
-    Ok(response?)
+    let mut response = response?;
+    if let query_response::Kind::GetOverview(overview) = &mut response {
+        // The state alone does not know whether the archiver is running.
+        overview.backups = Some(crate::rpc::status::backups(member).await?);
+    }
+    Ok(response)
 }
 
 /// The lowest slot that a linearizable read must see. The core first asks a majority whether this

@@ -677,6 +677,7 @@ impl Draw<'_> {
                 self.or_anybody(GATEWAY),
                 Body::RecordBackup(v1::RecordBackup {
                     kind: Some(v1::record_backup::Kind::Bytes(1)),
+                    clock_ms: self.slot,
                 }),
             ),
             Kind::RecordTestMail => (

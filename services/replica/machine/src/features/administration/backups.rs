@@ -1,24 +1,24 @@
 //! Records backups, test restores and the archiver's progress, and derives the archive's lag.
 //!
 //! The lag is the age of the oldest room event or audit entry that is not archived. It therefore
-//! grows when the archiver is dead, and stays 0 for a quiet team without any heartbeat.
+//! grows when the archiver is dead, and stays 0 for a quiet team. The state cannot tell whether the
+//! archiver is alive or the archive is intact. The replica adds that from the archiver's reports.
 
 use paxos::ids::Slot;
 use proto::v1::record_backup::Kind;
 use proto::v1::{ArchivePosition, ArchiveStatus, BackupStatus, FinishedBackup, RecordBackup};
 use rusqlite::Connection;
 
+use crate::limits::{ARCHIVE_LAG_MS_MAX, CLOCK_TOLERANCE_MS};
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, Error, StorageError};
 use crate::model::ids::{EventId, UserId, from_sql};
+use crate::model::rules::Rule;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::shared::job_lease;
-use crate::shared::reader::Reader;
+use crate::shared::reader::{Reader, latest_time};
 use crate::storage::sql::Sql as _;
-
-/// The alert on the archive's lag in docker/observe uses the same limit.
-const LAG_MS_MAX: u64 = 5 * 60_000;
 
 impl Context<'_> {
     pub(crate) fn record_backup(
@@ -27,7 +27,11 @@ impl Context<'_> {
         command: RecordBackup,
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
-        let now_ms = self.timestamp.0;
+        // After a wrong clock reading, the log's time stays ahead until the clock catches up.
+        let now_ms = match command.clock_ms {
+            clock_ms @ 1.. if self.rules.has(Rule::BACKUP_CLOCK) => clock_ms.min(self.timestamp.0),
+            _ => self.timestamp.0,
+        };
         let mut jobs = job_lease::read(self.connection)?;
         let no_base = ArchivePosition {
             slot: 0,
@@ -55,6 +59,14 @@ impl Context<'_> {
                     old
                 });
             }
+            Some(Kind::Settings(new)) => {
+                let has_moved = jobs
+                    .archive_settings
+                    .is_some_and(|old| old.location != new.location);
+                let kept = jobs.archived.filter(|old| old.slot == 0 || !has_moved);
+                jobs.archived = Some(kept.unwrap_or(no_base));
+                jobs.archive_settings = Some(new);
+            }
             None => {}
         }
         job_lease::write(self.connection, &jobs)?;
@@ -64,20 +76,51 @@ impl Context<'_> {
 
 impl Reader {
     /// For operators. `now_ms` is the caller's clock, because the time of an idle log stands still.
-    pub fn backup_status(&mut self, now_ms: u64) -> Result<BackupStatus, Error> {
-        Ok(self.read(|connection| status(connection, now_ms))?.value)
+    /// `reported`: the position that a running archiver reports, which replaces the recorded one.
+    /// Also returns the slot of the newest room event or audit entry.
+    pub fn backup_status(
+        &mut self,
+        now_ms: u64,
+        reported: Option<ArchivePosition>,
+    ) -> Result<(BackupStatus, Slot), Error> {
+        let view = self.read(|connection| {
+            Ok((
+                status(connection, now_ms, reported)?,
+                last_change(connection)?,
+            ))
+        });
+        Ok(view?.value)
     }
 }
 
-pub(super) fn status(connection: &Connection, now_ms: u64) -> Result<BackupStatus, StorageError> {
+pub(super) fn status(
+    connection: &Connection,
+    now_ms: u64,
+    reported: Option<ArchivePosition>,
+) -> Result<BackupStatus, StorageError> {
     let jobs = job_lease::read(connection)?;
-    let archive = jobs
-        .archived
-        .map(|archived| archive_status(connection, archived, now_ms));
+    let archive = jobs.archived.map(|recorded| {
+        let position = match reported {
+            Some(reported) if reported.slot > 0 => reported,
+            // The state does not know yet that the base backup is gone.
+            Some(_) if recorded.slot > 0 => ArchivePosition {
+                slot: 0,
+                time_ms: now_ms,
+            },
+            _ => recorded,
+        };
+        archive_status(connection, position, now_ms)
+    });
+    // A backup or test that is dated in the future would count as recent for too long.
+    let is_past = |time_ms: &u64| time_ms.saturating_sub(now_ms) <= CLOCK_TOLERANCE_MS;
+    let log_ms = latest_time(connection, now_ms)?;
     Ok(BackupStatus {
-        last_backup: jobs.last_backup,
-        restore_tested_ms: jobs.restore_tested_ms,
+        last_backup: jobs.last_backup.filter(|last| is_past(&last.finished_ms)),
+        restore_tested_ms: Some(jobs.restore_tested_ms).filter(is_past).unwrap_or(0),
         archive: archive.transpose()?,
+        archive_settings: jobs.archive_settings,
+        log_ahead_ms: if is_past(&log_ms) { 0 } else { log_ms - now_ms },
+        recorded: jobs.archived,
     })
 }
 
@@ -90,14 +133,17 @@ fn archive_status(
         0 => (0, Some(time_ms)),
         _ => (time_ms, first_change_after(connection, Slot(slot))?),
     };
-    // An imported message keeps its original time, but has not been waiting that long.
-    let lag_ms =
-        waiting_since_ms.map_or(0, |since_ms| now_ms.saturating_sub(since_ms.max(time_ms)));
+    // An imported message keeps its original time, but has not been waiting that long. A change that
+    // is dated in the future is waiting too, so its lag is not 0.
+    let lag_ms = waiting_since_ms.map_or(0, |since_ms| {
+        now_ms.saturating_sub(since_ms.max(time_ms)).max(1)
+    });
     Ok(ArchiveStatus {
         slot,
         newest_ms,
         lag_ms,
-        behind: lag_ms > LAG_MS_MAX,
+        behind: lag_ms > ARCHIVE_LAG_MS_MAX,
+        ..ArchiveStatus::default()
     })
 }
 
@@ -113,4 +159,12 @@ fn first_change_after(connection: &Connection, slot: Slot) -> rusqlite::Result<O
         after,
     )?;
     Ok(event.into_iter().chain(audit).min().map(from_sql))
+}
+
+fn last_change(connection: &Connection) -> rusqlite::Result<Slot> {
+    let id = connection.value(
+        "SELECT max(ifnull((SELECT max(eid) FROM events), 0), ifnull((SELECT max(id) FROM audit), 0))",
+        [],
+    )?;
+    Ok(EventId::from_sql(id).slot())
 }

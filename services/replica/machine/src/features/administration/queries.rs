@@ -40,7 +40,7 @@ impl Reader {
                 return Ok(None);
             }
             let mut overview = GetOverviewResponse {
-                backups: Some(backups::status(connection, request.now_ms)?),
+                backups: Some(backups::status(connection, request.now_ms, None)?),
                 ..GetOverviewResponse::default()
             };
             for account in all_accounts(connection)? {

@@ -5,11 +5,12 @@
 
 use prost::Message as _;
 use proto::v1::{AuditAction, AuditRecord};
-use rusqlite::params;
+use rusqlite::{Connection, params};
 
 use crate::limits;
+use crate::model::applied::Applied;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{EventId, RoomId, UserId, to_sql};
+use crate::model::ids::{EventId, NO_ONE, RoomId, UserId, to_sql};
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
@@ -62,6 +63,31 @@ impl Context<'_> {
         )?;
         Ok(())
     }
+}
+
+/// Records that a new cluster begins with the state `applied`. No command does this, so the entry takes
+/// the last id of that slot. It thus follows all entries of the old cluster, and precedes all new ones.
+pub(crate) fn record_restore(
+    connection: &Connection,
+    applied: &Applied,
+    restored_ms: u64,
+) -> Result<(), StorageError> {
+    let record = AuditRecord {
+        action: AuditAction::ClusterRestored.into(),
+        by_operator: true,
+        detail: applied.timestamp.0.to_string(),
+        ..AuditRecord::default()
+    };
+    connection.run(
+        "INSERT OR REPLACE INTO audit (id, at_ms, author, record) VALUES (?1, ?2, ?3, ?4)",
+        params![
+            EventId::last_of(applied.slot).to_sql(),
+            to_sql(restored_ms),
+            NO_ONE,
+            record.encode_to_vec()
+        ],
+    )?;
+    Ok(())
 }
 
 pub(crate) fn about(user: UserId) -> AuditRecord {

@@ -8,7 +8,7 @@
 //! tests/suite/features/files.rs.
 
 use proto::v1::{AppendFile, CreateFile, DeleteFile, File, FileChunk, FileCreated, outcome};
-use rusqlite::{Row, params};
+use rusqlite::{Connection, Row, params};
 
 use crate::features::files::rows::{Place, from_row};
 use crate::limits;
@@ -46,6 +46,12 @@ impl Deleted {
             owner: UserId(from_sql(row.get(1)?)),
             size: from_sql(row.get(2)?),
         })
+    }
+
+    fn remove(&self, connection: &Connection) -> rusqlite::Result<()> {
+        connection.run("DELETE FROM file_chunks WHERE file = ?1", [self.id])?;
+        connection.run("DELETE FROM files WHERE id = ?1", [self.id])?;
+        change_file_usage(connection, self.owner, -self.size.cast_signed())
     }
 }
 
@@ -106,7 +112,7 @@ impl Context<'_> {
                 to_sql(self.timestamp.0)
             ],
         )?;
-        self.change_file_usage(author, command.size.cast_signed())?;
+        change_file_usage(self.connection, author, command.size.cast_signed())?;
         self.cache.forget_oldest_upload();
         let file = id.number();
         Ok(outcome::Result::FileCreated(FileCreated { file }).into())
@@ -300,14 +306,10 @@ impl Context<'_> {
     }
 
     fn remove_files(&mut self, files: Vec<Deleted>) -> Result<(), StorageError> {
-        for Deleted { id, owner, size } in files {
-            self.connection
-                .run("DELETE FROM file_chunks WHERE file = ?1", [id])?;
-            self.connection
-                .run("DELETE FROM files WHERE id = ?1", [id])?;
-            self.change_file_usage(owner, -size.cast_signed())?;
+        for file in files {
+            file.remove(self.connection)?;
             self.cache.forget_oldest_upload();
-            self.file_changes.push(FileChange::Deleted(id));
+            self.file_changes.push(FileChange::Deleted(file.id));
         }
         Ok(())
     }
@@ -318,17 +320,24 @@ impl Context<'_> {
             .find_value("SELECT bytes FROM file_usage WHERE user = ?1", [user])?;
         Ok(bytes.map_or(0, from_sql))
     }
+}
 
-    fn change_file_usage(&self, owner: UserId, bytes: i64) -> rusqlite::Result<()> {
-        for user in [owner, EVERYONE] {
-            self.connection.run(
-                "INSERT INTO file_usage (user, bytes) VALUES (?1, ?2)
-                 ON CONFLICT (user) DO UPDATE SET bytes = bytes + excluded.bytes",
-                params![user, bytes],
-            )?;
-        }
-        Ok(())
+/// Removes a file from the state of a new cluster. A message that refers to it keeps its name.
+pub(crate) fn forget_file(connection: &Connection, id: FileId) -> rusqlite::Result<()> {
+    let query = "SELECT id, owner, size FROM files WHERE id = ?1";
+    let found = connection.find_row(query, [id], Deleted::from_row)?;
+    found.map_or(Ok(()), |file| file.remove(connection))
+}
+
+fn change_file_usage(connection: &Connection, owner: UserId, bytes: i64) -> rusqlite::Result<()> {
+    for user in [owner, EVERYONE] {
+        connection.run(
+            "INSERT INTO file_usage (user, bytes) VALUES (?1, ?2)
+             ON CONFLICT (user) DO UPDATE SET bytes = bytes + excluded.bytes",
+            params![user, bytes],
+        )?;
     }
+    Ok(())
 }
 
 /// Gateways tidy names. This refuses what would leave a directory or hide the end of a name.

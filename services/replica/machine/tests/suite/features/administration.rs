@@ -144,7 +144,10 @@ fn lists_no_direct_room_and_no_private_room_of_others() {
 }
 
 fn record(team: &mut Team, kind: Record) {
-    let body = Body::RecordBackup(RecordBackup { kind: Some(kind) });
+    let body = Body::RecordBackup(RecordBackup {
+        kind: Some(kind),
+        clock_ms: 0,
+    });
     team.send(NO_ONE, body).unwrap();
 }
 
@@ -173,7 +176,7 @@ fn counts_active_people_and_reports_the_last_backup() {
                 bytes: 7,
             }),
             restore_tested_ms,
-            archive: None,
+            ..BackupStatus::default()
         }),
     };
     assert_eq!(overview(&team, ADMIN), Some(expected));
@@ -193,8 +196,9 @@ fn lag(team: &mut Team) -> Option<(u64, bool)> {
     record(team, Record::Bytes(1));
     let archive = team
         .reader()
-        .backup_status(team.now_ms())
+        .backup_status(team.now_ms(), None)
         .unwrap()
+        .0
         .archive?;
     Some((archive.lag_ms / MINUTE_MS, archive.behind))
 }
@@ -239,6 +243,50 @@ fn archive_without_a_base_lags_across_restarts() {
     record(&mut team, empty);
     team.wait(HOUR_MS);
     assert_eq!(lag(&mut team), Some((60, true)), "moved to an empty bucket");
+}
+
+#[test]
+fn a_log_time_in_the_future_hides_neither_a_lag_nor_a_missing_restore_test() {
+    let mut team = Team::new();
+    let archived = newest_entry(&team);
+    record(&mut team, Record::Archived(archived));
+    let clock_ms = team.now_ms();
+    team.wait(2 * DAY_MS);
+    team.say(ANN, GENERAL, "hello", 0);
+    record(&mut team, Record::RestoreTested(true));
+    record(&mut team, Record::Bytes(1));
+    let status = |team: &Team| team.reader().backup_status(clock_ms, None).unwrap().0;
+    let ahead = status(&team);
+    assert_eq!(ahead.log_ahead_ms / HOUR_MS, 48);
+    assert!(ahead.archive.unwrap().lag_ms > 0);
+    assert_eq!((ahead.restore_tested_ms, ahead.last_backup), (0, None));
+    let kind = Some(Record::RestoreTested(true));
+    team.send(NO_ONE, Body::RecordBackup(RecordBackup { kind, clock_ms }))
+        .unwrap();
+    assert_eq!(status(&team).restore_tested_ms, clock_ms);
+}
+
+#[test]
+fn remembers_the_archive_settings_and_starts_over_at_a_new_location() {
+    let mut team = Team::new();
+    let settings = |location: &str| proto::v1::ArchiveSettings {
+        location: location.to_owned(),
+        recipients: "age1".to_owned(),
+        window_ms: 90 * DAY_MS,
+    };
+    let status = |team: &Team| team.reader().backup_status(0, None).unwrap().0;
+    let archived = newest_entry(&team);
+    record(&mut team, Record::Archived(archived));
+    for (location, slot) in [("/a", archived.slot), ("/a", archived.slot), ("/b", 0)] {
+        record(&mut team, Record::Settings(settings(location)));
+        assert_eq!(status(&team).archive.unwrap().slot, slot, "{location}");
+    }
+    record(&mut team, Record::Archiving(false));
+    let off = status(&team);
+    assert_eq!(
+        (off.archive, off.archive_settings),
+        (None, Some(settings("/b")))
+    );
 }
 
 #[test]

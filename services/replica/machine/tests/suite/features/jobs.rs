@@ -426,10 +426,11 @@ fn records_a_test_mail_in_the_audit_log() {
 }
 
 #[test]
-fn forgets_the_lease_and_the_archive_in_a_restored_cluster() {
+fn a_restored_cluster_forgets_the_lease_but_expects_an_archiver() {
     let mut f = team();
-    let kind = Some(record_backup::Kind::Archiving(true));
-    f.accept(0, Body::RecordBackup(RecordBackup { kind }));
+    let position = |slot, time_ms| proto::v1::ArchivePosition { slot, time_ms };
+    let kind = Some(record_backup::Kind::Archived(position(3, 5)));
+    f.accept(0, Body::RecordBackup(RecordBackup { kind, clock_ms: 0 }));
     let results = vec![result(1, "gone")];
     renew(
         &mut f,
@@ -443,11 +444,19 @@ fn forgets_the_lease_and_the_archive_in_a_restored_cluster() {
     let made = snapshot::make(&f.path(), source.path()).unwrap();
     let copy = target.path().join("copy.db");
     std::fs::copy(made.path(), &copy).unwrap();
-    snapshot::prepare_for_new_cluster(&copy, made.manifest(), false).unwrap();
+    snapshot::prepare_for_new_cluster(
+        &copy,
+        made.manifest(),
+        &snapshot::Changes {
+            restored_ms: Some(77),
+            ..Default::default()
+        },
+    )
+    .unwrap();
     let restored = Reader::open(&copy).unwrap().jobs(Caller::Gateway).unwrap();
     let expected = Jobs {
         lease_until_ms: 0,
-        archived: None,
+        archived: Some(position(0, 77)),
         ..read(&f).jobs.unwrap()
     };
     assert_eq!(restored.value.unwrap().jobs, Some(expected));

@@ -345,7 +345,8 @@ fn prepares_the_state_for_a_new_cluster() {
     let target = tempfile::tempdir().unwrap();
     let copy = target.path().join("copy.db");
     fs::copy(snapshot.path(), &copy).unwrap();
-    let prepared = snapshot::prepare_for_new_cluster(&copy, manifest, false).unwrap();
+    let prepared =
+        snapshot::prepare_for_new_cluster(&copy, manifest, &snapshot::Changes::default()).unwrap();
     let applied = &prepared.manifest().applied;
     assert_eq!(
         (applied.slot, applied.chain, applied.timestamp),
@@ -356,7 +357,8 @@ fn prepares_the_state_for_a_new_cluster() {
         )
     );
     assert_eq!(applied.configuration, None);
-    let again = snapshot::prepare_for_new_cluster(&copy, manifest, false).unwrap_err();
+    let again = snapshot::prepare_for_new_cluster(&copy, manifest, &snapshot::Changes::default())
+        .unwrap_err();
     assert!(matches!(again, Error::BadSnapshot { .. }), "{again}");
     let state = target.path().join("state.db");
     snapshot::install(prepared, &state).unwrap();

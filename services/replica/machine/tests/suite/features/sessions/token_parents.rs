@@ -268,6 +268,14 @@ fn ends_descendants_when_a_restore_ends_the_sessions() {
     let copy = target.path().join("copy.db");
     std::fs::copy(snapshot.path(), &copy).unwrap();
     assert_eq!(snapshot::Access::of(&copy).unwrap().bot_tokens, 1);
-    snapshot::prepare_for_new_cluster(&copy, snapshot.manifest(), true).unwrap();
+    snapshot::prepare_for_new_cluster(
+        &copy,
+        snapshot.manifest(),
+        &snapshot::Changes {
+            end_sessions: true,
+            ..Default::default()
+        },
+    )
+    .unwrap();
     assert_eq!(working(&mut Reader::open(&copy).unwrap()), [OF_FREE_BOT]);
 }

@@ -158,7 +158,15 @@ fn ends_links_when_a_restore_ends_the_sessions() {
         let target = tempfile::tempdir().unwrap();
         let copy = target.path().join("copy.db");
         std::fs::copy(snapshot.path(), &copy).unwrap();
-        snapshot::prepare_for_new_cluster(&copy, snapshot.manifest(), end_sessions).unwrap();
+        snapshot::prepare_for_new_cluster(
+            &copy,
+            snapshot.manifest(),
+            &snapshot::Changes {
+                end_sessions,
+                ..Default::default()
+            },
+        )
+        .unwrap();
         let link = machine::Reader::open(&copy)
             .unwrap()
             .check_password_link(&token(9), 0);

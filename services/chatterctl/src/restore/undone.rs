@@ -1,0 +1,48 @@
+//! Describes what a restore to an earlier point leaves out.
+
+use archive::{Additions, slot_of_audit_entry};
+use proto::v1::{AuditAction, AuditEntry};
+
+use crate::archiving::list::audit_table;
+use crate::archiving::recovery::inputs::Recovery;
+use crate::archiving::recovery::target::{Point, Target};
+
+/// Reads the latest state, so that a gap between the two points does not matter.
+pub(super) async fn describe(recovery: &Recovery<'_>, point: Point) -> anyhow::Result<String> {
+    let latest = recovery.replay(Target::Latest).await?;
+    let Additions {
+        messages,
+        files,
+        audit_entries,
+    } = latest.state.additions_after(point.slot)?;
+    let mut text = format!(
+        "Left out:\n  messages: {messages}\n  files: {files}\n  audit entries: {audit_entries}"
+    );
+    if let Some(problem) = &latest.problem {
+        text.push_str(&format!(
+            "\n  and everything after {}, which cannot be counted because {problem}",
+            latest.point
+        ));
+    }
+    let limit = audit_entries.try_into().unwrap_or(u32::MAX);
+    let mut entries = latest.state.audit_up_to(u64::MAX, limit)?;
+    entries.retain(|entry| slot_of_audit_entry(entry.id).0 > point.slot && is_change(entry));
+    entries.reverse();
+    if !entries.is_empty() {
+        text.push_str(&format!(
+            "\nThe restore undoes these audited changes. Repeat those that you still want, especially \
+             deactivations, revocations and password changes:\n{}",
+            audit_table(&entries)
+        ));
+    }
+    Ok(text)
+}
+
+/// Sign-ins are most of the audit log, and leave nothing to repeat.
+fn is_change(entry: &AuditEntry) -> bool {
+    let action = entry.record.as_ref().map(proto::v1::AuditRecord::action);
+    !matches!(
+        action,
+        Some(AuditAction::SignedIn | AuditAction::SignInFailed)
+    )
+}

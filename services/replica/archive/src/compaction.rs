@@ -1,0 +1,56 @@
+//! Rewrites the database of a stopped replica without its unused space.
+//!
+//! A deleted text is overwritten in place, which leaves its page partly empty. Letting SQLite merge such
+//! pages while the replica runs is not an option: it moves rows without erasing their old bytes, so copies
+//! of a text would outlast its deletion.
+
+use std::fs;
+use std::path::Path;
+
+use machine::{Machine, snapshot};
+use wal::Wal;
+
+use crate::Error;
+use crate::backup::STATE;
+use crate::durable::{self, io};
+
+/// Where the new file is prepared. No replica reads it.
+const STAGING: &str = ".compact";
+
+/// Returns the size of `state.db` before and after. After a crash, the replica has the old file or the
+/// new one, which contain the same state.
+///
+/// # Errors
+/// When the directory is not that of a stopped replica, its state is damaged, or the disk fails.
+pub fn compact(directory: &Path) -> Result<(u64, u64), Error> {
+    let (state, staging) = (directory.join(STATE), directory.join(STAGING));
+    let size = |path: &Path| {
+        fs::metadata(path)
+            .map(|found| found.len())
+            .map_err(io("read", path))
+    };
+    // Opening would create these files.
+    size(&directory.join("log.db"))?;
+    size(&state)?;
+    // The log holds the directory's lock, which keeps the replica from starting.
+    let _log = Wal::open(directory)?;
+    // Runs the checks and migrations of a start.
+    drop(Machine::open(&state)?);
+    let before = size(&state)?;
+    // An interrupted run may have left it.
+    let _ = fs::remove_dir_all(&staging);
+    durable::create_directory(&staging)?;
+    let replaced = replace(&state, &staging);
+    let removed = fs::remove_dir_all(&staging).map_err(io("remove", &staging));
+    replaced.and(removed)?;
+    Ok((before, size(&state)?))
+}
+
+fn replace(state: &Path, staging: &Path) -> Result<(), Error> {
+    let copy = snapshot::make(state, staging)?;
+    durable::restrict_to_owner(copy.path())?;
+    Ok(snapshot::install(
+        snapshot::verify(copy.path(), copy.manifest())?,
+        state,
+    )?)
+}
