@@ -19,13 +19,16 @@ test("shrinks a stopped replica's database, which stays equal to those of the ot
   const room = await owner.create("plans");
   await owner.post(room, "kept");
   const posted = [];
-  for (const _ of upTo(200)) posted.push(await owner.post(room, "x".repeat(1_000)));
-  for (const { seq } of posted) await owner.request({ t: "delete", room: room.id, seq });
+  for (const _ of upTo(40)) posted.push(await owner.post(room, "x".repeat(7_000)));
   assert.match(await compact(directory).error(), /stopped replica/);
   assert.match(await compact(cluster.data).error(), /log\.db/);
-
   await cluster.ctl("down");
+  await compact(directory).output();
   const before = await size();
+
+  await cluster.ctl("up");
+  for (const { seq } of posted) await owner.request({ t: "delete", room: room.id, seq });
+  await cluster.ctl("down");
   await compact(directory).output();
   assert.ok((await size()) < before - 100_000, `${before} and ${await size()}`);
   assert.ok(!(await readdir(directory)).includes(".compact"));

@@ -48,11 +48,17 @@ pub(super) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result
     ops::process::unmap_large_blocks();
     let work = WorkDirectory::create(args.work.as_deref())?.outside(&args.archive)?;
     let stop = ops::shutdown::on_signals()?;
-    let verified = interruptible(Box::pin(verify(args, work.path(), output))).await?;
+    let catalog = interruptible(Catalog::read(&args.archive, &args.timeline)).await?;
+    let verified = interruptible(Box::pin(verify(args, &catalog, work.path(), output))).await?;
+    if let Some(Recovered { backup, .. }) = &verified {
+        backup::check::start_restored(backup, work.path(), &stop).await?;
+    }
+    // This comes last, because it makes the process use the cluster's TLS certificate for all connections,
+    // and the test cluster has no TLS.
+    Box::pin(require_same_history(&args.cluster, catalog.newest()?)).await?;
     let Some(Recovered { backup, point, .. }) = verified else {
         return Ok(output.line("To test a restore as well, add --identity.")?);
     };
-    backup::check::start_restored(&backup, work.path(), &stop).await?;
     let cluster_id = backup.manifest().cluster_id.to_string();
     output.line(&format!(
         "Restored and started cluster {cluster_id} at {point}."
@@ -64,13 +70,12 @@ pub(super) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result
 /// With a key, returns the latest state of the most recently active timeline.
 async fn verify(
     args: &CheckArgs,
+    catalog: &Catalog,
     work: &Path,
     output: &mut Output,
 ) -> anyhow::Result<Option<Recovered>> {
     let identities = args.identity.load()?;
-    let catalog = Catalog::read(&args.archive, &args.timeline).await?;
     let newest = catalog.newest()?;
-    Box::pin(require_same_history(&args.cluster, newest)).await?;
     let mut recovered = None;
     if let Some(identities) = &identities {
         let recovery = Recovery {

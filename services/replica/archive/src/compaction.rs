@@ -17,7 +17,7 @@ use crate::durable::{self, io};
 /// Where the new file is prepared. No replica reads it.
 const STAGING: &str = ".compact";
 
-/// Returns the size of `state.db` before and after. After a crash, the replica has the old file or the
+/// Returns the size of `state.db`, with its write-ahead log, before and after. After a crash, the replica has the old file or the
 /// new one, which contain the same state.
 ///
 /// # Errors
@@ -34,9 +34,9 @@ pub fn compact(directory: &Path) -> Result<(u64, u64), Error> {
     size(&state)?;
     // The log holds the directory's lock, which keeps the replica from starting.
     let _log = Wal::open(directory)?;
+    let before = size(&state)? + size(&directory.join("state.db-wal")).unwrap_or(0);
     // Runs the checks and migrations of a start.
     drop(Machine::open(&state)?);
-    let before = size(&state)?;
     // An interrupted run may have left it.
     let _ = fs::remove_dir_all(&staging);
     durable::create_directory(&staging)?;
