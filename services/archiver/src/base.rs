@@ -98,6 +98,21 @@ impl Job {
         Ok((name, needed))
     }
 
+    /// Only the part about files. After a restart, this is how the archiver learns which chunks the archive
+    /// must have, because it cannot decrypt its base backup.
+    pub(crate) async fn check_files(self) -> anyhow::Result<()> {
+        let groups = self.writer.timeline.file_groups().await?;
+        let state = self.download().await?;
+        let slot = state.manifest.snapshot.applied.slot.0;
+        for chunk in self
+            .update_files(&state.files, slot, groups.into_iter().collect())
+            .await?
+        {
+            self.writer.inventory.add_chunk(chunk, slot);
+        }
+        Ok(())
+    }
+
     async fn download(&self) -> anyhow::Result<State> {
         let mut replicas = self.cluster.responding();
         // Connected followers first, to keep the load off the leader.

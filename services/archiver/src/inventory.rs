@@ -15,7 +15,6 @@ use crate::health::Health;
 use crate::layout::names::{BaseName, ChunkKind, group_of_file};
 use crate::layout::store::Store;
 use crate::log::Position;
-use crate::prune;
 use crate::replicas::POLL_INTERVAL;
 use crate::retry::Retry;
 use crate::writer::Writer;
@@ -79,7 +78,7 @@ impl Inventory {
     pub(crate) fn add_chunk(&self, chunk: ChunkId, slot: u64) {
         let mut expected = self.expected();
         // For an earlier slot, the base backup has decided whether the chunk is still needed.
-        if expected.point.is_none_or(|(base, _)| slot > base.slot) {
+        if expected.point.is_none_or(|(base, _)| slot >= base.slot) {
             expected.chunks.insert(chunk, slot);
         }
     }
@@ -172,7 +171,7 @@ impl Checker {
         }
         let stored = self.listing(timeline.file_groups()).await?;
         for group in self.choose_groups(stored) {
-            if let Some(file) = self.missing_file(group, base).await? {
+            if let Some(file) = self.missing_file(group).await? {
                 let cause = format!(
                     "a part of file {file} is missing from {}, so the archiver makes a new base backup",
                     self.writer.timeline.store
@@ -199,7 +198,7 @@ impl Checker {
         chosen
     }
 
-    async fn missing_file(&self, group: u64, base: BaseName) -> anyhow::Result<Option<u64>> {
+    async fn missing_file(&self, group: u64) -> anyhow::Result<Option<u64>> {
         let inventory = &self.writer.inventory;
         // Taken before the listing, which cannot contain chunks that are written later.
         let mut missing: BTreeSet<ChunkId> = {
@@ -209,20 +208,9 @@ impl Checker {
                 .filter(|(file, _)| group_of_file(*file) == group)
                 .collect()
         };
-        let mut listed = self.listing(self.writer.timeline.chunks(group)).await?;
+        let listed = self.listing(self.writer.timeline.chunks(group)).await?;
         for name in listed.iter().filter(|name| name.kind != ChunkKind::Unused) {
             missing.remove(&(name.file, name.start));
-        }
-        // After a restart, only the listing tells which chunks the archive has.
-        (_, listed) = prune::split_unused(listed, u64::MAX);
-        let mut expected = inventory.expected();
-        if expected.point.is_some_and(|(current, _)| current == base) {
-            for name in listed {
-                expected
-                    .chunks
-                    .entry((name.file, name.start))
-                    .or_insert(name.slot);
-            }
         }
         Ok(missing.first().map(|(file, _)| *file))
     }

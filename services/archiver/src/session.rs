@@ -83,6 +83,7 @@ async fn resume_with_retries(settings: &Settings, cluster: &Cluster, health: &He
 
 enum Finished {
     Base(anyhow::Result<(BaseName, Vec<ChunkId>)>),
+    Files(anyhow::Result<()>),
     /// With the result of [`prune::run`].
     Prune(anyhow::Result<u64>),
 }
@@ -97,6 +98,8 @@ struct Session {
     base: Option<BaseName>,
     /// See [`Resumed::trusted_to`].
     trusted_to: u64,
+    /// The files of an existing base backup are checked once the log has caught up to this slot.
+    check_files_at: Option<u64>,
     restorable: Position,
     overtaken_since: Option<Instant>,
     /// An archived slot that the cluster has not reached, and since when.
@@ -110,6 +113,7 @@ struct Session {
     reads: Retry,
     writes: Retry,
     bases: Retry,
+    files: Retry,
     prunes: Retry,
 }
 
@@ -148,6 +152,7 @@ impl Session {
             log,
             base,
             trusted_to,
+            check_files_at: base.map(|_| cluster.decided().unwrap_or(0)),
             restorable: Position::default(),
             overtaken_since: None,
             ahead: None,
@@ -158,6 +163,7 @@ impl Session {
             reads: Retry::new("read the log", Duration::ZERO, health),
             writes: Retry::new("archive the log", WRITE_PAUSE_MAX, health),
             bases: Retry::new("make a base backup", JOB_PAUSE_MAX, health),
+            files: Retry::new("check the archived files", JOB_PAUSE_MAX, health),
             prunes: Retry::new("prune the archive", JOB_PAUSE_MAX, None),
             writer,
         }
@@ -308,18 +314,35 @@ impl Session {
         } else if (!self.log_has_base() || self.base.is_some_and(is_old)) && self.bases.is_due() {
             // A segment that spanned this slot would keep earlier texts for as long as the new base.
             self.log.boundary = leader.status.decided.max(self.log.slot());
-            let job = base::Job {
-                settings: Arc::clone(&self.settings),
-                cluster: self.cluster.clone(),
-                writer: self.writer.clone(),
-                at_least: self.log.boundary,
-                made_ms: leader.asked_ms,
-                window_ms: self.schedule.window_ms,
-                trusted_to: self.trusted_to,
-            };
+            let job = self.base_job(self.log.boundary, leader.asked_ms);
             self.job
                 .spawn(async move { Finished::Base(job.run().await) });
+        } else if self
+            .check_files_at
+            .is_some_and(|slot| self.has_archived(slot))
+            && self.files.is_due()
+        {
+            let job = self.base_job(leader.status.decided, leader.asked_ms);
+            self.job
+                .spawn(async move { Finished::Files(job.check_files().await) });
         }
+    }
+
+    fn base_job(&self, at_least: u64, made_ms: u64) -> base::Job {
+        base::Job {
+            settings: Arc::clone(&self.settings),
+            cluster: self.cluster.clone(),
+            writer: self.writer.clone(),
+            at_least,
+            made_ms,
+            window_ms: self.schedule.window_ms,
+            trusted_to: self.trusted_to,
+        }
+    }
+
+    fn files_are_checked(&mut self) {
+        self.check_files_at = None;
+        self.files.note(Ok(()));
     }
 
     fn finish_job(&mut self) {
@@ -328,8 +351,11 @@ impl Session {
                 if let Some((base, needed)) = self.bases.note(result) {
                     self.writer.inventory.start_base(base, needed);
                     (self.base, self.prune_at_ms, self.trusted_to) = (Some(base), 0, u64::MAX);
+                    self.files_are_checked();
                 }
             }
+            Some(Ok(Finished::Files(Ok(())))) => self.files_are_checked(),
+            Some(Ok(Finished::Files(failure))) => _ = self.files.note(failure),
             Some(Ok(Finished::Prune(result))) => {
                 self.prune_at_ms = self.prunes.note(result).unwrap_or(0)
             }

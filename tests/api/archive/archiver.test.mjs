@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
@@ -96,15 +97,17 @@ test("deleted and lost files do not block the archive", async (t) => {
 });
 
 test("a restore drops a file that was deleted before it was archived, instead of reporting it as lost", async (t) => {
-  const { archive, room, owner } = await start(t);
+  const { archive, room, owner, cluster } = await start(t);
   await archive.stop();
   const file = await owner.upload("deleted.bin", randomBytes(100));
   const { seq, slot } = await owner.post(room, "mistake", { files: [file] });
   await owner.request({ t: "delete", room: room.id, seq });
+  await until("the deletion", () => !existsSync(path.join(cluster.data, "r1", "files", String(file))));
   archive.start();
   await archive.archived(await owner.post(room, "later"));
   const restored = await archive.restore("--to-slot", String(slot));
   assert.deepEqual(await restored.owner.texts(room), ["mistake"]);
+  assert.match(`${await named(archive, `/${file}-`)}`, /-deleted-/);
   assert.equal((await restored.owner.send("GET", `/files/${file}`)).status, 404);
   await restored.cluster.ctl("verify", "--deep");
   await restored.owner.request({ t: "delete", room: room.id, seq });

@@ -57,6 +57,7 @@ test("a restore falls back to an older base backup if the newest is in cold stor
   await archive.stop();
   archive.start("--base-every", "20s");
   await until("another base backup", async () => (await bases()).length > count);
+  await archive.archived(await owner.post(room, "five"));
   await archive.stop();
   freeze((await bases()).at(-1));
   assert.deepEqual(await (await archive.restore()).owner.texts(room), await owner.texts(room));

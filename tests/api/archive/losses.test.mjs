@@ -42,6 +42,16 @@ for (const [lost, part, cause] of [
     assert.equal(`${await restored.owner.bytes(`/files/${file}`)}`, "content");
   });
 
+test("a file that disappears while the archiver is stopped is copied again", async (t) => {
+  const { archive, file } = await start(t);
+  await archive.stop();
+  const chunk = async () => (await archive.names()).find((name) => name.includes(`/${file}-0-`));
+  await rm(path.join(archive.folder, await chunk()));
+  archive.start();
+  await until("the file", chunk);
+  assert.equal(`${await (await archive.restore()).owner.bytes(`/files/${file}`)}`, "content");
+});
+
 test("an unmounted disk is an outage, even for a restarted archiver", async (t) => {
   const { archive, owner, room } = await start(t);
   const disk = `${archive.folder}.unmounted`;
