@@ -37,6 +37,7 @@ mod files;
 mod watchdog;
 
 // The cluster around this replica.
+mod archiver_watch;
 mod cluster_events;
 pub mod genesis;
 mod membership;

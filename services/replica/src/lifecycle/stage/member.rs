@@ -15,6 +15,7 @@ use tonic::transport::Channel;
 use wal::{Completion, Recovery, Writer};
 
 use super::{Recovered, Shared, recover};
+use crate::archiver_watch::ArchiverWatch;
 use crate::cluster_events::interruptions::Interruptions;
 use crate::config::Options as Settings;
 use crate::diagnosis::findings::Findings;
@@ -76,6 +77,8 @@ pub(crate) struct Member {
     pub(crate) pinned_states: PinnedStates,
     /// Entries that fail, and bugs.
     pub(crate) findings: Arc<Findings>,
+    /// The archiver's latest report.
+    pub(crate) archiver: ArchiverWatch,
     /// When this replica last had no working leader.
     pub(crate) interruptions: Interruptions,
     /// The origin of the core's clock.
@@ -206,6 +209,7 @@ impl Member {
             wal: log,
             files: listeners.files,
             findings: listeners.findings,
+            archiver: ArchiverWatch::new(started),
             snapshots,
             pinned_states,
             interruptions: Interruptions::default(),
