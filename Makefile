@@ -172,7 +172,7 @@ chaos: ## Inject faults into a separate test cluster under load: MODE=local|comp
 	@MODE='$(MODE)' MINUTES='$(MINUTES)' SEED='$(SEED)' FAULTS='$(FAULTS)' \
 		REPLICAS='$(REPLICAS)' GATEWAYS='$(GATEWAYS)' STANDBYS='$(STANDBYS)' \
 		CLIENTS='$(CLIENTS)' RATE='$(RATE)' ROOMS='$(ROOMS)' UPLOADERS='$(UPLOADERS)' OUT='$(OUT)' \
-		PROFILE='$(PROFILE)' tests/chaos/run.sh
+		HOLD='$(HOLD)' PROGRAM='$(PROGRAM)' RULES='$(RULES)' PROFILE='$(PROFILE)' tests/chaos/run.sh
 
 .PHONY: disaster
 disaster: ## Destroy a test cluster under load and faults, and check its restore from S3: ROUNDS=20 SEED=7

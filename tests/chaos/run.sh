@@ -5,6 +5,7 @@
 # MODE=auto|local|compose|k8s   CHATTERBOX_IMAGE=name:tag
 # MINUTES=2 SEED=1 FAULTS=kill,replace REPLICAS=5 GATEWAYS=2 STANDBYS=1 CLIENTS=40
 # RATE=10 ROOMS=6 UPLOADERS=2 OUT=folder   PROFILE=dev|release
+# HOLD=45 PROGRAM=file RULES=file
 set -eu
 
 cd "$(dirname "$0")/../.."
@@ -20,6 +21,7 @@ case $PROFILE in
     dev) directory=debug ;;
     *) directory=$PROFILE ;;
 esac
+[ "$MODE" != local ] || have prometheus || not_run "chaos: alerts" "prometheus is missing (make setup)"
 # `--tests` selects the features of the quick build, so that its crates are not compiled again.
 cargo build --locked --profile "$PROFILE" -p chatterbox -p chaos -p interpose --bins --tests
 
@@ -28,6 +30,7 @@ for setting in "mode $MODE" "image ${CHATTERBOX_IMAGE:-}" "pull-secrets $pull_se
     "minutes ${MINUTES:-}" "seed ${SEED:-}" "faults ${FAULTS:-}" \
     "replicas ${REPLICAS:-}" "gateways ${GATEWAYS:-}" "standbys ${STANDBYS:-}" \
     "clients ${CLIENTS:-}" "rate ${RATE:-}" "rooms ${ROOMS:-}" "uploaders ${UPLOADERS:-}" "out ${OUT:-}" \
+    "hold ${HOLD:-}" "program ${PROGRAM:-}" "rules ${RULES:-}" \
     "at-least-kinds ${AT_LEAST_KINDS:-}" "at-least-replaced ${AT_LEAST_REPLACED:-}"; do
     value=${setting#* }
     [ -n "$value" ] || continue

@@ -106,7 +106,7 @@ impl Disaster {
         let (from, length) = (start.ms(), options.length_ms());
         let moment = from + fastrand::Rng::with_seed(options.seed).u64(length / 3..=length);
         let kinds = supported_kinds(options, &cluster, log);
-        let mut steps = schedule::draw(options.seed, length + LAST_FAULT_MS, &kinds);
+        let mut steps = schedule::draw(options.seed, length + LAST_FAULT_MS, &kinds, None);
         for step in &mut steps {
             step.at_ms += from;
         }

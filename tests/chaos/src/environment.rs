@@ -15,6 +15,7 @@ use std::future::Future;
 use std::path::PathBuf;
 
 use anyhow::{Result, bail};
+use tokio::sync::watch;
 
 use crate::kind::Kind;
 use crate::limits::{STATUS_INTERVAL, STATUS_TIMEOUT};
@@ -46,7 +47,7 @@ pub struct Link {
     pub to: Name,
 }
 
-/// The condition of all links between replicas that are not cut.
+/// The condition of links that are not cut.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Impairment {
     /// Added to the latency of every chunk of data …
@@ -57,6 +58,63 @@ pub struct Impairment {
     pub lost_per_mille: u64,
     /// The chance of a broken connection for each chunk.
     pub broken_per_100k: u64,
+}
+
+impl Impairment {
+    /// The effect of two impairments of one link.
+    #[must_use]
+    pub fn worst(self, other: Self) -> Self {
+        Self {
+            delay_ms: self.delay_ms.max(other.delay_ms),
+            jitter_ms: self.jitter_ms.max(other.jitter_ms),
+            lost_per_mille: self.lost_per_mille.max(other.lost_per_mille),
+            broken_per_100k: self.broken_per_100k.max(other.broken_per_100k),
+        }
+    }
+}
+
+/// The condition of the disk of a running process.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Disk {
+    Healthy,
+    Slow {
+        sync_ms: u32,
+    },
+    /// Writes and syncs block.
+    Hung,
+    /// Writes and syncs fail.
+    Rejecting,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ArchiveFault {
+    /// The newest objects are gone for good.
+    Loss,
+    Unmount,
+    Hang,
+    Reject,
+}
+
+/// What is needed to restore the archive.
+#[derive(Debug)]
+pub struct ArchiveAccess {
+    /// The directory that the archiver was given.
+    pub location: String,
+    /// The same directory on its volume, where it stays while the volume is unmounted.
+    pub storage: String,
+    /// The file with the private key.
+    pub identity: String,
+    /// A directory for temporary files.
+    pub work: String,
+    pub fault: watch::Receiver<Option<ArchiveFault>>,
+}
+
+/// What the monitor needs from an environment.
+#[derive(Debug)]
+pub struct Monitored {
+    /// A file for the service discovery of Prometheus, which follows the processes.
+    pub metrics_targets: PathBuf,
+    pub archive: ArchiveAccess,
 }
 
 /// Damage to the files of a stopped replica.
@@ -137,12 +195,22 @@ pub trait Environment: Send {
     /// Resumes a suspended process (SIGCONT).
     fn resume(&mut self, name: &str) -> impl Future<Output = Result<()>> + Send;
 
-    /// Replaces the set of cut links, and the condition of all others.
+    /// Replaces the set of cut links, and the condition of the other links between replicas.
     fn set_network(
         &mut self,
         cut: &BTreeSet<Link>,
         impairment: Impairment,
     ) -> impl Future<Output = Result<()>> + Send;
+
+    /// Replaces the condition of all links of one process.
+    fn impair(
+        &mut self,
+        name: &str,
+        _impairment: Impairment,
+    ) -> impl Future<Output = Result<()>> + Send {
+        let error = format!("the links of {name} cannot be impaired here");
+        async move { bail!(error) }
+    }
 
     /// Ends the connections that a new cut around `targets` has left open, where it does that.
     fn enforce_cut(
@@ -167,6 +235,30 @@ pub trait Environment: Send {
 
     /// Frees the space that [`Environment::fill_disk`] took. May restart the replica.
     fn free_disk(&mut self, name: &str) -> impl Future<Output = Result<()>> + Send;
+
+    /// Replaces the condition of a replica's disk.
+    fn set_disk(&mut self, name: &str, _disk: Disk) -> impl Future<Output = Result<()>> + Send {
+        let error = format!("the disk of {name} cannot be controlled here");
+        async move { bail!(error) }
+    }
+
+    /// Starts an archiver for the running cluster. `None` if the health signals cannot be observed here.
+    fn start_monitored(&mut self) -> impl Future<Output = Result<Option<Monitored>>> + Send {
+        async { Ok(None) }
+    }
+
+    /// Replaces the fault of the archive's storage. Returns a description.
+    fn set_archive_fault(
+        &mut self,
+        _fault: Option<ArchiveFault>,
+    ) -> impl Future<Output = Result<String>> + Send {
+        async { bail!("the cluster has no archiver") }
+    }
+
+    /// Kills the archiver, if there is one. Fails if it had already exited.
+    fn stop_archiver(&mut self) -> impl Future<Output = Result<()>> + Send {
+        async { Ok(()) }
+    }
 
     /// Damages the files of a stopped replica. Returns a description.
     fn damage(

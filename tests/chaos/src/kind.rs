@@ -20,7 +20,8 @@ macro_rules! kinds {
                 match self { $(Self::$kind => $name,)* }
             }
 
-            /// How many copies of it are in the deck from which steps are drawn.
+            /// How many copies of it are in the deck from which steps are drawn. The kinds with 0
+            /// have fixed places in the schedule.
             #[must_use]
             pub const fn weight(self) -> usize {
                 match self { $(Self::$kind => $weight,)* }
@@ -47,6 +48,13 @@ kinds! {
     Chain = "partition-chain" weighs 1: "Arranges the replicas in a row in which each reaches only its neighbours.",
     Delay = "delay" weighs 1: "Delays the traffic between replicas.",
     Loss = "loss" weighs 1: "Loses packets between replicas and breaks some connections.",
+    Link = "partition-link" weighs 1: "Cuts the link between two replicas.",
+    LinkOneWay = "partition-link-one-way" weighs 1: "Cuts one direction of the link between a replica and a gateway or another replica.",
+    GatewayLink = "partition-gateway-link" weighs 1: "Cuts the link between a gateway and one replica, usually the leader.",
+    SilentLoss = "silent-loss" weighs 1: "Drops some or all packets of a replica or gateway, including handshakes, and resets no connection.",
+    Distance = "distance" weighs 1: "Restarts a replica or gateway with a round trip of up to 500 ms, which delays handshakes too.",
+    DiskSlow = "disk-slow" weighs 1: "Makes each sync of a replica's disk take up to a second.",
+    DiskHang = "disk-hang" weighs 1: "Blocks all writes to the disk of a replica.",
     Wipe = "wipe" weighs 1: "Kills a replica and empties its disk; it returns as a new node.",
     DiskFull = "disk-full" weighs 1: "Fills the disk of a replica almost completely for a while.",
     BitFlip = "bit-flip" weighs 1: "Kills a replica and flips bits in its files.",
@@ -62,9 +70,56 @@ kinds! {
     Replace = "replace" weighs 3: "Destroys a replica with its disk and starts a new one.",
     Drain = "drain" weighs 1: "Evicts the run's pods from a Kubernetes machine, as far as the disruption budgets allow.",
     Scale = "scale" weighs 1: "Adds two voters on Kubernetes and removes them again.",
+    IsolateGateway = "partition-gateway" weighs 0: "Long: cuts off a gateway from all replicas.",
+    NoRedundancy = "no-redundancy" weighs 0: "Long: leaves a bare majority of the voters working, and no standby.",
+    NoQuorum = "no-quorum" weighs 0: "Long: leaves less than a majority of the voters working.",
+    Quiet = "quiet" weighs 0: "Long: injects no fault, so that every alarm must clear.",
+    ArchiveLoss = "archive-loss" weighs 0: "Deletes the newest objects of the archive after they were acknowledged.",
+    ArchiveUnmount = "archive-unmount" weighs 0: "Takes the archive's directory away for over two minutes.",
+    ArchiveHang = "archive-hang" weighs 0: "Blocks all writes to the archive.",
+    ArchiveReject = "archive-reject" weighs 0: "Fails all writes to the archive.",
+}
+
+/// How the steps of a kind are scheduled.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Track {
+    /// Short faults, which may overlap.
+    Random,
+    /// Steps that outlast the deadline of the health signals. No other fault of the cluster overlaps
+    /// them.
+    Long,
+    /// Faults of the archive's storage, one at a time and alongside the other tracks.
+    Archive,
 }
 
 impl Kind {
+    #[must_use]
+    pub const fn track(self) -> Track {
+        match self {
+            Self::IsolateGateway | Self::NoRedundancy | Self::NoQuorum | Self::Quiet => Track::Long,
+            Self::ArchiveLoss | Self::ArchiveUnmount | Self::ArchiveHang | Self::ArchiveReject => {
+                Track::Archive
+            }
+            _ => Track::Random,
+        }
+    }
+
+    /// Why neither containers nor pods can have this kind, if that is so.
+    #[must_use]
+    pub const fn needs_processes(self) -> Option<&'static str> {
+        Some(match self {
+            Self::DiskSlow | Self::DiskHang | Self::NoRedundancy | Self::NoQuorum => {
+                "a volume cannot be slowed down or hung"
+            }
+            Self::SilentLoss | Self::Distance => "the links of a single process cannot be impaired",
+            Self::Quiet => "the health signals are not observed",
+            Self::ArchiveLoss | Self::ArchiveUnmount | Self::ArchiveHang | Self::ArchiveReject => {
+                "the cluster has no archiver"
+            }
+            _ => return None,
+        })
+    }
+
     /// Whether it exists on Kubernetes only. Elsewhere it is drawn only if `FAULTS=` names it.
     #[must_use]
     pub const fn needs_kubernetes(self) -> bool {

@@ -2,7 +2,8 @@
 //! was lost.
 //!
 //! 1. [`schedule`] draws steps from the seed, of the kinds in [`kind`].
-//! 2. [`nemesis`] carries them out in an [`environment`], while [`watch`] observes the cluster.
+//! 2. [`nemesis`] carries them out in an [`environment`], while [`watch`] observes the cluster and
+//!    [`monitor`] samples its health signals.
 //! 3. [`run`] collects the evidence and has the checker judge it; [`report`] shows the result.
 //!    Before the verdict, all processes restart, and [`ending`] runs the deep check and restores a
 //!    backup.
@@ -18,6 +19,7 @@ pub mod features;
 pub mod figures;
 pub mod kind;
 pub mod limits;
+pub mod monitor;
 pub mod nemesis;
 pub mod options;
 pub mod progress;

@@ -1,13 +1,14 @@
 //! The limits of this program, with their reasons.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 /// The report includes figures of a healthy cluster, so the first fault comes after this time.
 pub const FIRST_FAULT_MS: u64 = 4_000;
 /// The shortest time between two steps.
 pub const STEP_MIN_MS: u64 = 2_500;
-/// The longest time between two steps. With a mean of 5 s, a run of ten minutes has about 110
-/// steps, so that 60 are installed even if half of them have to wait for a healthy cluster.
+/// The longest time between two steps. With a mean of 5 s, a run of ten minutes has about 70
+/// random steps besides the long ones, which is enough for every kind.
 pub const STEP_MAX_MS: u64 = 7_500;
 /// The shortest duration of a fault.
 pub const HOLD_MIN_MS: u64 = 500;
@@ -90,3 +91,38 @@ pub const BACKUP_ATTEMPTS: u32 = 5;
 /// A restore from the archive must contain everything that was acknowledged longer than this before
 /// the disaster.
 pub const LOSS_MAX: Duration = Duration::from_secs(5);
+
+/// The duration of faults that the product needs seconds to notice. A disk counts as stalled after
+/// 5 s, so the longer ones end in a replacement.
+pub const SLOW_HOLD_MS: RangeInclusive<u64> = 4_000..=14_000;
+/// The time that each sync of a slow disk takes. Such a disk must still count as working.
+pub const SLOW_SYNC_MS: RangeInclusive<u32> = 100..=1_000;
+/// The round trip to a distant process, from another continent to a satellite link.
+pub const ROUND_TRIP_MS: RangeInclusive<u64> = 150..=500;
+/// The packets that a process loses on a bad link.
+pub const SILENT_LOSS_PER_MILLE: RangeInclusive<u64> = 100..=300;
+/// A chunk arrives after at most this many retransmissions, which take 3 s together.
+pub const RETRANSMITS_MAX: u32 = 4;
+/// The segments that the archive's storage loses at once. The archiver writes one per second.
+pub const LOST_SEGMENTS: usize = 3;
+
+/// A run of this length has room for all steps that test the health signals. They repeat with this
+/// period.
+pub const CYCLE_MS: u64 = 600_000;
+/// How long such a step outlasts its deadline. The last failed send or restore may begin 6 s before
+/// the end, and `status` may take several seconds.
+pub const JUDGED_MS: u64 = 18_000;
+/// The time for the cluster or the archiver to recover after such a step.
+pub const RECOVERY_MS: u64 = 4_000;
+/// The duration of hung and of rejected writes to the archive.
+pub const ARCHIVE_HOLD_MS: u64 = 15_000;
+/// The pause between two samples of the signals, and between two messages at each gateway.
+pub const SAMPLE_PAUSE: Duration = Duration::from_secs(1);
+/// For `chatterbox status`, which waits for an election and for replicas that do not respond.
+pub const STATUS_COMMAND_TIMEOUT: Duration = Duration::from_secs(20);
+/// The shortest pause between two restores of the archive.
+pub const RESTORE_PAUSE: Duration = Duration::from_secs(5);
+/// A restore replays the whole run. After a success, the pause is this many times its duration.
+pub const RESTORE_PAUSE_FACTOR: u32 = 8;
+/// For one restore, which may replay hours of load.
+pub const RESTORE_TIMEOUT: Duration = Duration::from_secs(1_800);

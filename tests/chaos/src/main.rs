@@ -23,13 +23,16 @@ async fn main() -> Result<ExitCode> {
     if options.plan {
         for step in options.steps(&options.kinds()) {
             let (kind, hold) = (step.kind.name(), step.hold_ms);
-            println!("{:>8} ms  {kind:<18} for {hold} ms", step.at_ms);
+            println!("{:>8} ms  {kind:<22} for {hold} ms", step.at_ms);
         }
         return Ok(ExitCode::SUCCESS);
     }
     let folder = options.folder();
     std::fs::create_dir_all(&folder)?;
     let folder = folder.canonicalize()?;
+    if let Some(program) = &options.program {
+        scenarios::process::use_program(program, &folder.join("bin"))?;
+    }
     let log = RunLog::new(&folder.join("run.log"))?;
     let mut signals = Signals::catch()?;
     // Dropping the run drops its environment, which removes the cluster.

@@ -3,12 +3,14 @@
 //! In: steps drawn from the seed, and the newest view of the cluster. Out: operations on an
 //! [`Environment`], and a fault in the record for each step. Must hold: at most a minority is
 //! broken at once, unless the kind requires more; every fault ends; a step that is not possible
-//! within [`STEP_TIMEOUT`] is skipped with a reason.
+//! in time is skipped with a reason.
 
+mod degrade;
 mod finish;
 mod heal;
 mod install;
 mod partition;
+mod prolonged;
 mod restart;
 mod storm;
 mod tolerance;
@@ -17,12 +19,14 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use anyhow::Result;
 use checker::Outage;
+use checker::health::{Failure, Span};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
 use crate::clock::RunStart;
 use crate::environment::{Environment, Impairment, Link, Name};
-use crate::limits::{POLL_INTERVAL, STEP_TIMEOUT};
+use crate::kind::Track;
+use crate::limits::{HEAL_TIMEOUT, POLL_INTERVAL, STEP_TIMEOUT};
 use crate::progress::RunLog;
 use crate::record::{Fault, Outcome, Violation};
 use crate::schedule::Step;
@@ -42,6 +46,16 @@ enum End {
     Resume,
     /// Its links are restored.
     Network,
+    /// The links of its targets are no longer impaired, and the targets run.
+    Impairment,
+    /// The disks of its targets work again.
+    Disk,
+    /// Its targets run with working disks, whether they were killed, paused or hung.
+    Revive,
+    /// The archive's storage works again.
+    Archive,
+    /// The quiet period is recorded.
+    Quiet,
     /// The disks of its targets are freed.
     FreeDisk,
     /// The clocks of its targets are set right.
@@ -57,6 +71,9 @@ enum End {
 #[derive(Debug)]
 struct Active {
     fault: Fault,
+    track: Track,
+    /// The nodes that cannot vote because of it. Each span is completed when the fault ends.
+    failures: Vec<Failure>,
     /// The processes that it breaks.
     targets: BTreeSet<Name>,
     until: Instant,
@@ -90,6 +107,11 @@ pub struct Done {
     pub voters_replaced: u32,
     /// Processes that a fault has killed.
     pub killed: usize,
+    /// Times in which a node certainly could not vote.
+    pub failures: Vec<Failure>,
+    pub archive_faults: Vec<Span>,
+    /// Times in which the cluster had recovered and had no fault.
+    pub quiet: Vec<Span>,
 }
 
 #[derive(Debug)]
@@ -99,11 +121,14 @@ pub struct Nemesis<G> {
     start: RunStart,
     /// The number of voters at the start.
     target_voters: usize,
+    /// The remaining steps of all tracks, in the order of their time.
     steps: VecDeque<Step>,
     storm: storm::Storm,
     soak: Soak,
-    /// Since when the first step has been waiting.
-    waiting: Option<Instant>,
+    /// The step of the cluster that is waiting, and since when.
+    waiting: Option<(Step, Instant)>,
+    /// The start of a quiet period that no fault of the cluster has ended yet.
+    healthy_since_ms: Option<u64>,
     active: Vec<Active>,
     /// Replicas whose fault has just ended: the view may be older than that.
     settling: Vec<(Instant, Name)>,
@@ -136,6 +161,7 @@ impl<G: Environment> Nemesis<G> {
             target_voters,
             steps: steps.into(),
             waiting: None,
+            healthy_since_ms: None,
             active: Vec::new(),
             settling: Vec::new(),
             exits: BTreeMap::new(),
@@ -154,27 +180,45 @@ impl<G: Environment> Nemesis<G> {
         Self { soak, ..self }
     }
 
-    /// Injects faults until `end_ms`. Fails if the environment cannot carry out a necessary
-    /// operation.
+    /// Injects faults until `end_ms`, and completes the long steps and the archive's faults even if
+    /// they are late. Fails if the environment cannot carry out a necessary operation.
     pub async fn run(&mut self, end_ms: u64) -> Result<()> {
         let spare_until_ms = self.start.ms().saturating_add(self.soak.spare_ms);
-        while self.start.ms() < end_ms {
+        while self.start.ms() < end_ms || self.has_fixed_steps() {
+            if self.start.ms() >= end_ms {
+                self.skip_random_steps();
+            }
             if self.start.ms() >= spare_until_ms {
                 self.soak.spare.clear();
             }
             // Over hours, damage that is found late would put one replica after another in quarantine.
-            if self.soak.attached && self.under_fault().is_empty() {
+            // A long step needs all replicas, too.
+            let needs_all = self.soak.attached || self.due(Track::Long).is_some();
+            if needs_all && self.under_fault().is_empty() {
                 self.replace_refused_disks().await?;
             }
             self.finish_due().await?;
             self.restart_exited().await?;
-            self.next_step().await?;
+            self.next_archive_step().await?;
+            self.next_cluster_step().await?;
             sleep(POLL_INTERVAL).await;
         }
-        for step in std::mem::take(&mut self.steps) {
+        self.skip_random_steps();
+        Ok(())
+    }
+
+    /// Whether a step outside the random track is planned or active.
+    fn has_fixed_steps(&self) -> bool {
+        let planned = self.steps.iter().map(|step| step.kind.track());
+        let mut tracks = planned.chain(self.active.iter().map(|active| active.track));
+        tracks.any(|track| track != Track::Random)
+    }
+
+    fn skip_random_steps(&mut self) {
+        let is_random = |step: &&Step| step.kind.track() == Track::Random;
+        while let Some(step) = self.steps.iter().find(is_random).copied() {
             self.skip(&step, "the load had ended".to_owned());
         }
-        Ok(())
     }
 
     /// The environment and the results, after the end of the run.
@@ -187,52 +231,80 @@ impl<G: Environment> Nemesis<G> {
         self.watched.view.borrow().clone()
     }
 
-    /// Installs the next step if it is due and the cluster tolerates it.
-    async fn next_step(&mut self) -> Result<()> {
-        let Some(step) = self.steps.front().copied() else {
+    /// The first step of a track, if it is due.
+    fn due(&self, track: Track) -> Option<Step> {
+        let now_ms = self.start.ms();
+        let mut due = self.steps.iter().take_while(|step| step.at_ms <= now_ms);
+        due.find(|step| step.kind.track() == track).copied()
+    }
+
+    fn count_active(&self, track: Track) -> usize {
+        self.active
+            .iter()
+            .filter(|active| active.track == track)
+            .count()
+    }
+
+    async fn next_archive_step(&mut self) -> Result<()> {
+        match self.due(Track::Archive) {
+            Some(step) if self.count_active(Track::Archive) == 0 => self.attempt(step, false).await,
+            _ => Ok(()),
+        }
+    }
+
+    /// A long step goes before overdue random ones, so that a slow run still tests the signals.
+    async fn next_cluster_step(&mut self) -> Result<()> {
+        let step = self.due(Track::Long).or_else(|| self.due(Track::Random));
+        let Some(step) = step.filter(|_| self.count_active(Track::Long) == 0) else {
             return Ok(());
         };
-        let now = Instant::now();
-        let due = self.start.at(step.at_ms);
-        if now < due {
+        // Steps wait for each other, but each has its own timeout.
+        self.waiting.take_if(|(waiting, _)| *waiting != step);
+        let (_, since) = *self.waiting.get_or_insert_with(|| (step, Instant::now()));
+        let timeout = match step.kind.track() {
+            Track::Long => HEAL_TIMEOUT,
+            _ => STEP_TIMEOUT,
+        };
+        self.attempt(step, since.elapsed() <= timeout).await
+    }
+
+    /// Installs a step if the cluster tolerates it. Otherwise skips it, unless it may wait.
+    async fn attempt(&mut self, step: Step, may_wait: bool) -> Result<()> {
+        if let Some(reason) = self.environment.unsupported(step.kind) {
+            self.skip(&step, reason);
             return Ok(());
         }
-        // Steps wait for each other, but each has its own timeout.
-        let since = *self.waiting.get_or_insert(now);
-        let (reason, is_permanent) = match self.obstacle(&step) {
-            Some(obstacle) => obstacle,
-            None => match self.install(&step).await? {
-                None => {
-                    self.steps.pop_front();
-                    self.waiting = None;
-                    return Ok(());
-                }
-                Some(reason) => (reason, false),
-            },
+        let obstacle = match self.obstacle(&step) {
+            None => self.install(&step).await?,
+            obstacle => obstacle,
         };
-        if is_permanent || now > since + STEP_TIMEOUT {
-            self.steps.pop_front();
-            self.waiting = None;
-            self.skip(&step, reason);
+        match obstacle {
+            None => self.steps.retain(|other| *other != step),
+            Some(reason) if !may_wait => self.skip(&step, reason),
+            Some(_) => {}
         }
         Ok(())
     }
 
-    /// Why a step cannot begin yet, and whether this is permanent.
-    fn obstacle(&self, step: &Step) -> Option<(String, bool)> {
-        if let Some(reason) = self.environment.unsupported(step.kind) {
-            return Some((reason, true));
-        }
+    /// Why a step cannot begin yet.
+    fn obstacle(&self, step: &Step) -> Option<String> {
         let requirement = tolerance::requirement(step.kind);
-        let faults = self.active.len();
-        let reason = tolerance::must_wait(requirement, &self.view(), &self.under_fault(), faults);
-        reason.map(|reason| (reason, false))
+        let (faults, under_fault) = (self.count_active(Track::Random), self.under_fault());
+        let reason = tolerance::must_wait(requirement, &self.view(), &under_fault, faults);
+        if reason.is_some() || step.kind.track() != Track::Long {
+            return reason;
+        }
+        let settling = under_fault
+            .first()
+            .map(|name| format!("{name} is still recovering"));
+        settling.or_else(|| self.missing().into_iter().next())
     }
 
     fn skip(&mut self, step: &Step, reason: String) {
+        self.steps.retain(|other| other != step);
         let now = self.start.ms();
         self.log
-            .line(&format!("skipped   {:<18} {reason}", step.kind.name()));
+            .line(&format!("skipped   {:<22} {reason}", step.kind.name()));
         self.done.faults.push(Fault {
             kind: step.kind.name().to_owned(),
             target: String::new(),
@@ -267,13 +339,14 @@ impl<G: Environment> Nemesis<G> {
         let mut impairment = Impairment::default();
         for active in &self.active {
             cut.extend(active.cut.iter().cloned());
-            let worse = active.impairment;
-            impairment.delay_ms = impairment.delay_ms.max(worse.delay_ms);
-            impairment.jitter_ms = impairment.jitter_ms.max(worse.jitter_ms);
-            impairment.lost_per_mille = impairment.lost_per_mille.max(worse.lost_per_mille);
-            impairment.broken_per_100k = impairment.broken_per_100k.max(worse.broken_per_100k);
+            impairment = impairment.worst(active.impairment);
         }
         self.environment.set_network(&cut, impairment).await
+    }
+
+    fn replica_names(&self) -> Vec<Name> {
+        let replicas = self.environment.replicas().into_iter();
+        replicas.map(|endpoint| endpoint.name).collect()
     }
 
     /// Informs the watcher which replicas to poll.

@@ -1,17 +1,19 @@
 //! The command line.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
 use clap::Parser;
 
 use crate::clock::now_rfc3339;
-use crate::kind::Kind;
+use crate::kind::{Kind, Track};
 use crate::limits::{
-    MINUTES_MAX, POD_REPLACE_AFTER_MS, PROCESSES_MAX, REPLACE_AFTER_MS, REPLACE_PAUSE_MS,
+    CYCLE_MS, MINUTES_MAX, POD_REPLACE_AFTER_MS, PROCESSES_MAX, REPLACE_AFTER_MS, REPLACE_PAUSE_MS,
 };
 use crate::schedule::{self, Step};
 use crate::soak::Soak;
+
+const RULES: &str = "docker/observe/alerts.yml";
 
 /// Injects faults into a real cluster under load, then checks the histories of all clients and all
 /// logs. Exits with status 1 if a message was lost or another claim was violated.
@@ -27,9 +29,19 @@ pub struct Options {
     /// Determines the kinds, times and targets of the faults.
     #[arg(long, default_value_t = 1)]
     pub seed: u64,
-    /// Kinds of faults, separated by commas; all by default.
+    /// Kinds of faults, separated by commas. By default all, but the long ones and those of the archive
+    /// only in runs of at least ten minutes.
     #[arg(long, value_delimiter = ',')]
     pub faults: Vec<Kind>,
+    /// Make each short fault last this many seconds, and inject them one after the other.
+    #[arg(long, value_name = "SECONDS")]
+    pub hold: Option<u32>,
+    /// Test this build of `chatterbox` instead of the workspace's. Local mode only.
+    #[arg(long, value_name = "FILE")]
+    pub program: Option<PathBuf>,
+    /// The alert rules that Prometheus evaluates.
+    #[arg(long, value_name = "FILE", default_value = RULES)]
+    pub rules: PathBuf,
     /// First voters, 1 to 7; 3 by default on Kubernetes.
     #[arg(long, default_value_t = 5, default_value_if("mode", "k8s", "3"))]
     pub replicas: usize,
@@ -77,7 +89,7 @@ pub struct Options {
 fn kinds() -> String {
     let mut text = "Faults:\n".to_owned();
     for kind in Kind::ALL {
-        text.push_str(&format!("  {:<18} {}\n", kind.name(), kind.description()));
+        text.push_str(&format!("  {:<22} {}\n", kind.name(), kind.description()));
     }
     text
 }
@@ -89,7 +101,19 @@ impl Options {
             return self.faults.clone();
         }
         let here = |kind: &Kind| self.mode == "k8s" || !kind.needs_kubernetes();
-        Kind::ALL.iter().copied().filter(here).collect()
+        let fits = |kind: &Kind| kind.track() == Track::Random || self.tests_all_signals();
+        Kind::ALL
+            .iter()
+            .copied()
+            .filter(here)
+            .filter(fits)
+            .collect()
+    }
+
+    /// Whether the plan has all steps that test the health signals.
+    #[must_use]
+    pub fn tests_all_signals(&self) -> bool {
+        self.faults.is_empty() && self.length_ms() >= CYCLE_MS && !self.soak.attached
     }
 
     /// The plan of faults. On Kubernetes a step can take a minute, so that many are never reached.
@@ -97,7 +121,8 @@ impl Options {
     #[must_use]
     pub fn steps(&self, kinds: &[Kind]) -> Vec<Step> {
         let slowdown = self.soak.slowdown;
-        let mut steps = schedule::draw(self.seed, self.length_ms() / slowdown, kinds);
+        let hold_ms = self.hold.map(|seconds| u64::from(seconds) * 1000);
+        let mut steps = schedule::draw(self.seed, self.length_ms() / slowdown, kinds, hold_ms);
         for step in &mut steps {
             step.at_ms *= slowdown;
         }
@@ -187,6 +212,22 @@ impl Options {
             "--rate {}: must be above 0 and at most 9",
             self.rate
         );
+        ensure!(
+            self.program.is_none() || self.mode == "local",
+            "--program needs the local mode; choose an image with --image instead"
+        );
+        let steps = self.steps(&self.faults);
+        for kind in self
+            .faults
+            .iter()
+            .filter(|kind| kind.track() != Track::Random)
+        {
+            ensure!(
+                steps.iter().any(|step| step.kind == *kind),
+                "--minutes {}: too short for the fault {kind}",
+                self.minutes
+            );
+        }
         Ok(())
     }
 
@@ -194,14 +235,18 @@ impl Options {
     #[must_use]
     pub fn command(&self) -> String {
         let faults: Vec<&str> = self.faults.iter().map(|kind| kind.name()).collect();
-        let faults = if faults.is_empty() {
-            String::new()
-        } else {
-            format!(" FAULTS={}", faults.join(","))
-        };
+        let optional = [
+            (!faults.is_empty()).then(|| format!(" FAULTS={}", faults.join(","))),
+            self.hold.map(|seconds| format!(" HOLD={seconds}")),
+            self.program
+                .as_ref()
+                .map(|file| format!(" PROGRAM={}", file.display())),
+            (self.rules != Path::new(RULES)).then(|| format!(" RULES={}", self.rules.display())),
+        ];
+        let optional: String = optional.into_iter().flatten().collect();
         format!(
             "make chaos MODE={} MINUTES={} SEED={} REPLICAS={} GATEWAYS={} STANDBYS={} CLIENTS={} \
-             RATE={} ROOMS={} UPLOADERS={}{faults}",
+             RATE={} ROOMS={} UPLOADERS={}{optional}",
             self.mode,
             self.minutes,
             self.seed,
@@ -243,7 +288,12 @@ mod tests {
         assert!(some.command().contains("FAULTS=kill,bit-flip"));
         let unknown = parse(&["--faults", "earthquake"]).map_err(|error| error.to_string());
         assert!(unknown.is_err_and(|error| error.contains("earthquake") && error.contains("kill")));
-        for wrong in [["--minutes", "0"], ["--replicas", "8"], ["--rate", "-1"]] {
+        for wrong in [
+            ["--minutes", "0"],
+            ["--replicas", "8"],
+            ["--rate", "-1"],
+            ["--faults", "archive-unmount"],
+        ] {
             let result = parse(&wrong).map(|options| options.validate());
             assert!(!matches!(result, Ok(Ok(()))), "{wrong:?}");
         }

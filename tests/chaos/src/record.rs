@@ -2,6 +2,7 @@
 //!
 //! Times are milliseconds since the workload began.
 
+use checker::health::Coverage;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -148,6 +149,9 @@ pub struct Verdict {
     /// What was judged besides messages.
     #[serde(default)]
     pub features: Features,
+    /// How often each part of the claims about the health signals was exercised.
+    #[serde(default)]
+    pub health: Coverage,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use checker::Clock;
+use checker::health::{Coverage, Observations};
 use serde_json::json;
 use tokio::sync::watch as channel;
 use tokio::task::JoinHandle;
@@ -22,6 +23,7 @@ use crate::limits::{
     CONVERGE_TIMEOUT, DRAIN_TIMEOUT, POD_UPLOAD_INTERVAL, READ_TIMEOUT, START_TIMEOUT,
     UNHEALED_TIMEOUT,
 };
+use crate::monitor::{Monitor, Subject};
 use crate::nemesis::{Done, Nemesis};
 use crate::options::Options;
 use crate::progress::{self, Counts, RunLog};
@@ -45,6 +47,13 @@ pub async fn run<G: Environment>(
         environment.pace(),
         start,
     );
+    ready(&watched, options.replicas).await?;
+    // A soak test runs an archiver of its own.
+    let monitored = if options.soak.attached {
+        None
+    } else {
+        environment.start_monitored().await?
+    };
     let (product, mut load) = Box::pin(start_load(
         options,
         &mut environment,
@@ -53,6 +62,18 @@ pub async fn run<G: Environment>(
         folder,
     ))
     .await?;
+    let monitor = match monitored {
+        Some(monitored) => {
+            let subject = Subject {
+                environment: &environment,
+                monitored,
+                watched: &watched,
+                product: &product,
+            };
+            Some(Monitor::start(subject, &options.rules, folder, start, log).await?)
+        }
+        None => None,
+    };
     log.begin(start);
     let from = start.ms();
     let kinds = supported_kinds(options, &environment, log);
@@ -77,7 +98,13 @@ pub async fn run<G: Environment>(
     options.soak.reach(json!({"stage": "healing"})).await?;
     load.check()?;
     let length_ms = start.ms();
-    let is_healthy = nemesis.heal().await? && {
+    let has_healed = nemesis.heal().await?;
+    let observed = match monitor {
+        Some(monitor) => Some(monitor.finish().await),
+        None => None,
+    };
+    nemesis.stop_archiver().await;
+    let is_healthy = has_healed && {
         // Everything that was ever acknowledged is then read from processes that have restarted.
         load.drain(DRAIN_TIMEOUT).await?;
         nemesis.restart_everything().await?
@@ -114,6 +141,15 @@ pub async fn run<G: Environment>(
         done.violations.extend(found);
     }
     log.line("checking  the histories of all clients, the logs and states of all replicas");
+    if let Some(observed) = observed {
+        let observed = Observations {
+            failures: std::mem::take(&mut done.failures),
+            archive_faults: std::mem::take(&mut done.archive_faults),
+            quiet: std::mem::take(&mut done.quiet),
+            ..observed
+        };
+        observed.write(folder)?;
+    }
     let marks = watched.marks();
     let record = judge(options, &done, features, marks, at, length_ms, folder)?;
     // The files help to analyse a violation.
@@ -174,7 +210,7 @@ pub(crate) fn supported_kinds<G: Environment>(
         kinds.retain(|kind| match environment.unsupported(*kind) {
             None => true,
             Some(why) => {
-                log.line(&format!("absent    {:<18} {why}", kind.name()));
+                log.line(&format!("absent    {:<22} {why}", kind.name()));
                 false
             }
         });
@@ -240,6 +276,18 @@ fn missing_coverage(options: &Options, done: &Done) -> Option<Violation> {
     })
 }
 
+/// The violation if a run that planned to test all health signals has left out a part.
+fn unexercised(options: &Options, health: &Coverage) -> Option<Violation> {
+    let missed = health.parts.iter().filter(|exercise| exercise.judged == 0);
+    let missed: Vec<String> = missed.map(|exercise| exercise.part.to_string()).collect();
+    // With fewer voters there is no redundancy to lose, and with one gateway no other gateway.
+    let is_possible = options.tests_all_signals() && options.replicas >= 3 && options.gateways >= 2;
+    (is_possible && !missed.is_empty()).then(|| Violation {
+        kind: "low coverage".to_owned(),
+        words: format!("not exercised: {}", missed.join("; ")),
+    })
+}
+
 /// Runs the checker and builds the record.
 fn judge(
     options: &Options,
@@ -276,8 +324,10 @@ fn judge(
         violations: found
             .chain(done.violations.iter().cloned())
             .chain(missing_coverage(options, done))
+            .chain(unexercised(options, &report.health))
             .collect(),
         features,
+        health: report.health.clone(),
     };
     let number = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
     Ok(Record {

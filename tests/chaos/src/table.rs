@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use crate::figures::percentile;
 use crate::record::{Outcome, Record};
-use crate::report::figures::{of_outcome, tallies};
+use crate::report::figures::{health, of_outcome, tallies};
 
 #[must_use]
 pub fn table(record: &Record) -> String {
@@ -12,7 +12,7 @@ pub fn table(record: &Record) -> String {
     // Writing to a string cannot fail.
     let _ = writeln!(
         text,
-        "\n{:<20} {:>9} {:>8} {:>14}",
+        "\n{:<22} {:>9} {:>8} {:>14}",
         "fault", "installed", "skipped", "indeterminate"
     );
     let faults = &record.faults;
@@ -21,14 +21,14 @@ pub fn table(record: &Record) -> String {
     for row in &rows {
         let _ = writeln!(
             text,
-            "{:<20} {:>9} {:>8} {:>14}",
+            "{:<22} {:>9} {:>8} {:>14}",
             row.kind, row.installed, row.skipped, row.indeterminate
         );
     }
     let all = |outcome| of_outcome(faults, outcome);
     let _ = writeln!(
         text,
-        "{:<20} {:>9} {:>8} {:>14}\n",
+        "{:<22} {:>9} {:>8} {:>14}\n",
         "all",
         all(Outcome::Installed),
         all(Outcome::Skipped),
@@ -38,10 +38,10 @@ pub fn table(record: &Record) -> String {
     for violation in &record.verdict.violations {
         let _ = writeln!(text, "VIOLATION {}: {}", violation.kind, violation.words);
     }
-    let verdict = if record.verdict.violations.is_empty() {
-        "All claims held.".to_owned()
-    } else {
-        format!("{} violations.", record.verdict.violations.len())
+    let verdict = match (record.verdict.violations.len(), record.verdict.health.gap()) {
+        (0, None) => "All claims held.".to_owned(),
+        (0, Some(gap)) => format!("No claim was violated. {gap}."),
+        (count, _) => format!("{count} violations."),
     };
     let _ = writeln!(text, "{verdict}");
     text
@@ -95,6 +95,9 @@ fn figures(text: &mut String, record: &Record) {
     }
     for (name, words) in verdict.features.lines() {
         let _ = writeln!(text, "{:<14} {words}", name.to_lowercase());
+    }
+    for [part, words] in health(record) {
+        let _ = writeln!(text, "{part}: {words}");
     }
 }
 
@@ -193,12 +196,12 @@ mod tests {
         };
         assert_eq!(row("kill", &text), ["1", "1", "0"]);
         assert_eq!(row("all", &text), ["2", "1", "0"]);
-        assert!(text.contains("All claims held."));
+        assert!(text.contains("No claim was violated. C8 and C9 were not checked"));
         record.verdict.violations.push(Violation {
             kind: "lost".to_owned(),
             words: "message 7".to_owned(),
         });
         let text = table(&record);
-        assert!(text.contains("VIOLATION lost: message 7") && !text.contains("All claims"));
+        assert!(text.contains("VIOLATION lost: message 7") && !text.contains("No claim"));
     }
 }

@@ -4,9 +4,10 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::Service;
@@ -22,6 +23,20 @@ pub struct Process {
 
 /// The names under which `chatterbox` is one of its parts.
 const PARTS: [&str; 4] = ["replica", "gateway", "membership", "chatterctl"];
+
+/// Replaces the `chatterbox` of the workspace.
+static PROGRAM: OnceLock<PathBuf> = OnceLock::new();
+
+/// Makes [`binary`] return another build of `chatterbox`, through links in the new directory `links`.
+pub fn use_program(program: &Path, links: &Path) -> Result<()> {
+    let link = links.join("chatterbox");
+    let target = program.canonicalize();
+    let target = target.with_context(|| format!("find {}", program.display()))?;
+    std::fs::create_dir(links).with_context(|| format!("create {}", links.display()))?;
+    std::os::unix::fs::symlink(target, &link)?;
+    ensure!(PROGRAM.set(link).is_ok(), "a program was already chosen");
+    Ok(())
+}
 
 /// The path of a program of the workspace. Fails if it has not been built. The parts of `chatterbox` are
 /// links to it, as in the packages, and share a directory.
@@ -49,6 +64,9 @@ pub fn interpose_library() -> Result<PathBuf> {
 
 /// Finds a file of Cargo's in the profile of this program.
 fn built(name: &str) -> Result<PathBuf> {
+    if let Some(program) = PROGRAM.get().filter(|_| name == "chatterbox") {
+        return Ok(program.clone());
+    }
     let own = std::env::current_exe()?;
     // Tests are in target/PROFILE/deps, programs in target/PROFILE.
     let mut places = own.ancestors().skip(1).take(2);

@@ -10,6 +10,7 @@ use crate::changes::Changes;
 use crate::client_history::ClientHistory;
 use crate::event::{Line, Row};
 use crate::folder::Outage;
+use crate::health::{self, Coverage, Observations};
 use crate::log::{NodeLog, NodeState};
 use crate::report::{Figures, Report};
 use crate::violation::{Findings, Kind};
@@ -73,6 +74,7 @@ pub(crate) struct Facts {
     pub(crate) logs: Vec<NodeLog>,
     pub(crate) states: Vec<NodeState>,
     pub(crate) outages: Vec<Outage>,
+    pub(crate) health: Coverage,
     pub(crate) figures: Figures,
     pub(crate) findings: Findings,
 }
@@ -187,6 +189,11 @@ impl Checker {
 
     pub fn outage(&mut self, outage: Outage) {
         self.facts.outages.push(outage);
+    }
+
+    /// Judges the health signals, which need no other records.
+    pub fn health(&mut self, observed: &Observations) {
+        self.facts.health = health::judge(observed, &mut self.facts.findings);
     }
 
     /// Checks the claims that need no log and no state.

@@ -5,6 +5,7 @@
 //! FOLDER/logs/rN.jsonl        the log of each node (log.rs)
 //! FOLDER/states/rN.json       the state of each node (log.rs)
 //! FOLDER/outages.jsonl        when a majority was dead; may be missing
+//! FOLDER/health.json          the health signals and the true state (health.rs); may be missing
 //! ```
 
 use std::fs::File;
@@ -23,6 +24,7 @@ use crate::report::Report;
 pub const CLIENTS: &str = "clients";
 pub(crate) const LOGS: &str = "logs";
 pub(crate) const STATES: &str = "states";
+pub(crate) const HEALTH: &str = "health.json";
 const OUTAGES: &str = "outages.jsonl";
 
 /// A time in which a majority of the voters was certainly dead, by the clock of the histories.
@@ -80,6 +82,12 @@ pub fn check(folder: &Path) -> Result<Report> {
                 .with_context(|| format!("{} line {}", outages.display(), index + 1))?;
             checker.outage(outage);
         }
+    }
+    let health = folder.join(HEALTH);
+    if health.exists() {
+        let place = || format!("read {}", health.display());
+        let text = std::fs::read(&health).with_context(place)?;
+        checker.health(&serde_json::from_slice(&text).with_context(place)?);
     }
     Ok(checker.finish())
 }

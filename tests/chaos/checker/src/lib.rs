@@ -1,9 +1,9 @@
-//! Judges a run by the claims C1 to C7 of `docs/consensus.md`.
+//! Judges a run by the claims C1 to C9 of `docs/consensus.md`.
 //!
 //! It reads the history of each client (what it sent, received and displayed, timed by one
 //! monotonic clock), the log and a hash of the state of each node, and the times in which a
-//! majority of the voters was dead. It reports figures, and each violation with the places that
-//! show it.
+//! majority of the voters was dead. [`health`] adds samples of `status` and of the alerts. It reports
+//! figures, and each violation with the places that show it.
 //!
 //! The checker does not know how the product works. It compares only what users can see and what
 //! operators can read.
@@ -13,6 +13,7 @@
 // What a run records.
 pub mod event;
 pub mod folder;
+pub mod health;
 pub mod log;
 pub mod recorder;
 

@@ -6,6 +6,7 @@ use std::fmt;
 use serde::Serialize;
 
 use crate::facts::Facts;
+use crate::health::Coverage;
 use crate::limits::EXAMPLES_MAX;
 use crate::violation::{Kind, Violation};
 
@@ -60,6 +61,7 @@ pub struct Figures {
 #[derive(Clone, Debug, Serialize)]
 pub struct Report {
     pub figures: Figures,
+    pub health: Coverage,
     /// The number of violations of each kind.
     pub counts: BTreeMap<Kind, u64>,
     /// The first violations of each kind, at most [`EXAMPLES_MAX`].
@@ -73,6 +75,7 @@ impl Report {
         let (counts, violations) = facts.findings.into_parts();
         Self {
             figures,
+            health: facts.health,
             counts,
             violations,
         }
@@ -121,8 +124,14 @@ impl fmt::Display for Report {
             n.sent_in_outage,
             n.longest_wait_us / 1000
         )?;
+        for exercise in &self.health.parts {
+            writeln!(f, "{}: {exercise}", exercise.part)?;
+        }
         if self.holds() {
-            return write!(f, "All claims hold.");
+            return match self.health.gap() {
+                Some(gap) => write!(f, "No claim was violated. {gap}."),
+                None => write!(f, "All claims hold."),
+            };
         }
         for (kind, count) in &self.counts {
             writeln!(f, "VIOLATION {kind}: {count}")?;

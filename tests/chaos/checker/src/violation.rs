@@ -36,6 +36,10 @@ pub enum Kind {
     Miscounted,
     /// Two answers to one request exclude each other.
     Contradicted,
+    /// `status` or the alerts did not report a problem in time (C8).
+    Unreported,
+    /// `status` or an alert reported a problem of a healthy cluster (C9).
+    FalseAlarm,
     /// Evidence is missing. The claims may hold, but the run does not show it.
     Incomplete,
 }
@@ -55,6 +59,8 @@ impl fmt::Display for Kind {
             Self::Diverged => "diverged",
             Self::Miscounted => "miscounted",
             Self::Contradicted => "contradicted",
+            Self::Unreported => "unreported",
+            Self::FalseAlarm => "false_alarm",
             Self::Incomplete => "incomplete",
         })
     }

@@ -167,7 +167,7 @@ impl Environment for Compose {
                 "unsynced writes of a volume cannot be dropped; use the local mode"
             }
             Kind::Drain | Kind::Scale => "only Kubernetes has this; use MODE=k8s",
-            _ => return None,
+            _ => return Some(format!("{}; use the local mode", kind.needs_processes()?)),
         };
         Some(why.to_owned())
     }

@@ -255,13 +255,18 @@ impl Environment for Kubernetes {
                     "there are at most {VOTERS_MAX} voters; lower REPLICAS"
                 ));
             }
-            Kind::OneWay => "a network policy cuts both directions of a connection",
+            Kind::Link | Kind::GatewayLink | Kind::IsolateGateway => {
+                "a new network policy leaves established connections open"
+            }
+            Kind::OneWay | Kind::LinkOneWay => {
+                "a network policy cuts both directions of a connection"
+            }
             Kind::Delay | Kind::Loss => "a network policy cannot delay or drop packets",
             Kind::DiskFull => "a claim cannot be filled from outside",
             Kind::BitFlip | Kind::Truncate => "the files of a deleted pod are out of reach",
             Kind::Clock => "pods share the clock of their machine",
             Kind::PowerOne | Kind::PowerAll => "unsynced writes of a volume cannot be dropped",
-            _ => return None,
+            _ => kind.needs_processes()?,
         };
         Some(format!("{why}; use the local mode"))
     }

@@ -1,7 +1,9 @@
 //! The local mode: processes on loopback, as `chatterbox up` starts them, but with a proxy in front
-//! of each and with `interpose` between the replicas and their disks.
+//! of each and with `interpose` between them and their disks and sockets.
 
+mod archive;
 mod callers;
+mod controls;
 mod network;
 
 use std::collections::BTreeSet;
@@ -12,12 +14,16 @@ use std::process::Stdio;
 use anyhow::{Context as _, Result, bail, ensure};
 use scenarios::process::{binary, interpose_library};
 use scenarios::{Process, Service, ports};
+use serde_json::json;
 use tokio::task::{JoinHandle, block_in_place};
 
+use self::archive::Archive;
 use self::network::Network;
 use super::disk;
-use crate::environment::{Damage, Endpoint, Environment, Impairment, Link, Name};
-use crate::kind::Kind;
+use crate::environment::{
+    ArchiveFault, Damage, Disk, Endpoint, Environment, Impairment, Link, Monitored, Name,
+};
+use crate::kind::{Kind, Track};
 use crate::limits::STOP_TIMEOUT;
 
 #[derive(Clone, Copy, Debug)]
@@ -35,11 +41,23 @@ struct Node {
     should_run: bool,
     /// The address of the process itself, behind its proxy.
     address: SocketAddr,
-    /// Contains `data`, `undo` and `clock`.
+    metrics: SocketAddr,
+    /// Contains `data`, `undo` and the files of [`controls`].
     home: PathBuf,
     /// Whether the data is on a small disk instead of in `home/data`.
     on_small_disk: bool,
-    proxy: Option<JoinHandle<()>>,
+    proxy: Option<Proxy>,
+}
+
+#[derive(Debug)]
+struct Proxy {
+    port: u16,
+    task: JoinHandle<()>,
+}
+
+/// `replica`, `gateway` or `membership`.
+fn role(name: &str) -> &str {
+    name.trim_end_matches(char::is_numeric)
 }
 
 impl Node {
@@ -60,7 +78,7 @@ impl Drop for Node {
     fn drop(&mut self) {
         self.process.kill();
         if let Some(proxy) = &self.proxy {
-            proxy.abort();
+            proxy.task.abort();
         }
         if self.on_small_disk {
             // A failed unmount only leaves memory in use.
@@ -81,7 +99,7 @@ pub struct Local {
     replicas: Vec<Node>,
     /// The number of the newest replica, including retired ones.
     last_number: usize,
-    library: PathBuf,
+    archive: Option<Archive>,
     can_mount: bool,
     keep_data: bool,
 }
@@ -96,8 +114,18 @@ fn start_node(root: &Path, network: &Network, service: Service, port: u16) -> Re
     let home = root.join("nodes").join(&name);
     std::fs::create_dir_all(home.join("undo"))?;
     std::fs::create_dir_all(root.join("output"))?;
-    // An offset of 0 ms.
-    std::fs::write(home.join("clock"), 0_i64.to_le_bytes())?;
+    controls::create(&home)?;
+    let metrics = loopback(ports::free());
+    let service = service
+        .env(
+            &format!("CHATTERBOX_{}_METRICS", role(&name).to_uppercase()),
+            metrics,
+        )
+        .env("LD_PRELOAD", interpose_library()?.display())
+        .env(
+            "INTERPOSE_HANDSHAKES",
+            home.join(controls::HANDSHAKES).display(),
+        );
     let process = Process::start(service, &root.join("output"))?;
     network.set_process(&name, process.id());
     Ok(Node {
@@ -105,6 +133,7 @@ fn start_node(root: &Path, network: &Network, service: Service, port: u16) -> Re
         process,
         should_run: true,
         address: loopback(port),
+        metrics,
         home,
         on_small_disk: false,
         proxy: None,
@@ -114,14 +143,16 @@ fn start_node(root: &Path, network: &Network, service: Service, port: u16) -> Re
 impl Local {
     /// Starts the processes, with their files and logs under `root`. Does not wait for a leader.
     pub async fn start(root: &Path, size: Size, membership_env: &[(&str, String)]) -> Result<Self> {
-        let library = interpose_library()?;
         let network = Network::new();
         let (port, membership_proxy) = (ports::free(), ports::free());
         let data = root.join("nodes/membership/data");
         let service = Service::membership("membership", port, &data, "chaos", size.replicas);
         let mut membership = start_node(root, &network, service.envs(membership_env), port)?;
         let proxy = network.start_proxy("membership", membership_proxy, loopback(port));
-        membership.proxy = Some(proxy.await?);
+        membership.proxy = Some(Proxy {
+            port: membership_proxy,
+            task: proxy.await?,
+        });
         let mut local = Self {
             root: root.to_owned(),
             network,
@@ -130,7 +161,7 @@ impl Local {
             gateways: Vec::new(),
             replicas: Vec::new(),
             last_number: 0,
-            library,
+            archive: None,
             can_mount: disk::can_mount(),
             keep_data: true,
         };
@@ -143,6 +174,7 @@ impl Local {
         for number in 1..=size.gateways {
             local.start_gateway(number)?;
         }
+        local.update_metrics_targets()?;
         Ok(local)
     }
 
@@ -153,16 +185,17 @@ impl Local {
         let (port, home) = (ports::free(), self.root.join("nodes").join(&name));
         let service = Service::replica(&name, port, &home.join("data"), &self.membership_proxy)
             .env("CHATTERBOX_REPLICA_ADVERTISE", loopback(proxy))
-            .env("LD_PRELOAD", self.library.display())
             .env("INTERPOSE_UNDO", home.join("undo").display())
-            .env("INTERPOSE_CLOCK", home.join("clock").display());
+            .env("INTERPOSE_CLOCK", home.join(controls::CLOCK).display())
+            .env("INTERPOSE_DISK", home.join(controls::DISK).display());
         let task = self
             .network
             .start_proxy(&name, proxy, loopback(port))
             .await?;
         let mut replica = start_node(&self.root, &self.network, service, port)?;
-        replica.proxy = Some(task);
+        replica.proxy = Some(Proxy { port: proxy, task });
         self.replicas.push(replica);
+        self.update_handshakes()?;
         Ok(name)
     }
 
@@ -182,6 +215,37 @@ impl Local {
         let gateway = start_node(&self.root, &self.network, service, port)?;
         self.gateways.push(gateway);
         Ok(())
+    }
+
+    /// Tells each process what a new connection to each proxy meets.
+    fn update_handshakes(&self) -> Result<()> {
+        for to in self.nodes() {
+            let Some(proxy) = &to.proxy else { continue };
+            for from in self.nodes() {
+                let handshake = self.network.handshake(&from.name, &to.name);
+                controls::set_handshake(&from.home, proxy.port, handshake)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn metrics_targets(&self) -> PathBuf {
+        self.root.join("nodes/metrics-targets.json")
+    }
+
+    /// Lists the processes for Prometheus, with the job names of docker/observe.
+    fn update_metrics_targets(&self) -> Result<()> {
+        let target = |node: &Node| json!({"targets": [node.metrics], "labels": {"job": role(&node.name), "instance": node.name}});
+        let targets: Vec<_> = self.nodes().map(target).collect();
+        // Prometheus must not read half a file.
+        let next = self.metrics_targets().with_extension("next");
+        std::fs::write(&next, serde_json::to_vec(&targets)?)?;
+        Ok(std::fs::rename(next, self.metrics_targets())?)
+    }
+
+    fn nodes(&self) -> impl Iterator<Item = &Node> {
+        let membership = std::iter::once(&self.membership);
+        membership.chain(&self.gateways).chain(&self.replicas)
     }
 
     fn nodes_mut(&mut self) -> impl Iterator<Item = &mut Node> {
@@ -216,6 +280,9 @@ impl Environment for Local {
     }
 
     fn unsupported(&self, kind: Kind) -> Option<String> {
+        if kind.track() == Track::Archive && self.archive.is_none() {
+            return Some("this run does not control the archiver".to_owned());
+        }
         let needs_root = kind == Kind::DiskFull && !self.can_mount;
         needs_root.then(|| "mounting a small disk requires root".to_owned())
     }
@@ -335,7 +402,37 @@ impl Environment for Local {
 
     async fn set_network(&mut self, cut: &BTreeSet<Link>, impairment: Impairment) -> Result<()> {
         self.network.set(cut, impairment);
-        Ok(())
+        self.update_handshakes()
+    }
+
+    async fn impair(&mut self, name: &str, impairment: Impairment) -> Result<()> {
+        self.network.impair(name, impairment);
+        self.update_handshakes()
+    }
+
+    async fn set_disk(&mut self, name: &str, disk: Disk) -> Result<()> {
+        controls::set_disk(&self.node(name)?.home, disk)
+    }
+
+    async fn start_monitored(&mut self) -> Result<Option<Monitored>> {
+        let (membership, library) = (self.membership_url(), interpose_library()?);
+        let archive = Archive::start(&self.root, &membership, &library).await?;
+        Ok(Some(Monitored {
+            metrics_targets: self.metrics_targets(),
+            archive: self.archive.insert(archive).access(),
+        }))
+    }
+
+    async fn set_archive_fault(&mut self, fault: Option<ArchiveFault>) -> Result<String> {
+        let archive = self.archive.as_mut().context("there is no archiver")?;
+        archive.set_fault(fault)
+    }
+
+    async fn stop_archiver(&mut self) -> Result<()> {
+        match self.archive.take() {
+            Some(mut archive) => archive.stop().await,
+            None => Ok(()),
+        }
     }
 
     async fn erase(&mut self, name: &str) -> Result<()> {
@@ -350,11 +447,13 @@ impl Environment for Local {
         self.erase(name).await?;
         let index = self.position(name)?;
         self.replicas.remove(index);
-        Ok(())
+        self.update_metrics_targets()
     }
 
     async fn add_replica(&mut self) -> Result<Name> {
-        self.start_replica(ports::free()).await
+        let name = self.start_replica(ports::free()).await?;
+        self.update_metrics_targets()?;
+        Ok(name)
     }
 
     async fn fill_disk(&mut self, name: &str) -> Result<()> {
@@ -399,11 +498,7 @@ impl Environment for Local {
     }
 
     async fn shift_clock(&mut self, name: &str, ms: i64) -> Result<()> {
-        use std::os::unix::fs::FileExt as _;
-        let clock = self.node(name)?.home.join("clock");
-        // Written in place, because the process has the file mapped.
-        let file = std::fs::File::options().write(true).open(clock)?;
-        Ok(file.write_all_at(&ms.to_le_bytes(), 0)?)
+        controls::set_clock(&self.node(name)?.home, ms)
     }
 
     fn keep_data(&mut self, keep: bool) {

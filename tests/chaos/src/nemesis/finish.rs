@@ -3,15 +3,18 @@
 use std::time::Duration;
 
 use anyhow::Result;
+use checker::health::{Failure, Span};
 use tokio::time::{Instant, sleep};
 
 use super::{Active, End, Nemesis};
-use crate::environment::{Environment, Name};
+use crate::environment::{Disk, Environment, Impairment, Name};
 use crate::limits::REPAIR_TIMEOUT;
 use crate::record::{Outcome, Violation};
 
 /// After the end of a fault, the view may be outdated for this time.
 const SETTLE: Duration = Duration::from_secs(1);
+/// The signals may show a replica's damage this long before the view does.
+const DAMAGE_NOTICE_MS: u64 = 5_000;
 /// A process that ended this often is not restarted until the end of the run.
 const EXITS_MAX: u32 = 3;
 
@@ -29,6 +32,7 @@ impl<G: Environment> Nemesis<G> {
                     .targets
                     .iter()
                     .all(|name| self.view().is_healthy(name)),
+                End::Quiet => self.has_found_old_damage(),
                 _ => false,
             };
             if over || active.until <= Instant::now() {
@@ -44,6 +48,17 @@ impl<G: Environment> Nemesis<G> {
     /// Ends a fault. `over`: the event that it waited for has happened.
     pub(super) async fn finish(&mut self, mut active: Active, over: bool) -> Result<()> {
         let targets: Vec<Name> = active.targets.iter().cloned().collect();
+        let to_ms = self.start.ms();
+        let ended = |failure: Failure| Failure {
+            span: Span {
+                to_ms,
+                ..failure.span
+            },
+            ..failure
+        };
+        self.done
+            .failures
+            .extend(active.failures.drain(..).map(ended));
         if let Err(error) = self.undo(&mut active, &targets, over).await {
             // The final check of the cluster decides, so the run continues.
             active.fault.outcome = Outcome::Indeterminate;
@@ -62,7 +77,7 @@ impl<G: Environment> Nemesis<G> {
         active.fault.to_ms = self.start.ms();
         if matches!(active.end, End::Replaced { .. } | End::Recovered) {
             let fault = &active.fault;
-            let words = format!("{:<18} {} {}", fault.kind, fault.target, fault.words);
+            let words = format!("{:<22} {} {}", fault.kind, fault.target, fault.words);
             self.log.line(&format!("over      {words}"));
         }
         self.done.faults.push(active.fault);
@@ -93,11 +108,52 @@ impl<G: Environment> Nemesis<G> {
                     self.environment.shift_clock(name, 0).await?;
                 }
             }
+            End::Disk => {
+                for name in targets {
+                    self.environment.set_disk(name, Disk::Healthy).await?;
+                }
+            }
+            End::Impairment => {
+                for name in targets {
+                    self.environment.impair(name, Impairment::default()).await?;
+                }
+                self.start_all(targets).await?;
+            }
+            End::Revive => {
+                for name in targets {
+                    self.environment.set_disk(name, Disk::Healthy).await?;
+                    self.environment.start(name).await?;
+                    self.environment.resume(name).await?;
+                }
+            }
+            End::Archive => {
+                let (from_ms, to_ms) = (active.fault.from_ms, self.start.ms());
+                self.done.archive_faults.push(Span { from_ms, to_ms });
+                self.environment.set_archive_fault(None).await?;
+            }
+            End::Quiet => self.end_quiet(active, over),
             End::FreeDisk => self.free(active, targets).await?,
             End::Replaced { node, was_voter } => self.replaced(active, node, was_voter, over),
             End::Recovered => self.recovered(active, targets, over).await?,
         }
         Ok(())
+    }
+
+    /// Records the quiet period. It extends the previous one if no fault came between them.
+    fn end_quiet(&mut self, active: &mut Active, has_found_damage: bool) {
+        let from_ms = self.healthy_since_ms.unwrap_or(active.fault.from_ms);
+        let mut to_ms = self.start.ms();
+        if has_found_damage {
+            to_ms = to_ms.saturating_sub(DAMAGE_NOTICE_MS);
+            self.healthy_since_ms = None;
+            active.fault.outcome = Outcome::Indeterminate;
+            active
+                .fault
+                .words
+                .push_str("; a replica found damage from an earlier fault");
+        }
+        self.done.quiet.retain(|earlier| earlier.from_ms != from_ms);
+        self.done.quiet.push(Span { from_ms, to_ms });
     }
 
     async fn start_all(&mut self, targets: &[Name]) -> Result<()> {

@@ -130,7 +130,7 @@ impl<G: Environment> Nemesis<G> {
     }
 
     /// What is missing for a healthy cluster.
-    fn missing(&mut self) -> Vec<String> {
+    pub(super) fn missing(&self) -> Vec<String> {
         let view = self.view();
         let mut missing = Vec::new();
         if view.leader.is_none() {

@@ -5,12 +5,13 @@ use std::time::Duration;
 
 use anyhow::Result;
 use checker::Outage;
+use checker::health::{Failure, Span};
 use fastrand::Rng;
 use tokio::time::{Instant, sleep};
 
-use super::{Active, End, LeaderKill, Nemesis, partition, tolerance};
-use crate::environment::{Damage, Environment, Impairment, Name};
-use crate::kind::Kind;
+use super::{Active, End, LeaderKill, Nemesis, partition, prolonged, tolerance};
+use crate::environment::{ArchiveFault, Damage, Environment, Impairment, Link, Name};
+use crate::kind::{Kind, Track};
 use crate::limits::{
     CLOCK_JUMP_MS, IN_FLIGHT, POLL_INTERVAL, REPLACEMENT_TIMEOUT, RESTART_TIMEOUT, SCALE_TIMEOUT,
 };
@@ -19,16 +20,20 @@ use crate::schedule::Step;
 use crate::watch::View;
 
 /// A fault that was just injected.
-struct Injection {
-    targets: Vec<Name>,
-    end: End,
-    words: String,
-    cut: BTreeSet<crate::environment::Link>,
-    impairment: Impairment,
+pub(super) struct Injection {
+    pub(super) targets: Vec<Name>,
+    pub(super) end: End,
+    pub(super) words: String,
+    pub(super) cut: BTreeSet<Link>,
+    pub(super) impairment: Impairment,
 }
 
 impl Injection {
-    fn new(targets: &[Name], end: End, words: impl Into<String>) -> Self {
+    pub(super) fn of(target: &Name, end: End, words: impl Into<String>) -> Self {
+        Self::new(std::slice::from_ref(target), end, words)
+    }
+
+    pub(super) fn new(targets: &[Name], end: End, words: impl Into<String>) -> Self {
         Self {
             targets: targets.to_vec(),
             end,
@@ -85,19 +90,42 @@ impl<G: Environment> Nemesis<G> {
             outcome,
             words,
         };
-        self.note(step, fault, injection).await?;
+        let has_failed = outcome == Outcome::Installed && silences_targets(step.kind);
+        let failure = |name: &Name| {
+            Some(Failure {
+                node: *view.ids.get(name).filter(|_| has_failed)?,
+                instance: name.clone(),
+                span: Span {
+                    from_ms: dead_ms,
+                    to_ms: dead_ms,
+                },
+            })
+        };
+        let failures = targets.iter().filter_map(failure).collect();
+        match step.kind {
+            Kind::Quiet => _ = self.healthy_since_ms.get_or_insert(from_ms),
+            kind if kind.track() == Track::Archive => {}
+            _ => self.healthy_since_ms = None,
+        }
+        self.note(step, fault, injection, failures).await?;
         Ok(None)
     }
 
     /// Adds a fault to the active ones.
-    async fn note(&mut self, step: &Step, fault: Fault, injection: Injection) -> Result<()> {
+    async fn note(
+        &mut self,
+        step: &Step,
+        fault: Fault,
+        injection: Injection,
+        failures: Vec<Failure>,
+    ) -> Result<()> {
         let word = if fault.outcome == Outcome::Installed {
             "fault"
         } else {
             "unsure"
         };
         self.log.line(&format!(
-            "{word:<9} {:<18} {} {}",
+            "{word:<9} {:<22} {} {}",
             fault.kind, fault.target, fault.words
         ));
         let hold = match injection.end {
@@ -108,6 +136,8 @@ impl<G: Environment> Nemesis<G> {
         let (targets, cut) = (injection.targets.clone(), injection.cut.clone());
         self.active.push(Active {
             fault,
+            track: step.kind.track(),
+            failures,
             targets: injection.targets.into_iter().collect(),
             until: Instant::now() + hold,
             end: injection.end,
@@ -144,16 +174,14 @@ impl<G: Environment> Nemesis<G> {
     /// Chooses the targets of a step, or returns why there are none at the moment.
     fn targets(&self, kind: Kind, view: &View, random: &mut Rng) -> Result<Vec<Name>, String> {
         let under_fault = self.under_fault();
-        let stops =
-            kills_targets(kind) || matches!(kind, Kind::Restart | Kind::Rolling | Kind::DiskFull);
+        let stops = kills_targets(kind)
+            || matches!(
+                kind,
+                Kind::Restart | Kind::Rolling | Kind::DiskFull | Kind::Distance
+            );
         let is_spared = |name: &Name| stops && self.soak.spare.contains(name);
         let free = |name: &Name| !under_fault.contains(name) && !is_spared(name);
-        let all: Vec<Name> = self
-            .environment
-            .replicas()
-            .into_iter()
-            .map(|endpoint| endpoint.name)
-            .collect();
+        let all = self.replica_names();
         let healthy = |name: &&Name| free(name) && view.is_healthy(name);
         let mut fit: Vec<Name> = all.iter().filter(healthy).cloned().collect();
         let leader = view.leader.clone().filter(|leader| fit.contains(leader));
@@ -162,17 +190,21 @@ impl<G: Environment> Nemesis<G> {
                 .clone()
                 .ok_or_else(|| "the leader is missing or spared".to_owned())
         };
+        let mut gateways = self.environment.gateways();
+        gateways.retain(free);
         match kind {
-            Kind::Delay | Kind::Loss | Kind::Scale | Kind::Storm => Ok(Vec::new()),
-            Kind::Gateway => {
-                let gateways: Vec<Name> = self
-                    .environment
-                    .gateways()
-                    .into_iter()
-                    .filter(free)
-                    .collect();
-                let chosen = random.choice(gateways);
-                Ok(vec![chosen.ok_or("no gateway is free")?])
+            Kind::Delay | Kind::Loss | Kind::Scale | Kind::Storm | Kind::Quiet => Ok(Vec::new()),
+            _ if kind.track() == Track::Archive => Ok(Vec::new()),
+            Kind::Gateway | Kind::GatewayLink | Kind::IsolateGateway => {
+                Ok(vec![random.choice(gateways).ok_or("no gateway is free")?])
+            }
+            Kind::LinkOneWay | Kind::SilentLoss | Kind::Distance => {
+                let is_gateway = !gateways.is_empty() && random.u8(0..3) == 0;
+                let chosen = random.choice(if is_gateway { gateways } else { fit });
+                Ok(vec![chosen.ok_or("no replica is healthy")?])
+            }
+            Kind::NoRedundancy | Kind::NoQuorum => {
+                prolonged::voters_and_standbys(kind, fit, view, random)
             }
             Kind::Membership => {
                 let membership = Some(self.environment.membership()).filter(free);
@@ -209,7 +241,11 @@ impl<G: Environment> Nemesis<G> {
                 Ok(voters)
             }
             _ => {
-                let leads = random.bool() && matches!(kind, Kind::One | Kind::OneWay);
+                let leads = random.bool()
+                    && matches!(
+                        kind,
+                        Kind::One | Kind::OneWay | Kind::DiskSlow | Kind::DiskHang
+                    );
                 let chosen = leader.filter(|_| leads).or_else(|| random.choice(fit));
                 Ok(vec![chosen.ok_or("no replica is healthy")?])
             }
@@ -259,6 +295,19 @@ impl<G: Environment> Nemesis<G> {
                 self.cut(step.kind, targets, random)
             }
             Kind::Delay | Kind::Loss => impairment(step.kind, random),
+            Kind::Link | Kind::GatewayLink => self.cut_link(&one, false, view, random)?,
+            Kind::LinkOneWay => self.cut_link(&one, true, view, random)?,
+            Kind::SilentLoss => self.lose_packets(&one, random).await?,
+            Kind::Distance => self.move_away(&one, random).await?,
+            Kind::DiskSlow => self.slow_disk(&one, random).await?,
+            Kind::DiskHang => self.hang_disk(&one).await?,
+            Kind::IsolateGateway => self.isolate_gateway(&one, random),
+            Kind::NoRedundancy | Kind::NoQuorum => self.fail_voters(targets, view, random).await?,
+            Kind::Quiet => Injection::new(targets, End::Quiet, "every alarm must clear"),
+            Kind::ArchiveLoss => self.break_archive(ArchiveFault::Loss).await?,
+            Kind::ArchiveUnmount => self.break_archive(ArchiveFault::Unmount).await?,
+            Kind::ArchiveHang => self.break_archive(ArchiveFault::Hang).await?,
+            Kind::ArchiveReject => self.break_archive(ArchiveFault::Reject).await?,
             Kind::Wipe | Kind::Replace => self.lose_disk(step.kind, &one, view).await?,
             Kind::DiskFull => {
                 self.suspect_disks.insert(one.clone());
@@ -295,12 +344,8 @@ impl<G: Environment> Nemesis<G> {
     }
 
     fn cut(&self, kind: Kind, targets: &[Name], random: &mut Rng) -> Injection {
-        let replicas = self
-            .environment
-            .replicas()
-            .into_iter()
-            .map(|endpoint| endpoint.name);
-        let mut others: Vec<Name> = replicas.filter(|name| !targets.contains(name)).collect();
+        let mut others = self.replica_names();
+        others.retain(|name| !targets.contains(name));
         match kind {
             Kind::Chain => {
                 let mut row = targets.to_vec();
@@ -477,12 +522,32 @@ const fn kills_targets(kind: Kind) -> bool {
         )
 }
 
+/// Whether the targets of a kind certainly cannot vote until it ends.
+const fn silences_targets(kind: Kind) -> bool {
+    kills(kind)
+        || matches!(
+            kind,
+            Kind::Pause
+                | Kind::PauseLeader
+                | Kind::One
+                | Kind::DiskHang
+                | Kind::NoRedundancy
+                | Kind::NoQuorum
+        )
+}
+
 /// How to end a fault that may or may not have taken effect.
 const fn repair(kind: Kind) -> End {
     match kind {
         Kind::Pause | Kind::PauseLeader => End::Resume,
         Kind::DiskFull => End::FreeDisk,
         Kind::Drain => End::Drain,
+        Kind::DiskSlow | Kind::DiskHang => End::Disk,
+        Kind::SilentLoss | Kind::Distance => End::Impairment,
+        Kind::NoRedundancy | Kind::NoQuorum => End::Revive,
+        Kind::ArchiveLoss | Kind::ArchiveUnmount | Kind::ArchiveHang | Kind::ArchiveReject => {
+            End::Archive
+        }
         _ => End::Start,
     }
 }

@@ -7,8 +7,19 @@ use anyhow::Result;
 
 use super::Nemesis;
 use crate::environment::Environment;
+use crate::record::Violation;
 
 impl<G: Environment> Nemesis<G> {
+    /// The archiver records its progress in the log, which must come to rest for the final checks.
+    pub async fn stop_archiver(&mut self) {
+        if let Err(error) = self.environment.stop_archiver().await {
+            self.done.violations.push(Violation {
+                kind: "ended".to_owned(),
+                words: format!("{error:#}"),
+            });
+        }
+    }
+
     /// Expects a healthy cluster, and returns whether it has become healthy again. Otherwise there
     /// is a violation.
     pub async fn restart_everything(&mut self) -> Result<bool> {

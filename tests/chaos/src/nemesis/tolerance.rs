@@ -25,6 +25,20 @@ pub(super) const fn requirement(kind: Kind) -> Requirement {
     use Requirement::{AllVoters, Nothing, OneMore, Quiet};
     match kind {
         Kind::Clock | Kind::Delay | Kind::Loss | Kind::Gateway | Kind::Membership => Nothing,
+        Kind::GatewayLink
+        | Kind::ArchiveLoss
+        | Kind::ArchiveUnmount
+        | Kind::ArchiveHang
+        | Kind::ArchiveReject => Nothing,
+        Kind::IsolateGateway | Kind::NoRedundancy | Kind::NoQuorum | Kind::Quiet => Quiet,
+        // Without the target, the other voters are fully connected and fast, so only the target
+        // counts as broken.
+        Kind::Link
+        | Kind::LinkOneWay
+        | Kind::SilentLoss
+        | Kind::Distance
+        | Kind::DiskSlow
+        | Kind::DiskHang => OneMore,
         Kind::Halves | Kind::Chain => AllVoters,
         Kind::Majority | Kind::Rolling | Kind::Storm | Kind::PowerAll | Kind::Scale => Quiet,
         Kind::Kill

@@ -7,7 +7,7 @@ use crate::record::{Fault, Outcome, Record};
 /// The verdict of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Conclusion {
-    /// All claims held, and messages were acknowledged.
+    /// No claim was violated, and messages were acknowledged.
     Passed,
     /// No claim was violated, but no message was acknowledged, so the run proves nothing.
     Inconclusive,
@@ -47,11 +47,13 @@ pub(super) fn headline(record: &Record) -> String {
     }
 }
 
-/// The run in one sentence.
+/// The run in one sentence, followed by any claims that it did not test.
 pub(super) fn summary(record: &Record) -> String {
     let installed = of_outcome(&record.faults, Outcome::Installed);
+    let gap = record.verdict.health.gap();
+    let gap = gap.map(|gap| format!(" {gap}.")).unwrap_or_default();
     format!(
-        "{} messages acknowledged in {} under {} ({} of the nemesis in all), {}.",
+        "{} messages acknowledged in {} under {} ({} of the nemesis in all), {}.{gap}",
         number(record.verdict.acknowledged),
         length(record.length_ms),
         counted(installed, "installed fault", "installed faults"),
@@ -145,7 +147,7 @@ pub(super) fn violations(record: &Record) -> Table {
 }
 
 /// The tables that follow the violations.
-pub(super) fn tables(record: &Record) -> [Table; 4] {
+pub(super) fn tables(record: &Record) -> [Table; 5] {
     let figures = key_figures(record).into_iter();
     let figures = figures.map(|(name, value)| [name.to_owned(), value]);
     let tallies = tallies(&record.faults).into_iter().map(|row| {
@@ -170,10 +172,31 @@ pub(super) fn tables(record: &Record) -> [Table; 4] {
     let fault_heads = ["#", "From", "To", "Kind", "Target", "Outcome", "Details"];
     [
         table("Key figures", ["Figure", "Value"], figures),
+        table(
+            "Health signals",
+            ["Claim", "Result"],
+            health(record).into_iter(),
+        ),
         table("Faults by kind", tally_heads, tallies),
         table("Faults", fault_heads, faults),
         table("Cluster events", ["At", "Kind", "Details"], marks),
     ]
+}
+
+/// How often each part of the claims about the health signals was exercised, and what was left out.
+pub(crate) fn health(record: &Record) -> Vec<[String; 2]> {
+    let health = &record.verdict.health;
+    let parts = health.parts.iter();
+    let mut rows: Vec<_> = parts
+        .map(|one| [one.part.to_string(), one.to_string()])
+        .collect();
+    if !health.long_window_alerts.is_empty() {
+        let alerts = health.long_window_alerts.join(", ");
+        let words =
+            format!("not judged, because no quiet period outlasted their windows: {alerts}");
+        rows.push(["C9, alerts over long windows".to_owned(), words]);
+    }
+    rows
 }
 
 fn key_figures(record: &Record) -> Vec<(&'static str, String)> {

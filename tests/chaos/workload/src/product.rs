@@ -64,6 +64,8 @@ pub struct Usage {
 #[derive(Debug)]
 pub struct Product {
     pub owner_token: String,
+    /// A room in which the owner may post anything, because no feature checks it.
+    pub scratch_room: u64,
     pause: Duration,
     is_ending: Arc<AtomicBool>,
     features: JoinSet<Usage>,
@@ -87,6 +89,7 @@ impl Product {
         let api = Api::sign_up_owner(gateways).await?;
         let mut product = Self {
             owner_token: api.owner.token.clone(),
+            scratch_room: api.create_room("scratch", &[]).await?,
             pause: pause.unwrap_or(ROUND_INTERVAL),
             is_ending: Arc::default(),
             features: JoinSet::new(),

@@ -9,10 +9,13 @@
     reason = "a function with the name and the signature of one in C is unsafe to define"
 )]
 
+mod sockets;
+
 use std::ffi::{CStr, CString, c_int, c_void};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicI64, Ordering};
 
+use crate::disk::{self, Operation};
 use crate::undo;
 
 /// An open regular file.
@@ -46,7 +49,7 @@ pub(crate) fn undo_directory() -> Option<&'static str> {
 /// Describes a descriptor; `None` if it is not a regular file.
 fn identify(fd: c_int) -> Option<File> {
     // Standard streams may be files, but they are not on the replica's disk.
-    if fd <= 2 || undo_directory().is_none() {
+    if fd <= 2 || (undo_directory().is_none() && disk_control().is_none()) {
         return None;
     }
     let mut stat = std::mem::MaybeUninit::<libc::statx>::uninit();
@@ -181,6 +184,7 @@ pub(crate) unsafe extern "C" fn write(fd: c_int, buffer: *const c_void, count: u
     // SAFETY: the arguments are passed on unchanged, and the kernel checks them.
     let real = || unsafe { libc::syscall(libc::SYS_write, fd, buffer, count) as isize };
     match identify(fd) {
+        Some(_) if !disk::admit(Operation::Write) => io_error() as isize,
         // SAFETY: the caller guarantees it.
         Some(file) => undo::write(
             &file,
@@ -206,6 +210,7 @@ pub(crate) unsafe extern "C" fn pwrite64(
     // SAFETY: the arguments are passed on unchanged, and the kernel checks them.
     let real = || unsafe { libc::syscall(libc::SYS_pwrite64, fd, buffer, count, offset) as isize };
     match identify(fd) {
+        Some(_) if !disk::admit(Operation::Write) => io_error() as isize,
         Some(file) => {
             // SAFETY: the caller guarantees it.
             let bytes = unsafe { slice(buffer, count) };
@@ -236,6 +241,7 @@ pub(crate) extern "C" fn ftruncate64(fd: c_int, length: i64) -> c_int {
     // SAFETY: the arguments are numbers.
     let real = || unsafe { libc::syscall(libc::SYS_ftruncate, fd, length) as c_int };
     match identify(fd) {
+        Some(_) if !disk::admit(Operation::Write) => io_error(),
         Some(file) => undo::resize(&file, length.cast_unsigned(), real),
         None => real(),
     }
@@ -253,6 +259,7 @@ pub(crate) extern "C" fn fsync(fd: c_int) -> c_int {
     // SAFETY: the argument is a number.
     let real = || unsafe { libc::syscall(libc::SYS_fsync, fd) as c_int };
     match identify(fd) {
+        Some(_) if !disk::admit(Operation::Sync) => io_error(),
         Some(file) => undo::sync(&file, real),
         None => real(),
     }
@@ -264,28 +271,37 @@ pub(crate) extern "C" fn fdatasync(fd: c_int) -> c_int {
     // SAFETY: the argument is a number.
     let real = || unsafe { libc::syscall(libc::SYS_fdatasync, fd) as c_int };
     match identify(fd) {
+        Some(_) if !disk::admit(Operation::Sync) => io_error(),
         Some(file) => undo::sync(&file, real),
         None => real(),
     }
 }
 
-/// The offset of the wall clock in milliseconds, read from a shared mapping of the file.
-fn shift_ms() -> i64 {
-    static SHIFT: OnceLock<Option<&'static AtomicI64>> = OnceLock::new();
-    let shift = SHIFT.get_or_init(|| {
-        let path = CString::new(variable(c"INTERPOSE_CLOCK")?).ok()?;
+/// Sets `errno` to `EIO`, and returns the result of a failed call.
+fn io_error() -> c_int {
+    // SAFETY: the pointer is that of this thread's `errno`.
+    unsafe { *libc::__errno_location() = libc::EIO };
+    -1
+}
+
+/// A file of little-endian `i64` values that a test changes while the process runs.
+#[derive(Clone, Copy)]
+pub(crate) struct Control(&'static [AtomicI64]);
+
+impl Control {
+    /// Maps the file that an environment variable names.
+    fn open(name: &CStr) -> Option<Self> {
+        let path = CString::new(variable(name)?).ok()?;
         let flags = libc::O_RDONLY | libc::O_CLOEXEC;
         // SAFETY: `path` is a C string.
         let fd = unsafe { libc::syscall(libc::SYS_openat, libc::AT_FDCWD, path.as_ptr(), flags) };
         let fd = c_int::try_from(fd).ok().filter(|fd| *fd >= 0)?;
-        if length(fd) < 8 {
-            return None;
-        }
-        // SAFETY: this is a new mapping of a file that has at least 8 bytes and is never truncated.
+        let bytes = usize::try_from(length(fd)).ok()?;
+        // SAFETY: this is a new mapping of a whole file, which is never truncated.
         let pointer = unsafe {
             libc::mmap(
                 std::ptr::null_mut(),
-                8,
+                bytes,
                 libc::PROT_READ,
                 libc::MAP_SHARED,
                 fd,
@@ -295,10 +311,28 @@ fn shift_ms() -> i64 {
         if pointer == libc::MAP_FAILED {
             return None;
         }
-        // SAFETY: the mapping lasts for ever, is page-aligned, has 8 bytes, and is only read here.
-        Some(unsafe { &*pointer.cast::<AtomicI64>() })
-    });
-    shift.map_or(0, |shift| i64::from_le(shift.load(Ordering::Relaxed)))
+        // SAFETY: the mapping lasts for ever, is page-aligned, has `bytes` bytes, and is only read here.
+        let values = unsafe { std::slice::from_raw_parts(pointer.cast(), bytes / 8) };
+        Some(Self(values))
+    }
+
+    /// The current value at `index`; 0 beyond the end of the file.
+    pub(crate) fn get(self, index: usize) -> i64 {
+        let value = self.0.get(index);
+        value.map_or(0, |value| i64::from_le(value.load(Ordering::Relaxed)))
+    }
+}
+
+pub(crate) fn disk_control() -> Option<Control> {
+    static DISK: OnceLock<Option<Control>> = OnceLock::new();
+    *DISK.get_or_init(|| Control::open(c"INTERPOSE_DISK"))
+}
+
+/// The offset of the wall clock in milliseconds.
+fn shift_ms() -> i64 {
+    static SHIFT: OnceLock<Option<Control>> = OnceLock::new();
+    let shift = SHIFT.get_or_init(|| Control::open(c"INTERPOSE_CLOCK"));
+    shift.map_or(0, |shift| shift.get(0))
 }
 
 /// `clock_gettime(2)`, with the offset from the file added to the wall clock only.

@@ -1,5 +1,5 @@
 //! Runs the library in a child process. Synced data survives every power loss, unsynced data does
-//! not survive all of them, and the wall clock has the requested offset.
+//! not survive all of them, and the wall clock, the disk and TCP handshakes behave as requested.
 //!
 //! The child is this test program, started again with `CHILD` set.
 
@@ -10,10 +10,12 @@ use std::io::Write as _;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context as _, Result, ensure};
 use tempfile::TempDir;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::time::timeout;
 
 const SYNCED: &[u8] = &[b's'; 3000];
 const LATER: &[u8] = &[b'l'; 2000];
@@ -38,6 +40,8 @@ fn child(test: &str, directory: &Path) -> Result<Output> {
         .env("LD_PRELOAD", library()?)
         .env("INTERPOSE_UNDO", directory.join("undo"))
         .env("INTERPOSE_CLOCK", directory.join("clock"))
+        .env("INTERPOSE_DISK", directory.join("disk"))
+        .env("INTERPOSE_HANDSHAKES", directory.join("handshakes"))
         .env("CHILD", directory.join("data"))
         .output()?;
     Ok(ran)
@@ -160,4 +164,97 @@ fn shifts_wall_clock() {
         assert!((off - wanted).abs() <= 60, "{off} for {wanted}");
         assert!(here > Duration::ZERO);
     }
+}
+
+/// Runs a child that changes its own control file, and requires it to pass.
+fn passes_with_control(test: &str, control: &str, bytes: u64) -> Result<()> {
+    let directory = TempDir::new()?;
+    File::create(directory.path().join(control))?.set_len(bytes)?;
+    let output = child(test, directory.path())?;
+    let passed = String::from_utf8_lossy(&output.stdout).contains("1 passed");
+    ensure!(passed, "{output:?}");
+    Ok(())
+}
+
+/// Sets a value of a control file from another process, because this one's disk may hang.
+fn set_control(control: &str, index: usize, value: i64) -> Result<()> {
+    let bytes = value.to_le_bytes().map(|byte| format!("\\{byte:03o}"));
+    let status = Command::new("sh")
+        .args([
+            "-c",
+            r#"printf "$1" | dd of="$2" bs=8 seek="$3" conv=notrunc status=none"#,
+            "sh",
+        ])
+        .arg(bytes.concat())
+        .arg(data()?.with_file_name(control))
+        .arg(index.to_string())
+        .env_remove("LD_PRELOAD")
+        .status()?;
+    ensure!(status.success(), "dd: {status}");
+    Ok(())
+}
+
+#[test]
+#[ignore = "the child of the test below"]
+fn uses_a_faulty_disk() -> Result<()> {
+    let mut file = File::create(data()?)?;
+    set_control("disk", 0, 200)?;
+    let began = Instant::now();
+    file.sync_data()?;
+    assert!(began.elapsed() >= Duration::from_millis(200));
+
+    set_control("disk", 0, -2)?;
+    assert_eq!(
+        file.write(b"x").unwrap_err().raw_os_error(),
+        Some(libc::EIO)
+    );
+    assert!(file.sync_all().is_err());
+
+    set_control("disk", 0, -1)?;
+    let writer = std::thread::spawn(move || file.write_all(b"x"));
+    std::thread::sleep(Duration::from_millis(200));
+    assert!(!writer.is_finished() && fs::read(data()?)?.is_empty());
+    set_control("disk", 0, 0)?;
+    writer.join().unwrap()?;
+    assert_eq!(fs::read(data()?)?, b"x");
+    Ok(())
+}
+
+#[test]
+fn a_disk_can_be_slow_reject_writes_or_hang_until_it_is_healed() -> Result<()> {
+    passes_with_control("uses_a_faulty_disk", "disk", 8)
+}
+
+#[tokio::test]
+#[ignore = "the child of the test below"]
+async fn connects_over_a_faulty_network() -> Result<()> {
+    let listener = TcpListener::bind("127.0.0.1:0").await?;
+    let address = listener.local_addr()?;
+    let (delay, loss) = (
+        2 * usize::from(address.port()),
+        2 * usize::from(address.port()) + 1,
+    );
+    set_control("handshakes", delay, 300)?;
+    let began = Instant::now();
+    TcpStream::connect(address).await?;
+    assert!(began.elapsed() >= Duration::from_millis(300));
+
+    // The timeout also shows that the runtime's only thread is not blocked.
+    set_control("handshakes", loss, 1000)?;
+    let abandoned = timeout(Duration::from_millis(500), TcpStream::connect(address));
+    assert!(abandoned.await.is_err());
+    let mut waiting = Box::pin(TcpStream::connect(address));
+    assert!(
+        timeout(Duration::from_millis(500), &mut waiting)
+            .await
+            .is_err()
+    );
+    set_control("handshakes", loss, 0)?;
+    timeout(Duration::from_secs(10), waiting).await??;
+    Ok(())
+}
+
+#[test]
+fn a_handshake_takes_a_round_trip_and_hangs_while_packets_are_lost() -> Result<()> {
+    passes_with_control("connects_over_a_faulty_network", "handshakes", 16 << 16)
 }

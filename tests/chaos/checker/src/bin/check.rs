@@ -10,7 +10,7 @@ use std::time::Instant;
 use clap::Parser;
 
 #[derive(Parser)]
-#[command(about = "Judges the records of a run by the claims C1 to C7.")]
+#[command(about = "Judges the records of a run by the claims C1 to C9.")]
 struct Args {
     /// The folder of a run, with `clients/`, `logs/`, `states/` and `outages.jsonl`.
     folder: PathBuf,

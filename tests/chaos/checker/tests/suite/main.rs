@@ -9,6 +9,7 @@
 
 mod accepted;
 mod edit;
+mod health;
 mod mutations;
 mod near_misses;
 mod violations;

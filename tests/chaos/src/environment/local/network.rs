@@ -5,9 +5,9 @@
 //! a link of its own.
 //!
 //! A proxy above TCP can only approximate a network. A *cut* link holds its data back and delivers
-//! it after healing, as TCP would by retransmission; but it accepts new connections, which a real
-//! one would not. *Lost* data delays everything behind it. Data is never reordered within a
-//! connection or duplicated.
+//! it after healing, as TCP would by retransmission. *Lost* data delays everything behind it. Data is
+//! never reordered within a connection or duplicated. A proxy cannot delay or drop a handshake, so
+//! `interpose` does that in the calling process, as [`Network::handshake`] prescribes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -22,14 +22,31 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::callers;
+use super::controls::Handshake;
 use crate::environment::{Impairment, Link, Name};
-use crate::limits::{CHUNK_BYTES, CHUNKS_MAX, RETRANSMIT_MS};
+use crate::limits::{CHUNK_BYTES, CHUNKS_MAX, RETRANSMIT_MS, RETRANSMITS_MAX};
 
 /// The current state of all links.
 #[derive(Clone, Default, Debug)]
 struct Rules {
     cut: Arc<BTreeSet<Link>>,
-    impairment: Impairment,
+    between_replicas: Impairment,
+    /// Applies to all links of a process.
+    by_process: BTreeMap<Name, Impairment>,
+}
+
+impl Rules {
+    fn impairment(&self, link: &Link) -> Impairment {
+        let ends = [&link.from, &link.to];
+        // The caller is none of the cluster's services.
+        if ends.iter().any(|name| name.is_empty()) {
+            return Impairment::default();
+        }
+        let are_replicas = ends.iter().all(|name| name.starts_with("replica"));
+        let of_ends = ends.iter().filter_map(|name| self.by_process.get(*name));
+        let all = of_ends.chain(are_replicas.then_some(&self.between_replicas));
+        all.copied().fold(Impairment::default(), Impairment::worst)
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -50,10 +67,37 @@ impl Network {
 
     /// Replaces the set of cut links.
     pub(super) fn set(&self, cut: &BTreeSet<Link>, impairment: Impairment) {
-        self.rules.send_replace(Rules {
-            cut: Arc::new(cut.clone()),
-            impairment,
+        self.rules.send_modify(|rules| {
+            rules.cut = Arc::new(cut.clone());
+            rules.between_replicas = impairment;
         });
+    }
+
+    /// Replaces the condition of all links of one process.
+    pub(super) fn impair(&self, name: &str, impairment: Impairment) {
+        self.rules.send_modify(|rules| {
+            rules.by_process.insert(name.to_owned(), impairment);
+        });
+    }
+
+    /// What a new connection meets. A handshake needs both directions.
+    pub(super) fn handshake(&self, from: &str, to: &str) -> Handshake {
+        let link = |from: &str, to: &str| Link {
+            from: from.to_owned(),
+            to: to.to_owned(),
+        };
+        let (there, back) = (link(from, to), link(to, from));
+        let rules = self.rules.borrow();
+        let impairment = rules.impairment(&there);
+        let is_cut = rules.cut.contains(&there) || rules.cut.contains(&back);
+        Handshake {
+            round_trip_ms: 2 * impairment.delay_ms + impairment.jitter_ms,
+            lost_per_mille: if is_cut {
+                1000
+            } else {
+                impairment.lost_per_mille
+            },
+        }
     }
 
     /// Assigns the connections of a process to `name`.
@@ -157,7 +201,6 @@ async fn read_chunks(
     mut from: OwnedReadHalf,
     chunks: mpsc::Sender<Chunk>,
 ) {
-    let between_replicas = link.from.starts_with("replica") && link.to.starts_with("replica");
     let mut buffer = vec![0; CHUNK_BYTES];
     let mut earliest = Instant::now();
     loop {
@@ -166,18 +209,15 @@ async fn read_chunks(
             // Chunks that were read before are still delivered.
             _ => break,
         };
-        let impairment = if between_replicas {
-            rules.borrow().impairment
-        } else {
-            Impairment::default()
-        };
+        let impairment = rules.borrow().impairment(&link);
         if fastrand::u64(0..100_000) < impairment.broken_per_100k {
             return;
         }
         let mut late = impairment.delay_ms + fastrand::u64(0..=impairment.jitter_ms);
-        if fastrand::u64(0..1000) < impairment.lost_per_mille {
-            late += RETRANSMIT_MS;
-        }
+        // TCP doubles its timeout after each loss.
+        let losses =
+            (0..RETRANSMITS_MAX).take_while(|_| fastrand::u64(0..1000) < impairment.lost_per_mille);
+        late += losses.map(|earlier| RETRANSMIT_MS << earlier).sum::<u64>();
         // Chunks of one connection stay in order.
         earliest = earliest.max(Instant::now() + Duration::from_millis(late));
         let chunk = buffer.get(..count).unwrap_or_default().to_vec();
@@ -263,6 +303,36 @@ mod tests {
         timeout(TIMEOUT, server.read_exact(&mut byte)).await??;
         assert!(arrives(&mut client, &mut server, TIMEOUT).await?);
         Ok(())
+    }
+
+    #[test]
+    fn handshakes_meet_the_cuts_and_delays_of_both_directions() {
+        let network = Network::new();
+        let link = Link {
+            from: "replica1".to_owned(),
+            to: "gateway1".to_owned(),
+        };
+        network.set(&BTreeSet::from([link]), Impairment::default());
+        network.impair(
+            "replica2",
+            Impairment {
+                delay_ms: 250,
+                ..Impairment::default()
+            },
+        );
+        assert_eq!(
+            network.handshake("gateway1", "replica1").lost_per_mille,
+            1000
+        );
+        assert_eq!(network.handshake("gateway1", "replica2").round_trip_ms, 500);
+        assert_eq!(
+            network.handshake("replica2", "membership").round_trip_ms,
+            500
+        );
+        assert_eq!(
+            network.handshake("gateway2", "replica1"),
+            Handshake::default()
+        );
     }
 
     #[tokio::test]
