@@ -128,6 +128,8 @@ const fn fixed_hold_ms(kind: Kind) -> u64 {
         // A restore that is running when the directory vanishes delays the first failed one.
         Kind::ArchiveUnmount => ARCHIVE_DEADLINE_MS + 2 * JUDGED_MS,
         Kind::ArchiveHang | Kind::ArchiveReject => ARCHIVE_HOLD_MS,
+        // Each `status` waits for an election and for several replicas, so samples are rare.
+        Kind::NoQuorum => REPORT_DEADLINE_MS + JUDGED_MS * 3 / 2,
         Kind::Quiet => CLEAR_DEADLINE_MS + JUDGED_MS,
         _ => REPORT_DEADLINE_MS + JUDGED_MS,
     }

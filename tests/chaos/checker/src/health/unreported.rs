@@ -198,9 +198,13 @@ fn summarise(status: &Status) -> String {
         .iter()
         .map(|issue| issue.message.as_str())
         .collect();
-    let slot = status.archive().map_or(0, |archive| archive.slot);
+    let archive = status.archive();
+    let archive = archive.map_or_else(
+        || "unknown".to_owned(),
+        |one| format!("up to slot {}", one.slot),
+    );
     format!(
-        "\"{}\", writable: {}, archived up to slot {slot}, issues: {issues:?}",
+        "\"{}\", writable: {}, archive: {archive}, issues: {issues:?}",
         status.words, status.writable
     )
 }
