@@ -44,7 +44,9 @@ impl Restorer {
                 (None, Some(_)) => journal.log.line("archive   can be restored again"),
                 _ => {}
             }
-            broken_since_ms = error.as_ref().and(broken_since_ms.or(Some(span.to_ms)));
+            broken_since_ms = error
+                .is_some()
+                .then_some(broken_since_ms.unwrap_or(span.to_ms));
             journal.with(|all| all.restores.push(Restore { span, slot, error }));
             let is_judged = |since_ms| from_ms > since_ms + ARCHIVE_DEADLINE_MS + JUDGED_MS;
             if is_last && broken_since_ms.is_none_or(is_judged) {
