@@ -99,16 +99,19 @@ pub async fn run<G: Environment>(
     load.check()?;
     let length_ms = start.ms();
     let has_healed = nemesis.heal().await?;
+    if has_healed {
+        load.drain(DRAIN_TIMEOUT).await?;
+    }
     let observed = match monitor {
-        Some(monitor) => Some(monitor.finish().await),
+        Some(monitor) => {
+            log.line("restoring the archive");
+            Some(monitor.finish().await)
+        }
         None => None,
     };
     nemesis.stop_archiver().await;
-    let is_healthy = has_healed && {
-        // Everything that was ever acknowledged is then read from processes that have restarted.
-        load.drain(DRAIN_TIMEOUT).await?;
-        nemesis.restart_everything().await?
-    };
+    // Everything that was ever acknowledged is then read from processes that have restarted.
+    let is_healthy = has_healed && nemesis.restart_everything().await?;
     let (drain, read, equal) = if is_healthy {
         (DRAIN_TIMEOUT, READ_TIMEOUT, CONVERGE_TIMEOUT)
     } else {
