@@ -2,7 +2,6 @@
 //! of each and with `interpose` between them and their disks and sockets.
 
 mod archive;
-mod callers;
 mod controls;
 mod network;
 
