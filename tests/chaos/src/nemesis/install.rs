@@ -90,7 +90,13 @@ impl<G: Environment> Nemesis<G> {
             outcome,
             words,
         };
-        let has_failed = outcome == Outcome::Installed && silences_targets(step.kind);
+        // Of three voters, the two that cannot reach each other are worth one: if the third fails,
+        // no majority is left.
+        let splits_voters = step.kind == Kind::Link
+            && view.voters.len() == 3
+            && injection.cut.iter().all(|link| view.votes(&link.from));
+        let has_failed =
+            outcome == Outcome::Installed && (silences_targets(step.kind) || splits_voters);
         let failure = |name: &Name| {
             Some(Failure {
                 node: *view.ids.get(name).filter(|_| has_failed)?,

@@ -129,7 +129,7 @@ fn status_reports(sample: &Sample, problem: &Problem) -> bool {
                     .any(|issue| issue.message.contains(name))
         }
         Problem::NobodyCanSend => !status.writable,
-        Problem::NoRedundancy(_) => !status.writable || status.up <= status.voters / 2 + 1,
+        Problem::NoRedundancy(_) => !status.writable || status.spare_voters() == 0,
         Problem::ArchiveBroken(_) => status.archive().is_some_and(Archive::is_failing),
     };
     names_it && status.healthy != Some(true)

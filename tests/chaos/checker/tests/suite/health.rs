@@ -243,6 +243,9 @@ fn a_bare_majority_must_be_reported() {
     assert_eq!(run(3).violations(), (0, 0));
     assert_eq!(run(3).exercised(Part::NoRedundancy), 1);
     assert_eq!(run(4).violations(), (1, 0));
+    let may_fail = |up, count| run(up).status(130..151, |status| status.may_fail = Some(count));
+    assert_eq!(may_fail(5, 0).violations(), (0, 0));
+    assert_eq!(may_fail(3, 1).violations(), (1, 0));
     assert_eq!(two_voters_fail().violations(), (2, 0));
 }
 
@@ -295,8 +298,9 @@ fn a_broken_archive_must_be_reported_or_repaired_within_two_minutes() {
 #[test]
 fn a_healthy_cluster_must_be_clear_by_the_deadline() {
     let quiet = || Run::healthy().quiet(100..150);
-    let alarms: [fn(&mut Status); 6] = [
+    let alarms: [fn(&mut Status); 7] = [
         |status| status.up = 4,
+        |status| status.may_fail = Some(1),
         |status| status.writable = false,
         |status| status.healthy = Some(false),
         |status| archive(status).behind = true,
