@@ -25,7 +25,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::clock::RunStart;
 use crate::environment::{Environment, Impairment, Link, Name};
-use crate::kind::Track;
+use crate::kind::{Kind, Track};
 use crate::limits::{HEAL_TIMEOUT, POLL_INTERVAL, STEP_TIMEOUT};
 use crate::progress::RunLog;
 use crate::record::{Fault, Outcome, Violation};
@@ -288,6 +288,10 @@ impl<G: Environment> Nemesis<G> {
 
     /// Why a step cannot begin yet.
     fn obstacle(&self, step: &Step) -> Option<String> {
+        // While all replicas are down, nothing can report on the archive.
+        if step.kind == Kind::PowerAll && self.is_archive_fault_ending() {
+            return Some("the signals about the archive are being judged".to_owned());
+        }
         let requirement = tolerance::requirement(step.kind);
         let (faults, under_fault) = (self.count_active(Track::Random), self.under_fault());
         let reason = tolerance::must_wait(requirement, &self.view(), &under_fault, faults);

@@ -1,5 +1,5 @@
 //! Compares two states table by table. Their digests cannot be compared, because a restore removes
-//! the nodes and voters of the old cluster, and frees the lease for jobs.
+//! the nodes and voters of the old cluster, frees the lease for jobs, and adds an audit entry.
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -46,7 +46,7 @@ impl Tables {
         for name in listing.query_map([], |row| row.get::<_, String>(0))? {
             let name = name?;
             if !OF_THE_CLUSTER.contains(&name.as_str()) {
-                let table = summarise(connection, &name)?;
+                let table = summarise(connection, &name, slot)?;
                 tables.insert(name, table);
             }
         }
@@ -67,8 +67,14 @@ impl Tables {
     }
 }
 
-fn summarise(connection: &Connection, name: &str) -> Result<Table> {
-    let mut statement = connection.prepare(&format!("SELECT * FROM \"{name}\""))?;
+fn summarise(connection: &Connection, name: &str, slot: i64) -> Result<Table> {
+    let mut query = format!("SELECT * FROM \"{name}\"");
+    if name == "audit" {
+        // The entry of a restore takes the last id of the restored slot.
+        let restore_id = ((slot + 1) << proto::EVENT_ORDINAL_BITS) - 1;
+        query.push_str(&format!(" WHERE id != {restore_id}"));
+    }
+    let mut statement = connection.prepare(&query)?;
     let columns = statement.column_count();
     let mut rows = statement.query([])?;
     let mut table = Table::default();
@@ -124,6 +130,20 @@ mod tests {
             let error = state(change)?.require_equal(&original).expect_err(change);
             assert!(error.to_string().contains("table hooks"), "{error}");
         }
+        Ok(())
+    }
+
+    #[test]
+    fn ignores_only_the_audit_entry_of_the_restore() -> Result<()> {
+        let last_id = (1031_i64 << proto::EVENT_ORDINAL_BITS) - 1;
+        let with = |id: i64| {
+            state(&format!(
+                "CREATE TABLE audit (id); INSERT INTO audit VALUES ({id})"
+            ))
+        };
+        let original = state("CREATE TABLE audit (id)")?;
+        with(last_id)?.require_equal(&original)?;
+        assert!(with(last_id - 1)?.require_equal(&original).is_err());
         Ok(())
     }
 

@@ -1,14 +1,19 @@
 //! Begins the steps that test the health signals: faults that outlast their deadlines, and quiet
 //! periods.
 
+use std::time::Duration;
+
 use anyhow::Result;
+use checker::limits::REPORT_DEADLINE_MS;
 use fastrand::Rng;
 use proto::v1::get_status_response::Phase;
+use tokio::time::Instant;
 
 use super::install::Injection;
 use super::{End, Nemesis, partition, tolerance};
 use crate::environment::{ArchiveFault, Disk, Environment, Name};
 use crate::kind::Kind;
+use crate::limits::JUDGED_MS;
 use crate::watch::View;
 
 impl<G: Environment> Nemesis<G> {
@@ -58,6 +63,14 @@ impl<G: Environment> Nemesis<G> {
     pub(super) async fn break_archive(&mut self, fault: ArchiveFault) -> Result<Injection> {
         let words = self.environment.set_archive_fault(Some(fault)).await?;
         Ok(Injection::new(&[], End::Archive, words))
+    }
+
+    /// Whether a fault of the archive has reached its deadline, or will before restarted replicas
+    /// can report it.
+    pub(super) fn is_archive_fault_ending(&self) -> bool {
+        let soon = Instant::now() + Duration::from_millis(2 * JUDGED_MS + REPORT_DEADLINE_MS);
+        let mut active = self.active.iter();
+        active.any(|one| one.fault.kind == Kind::ArchiveUnmount.name() && one.until < soon)
     }
 
     /// Whether a replica has found damage that an earlier fault left on its disk. The cluster is then
