@@ -303,7 +303,8 @@ tests:
   - name: the archive of an idle team breaks and is repaired, while a replica is cut off from the archiver
     interval: 1m
     input_series:
-      - {series: 'chatterbox_replica_leader{instance="r1"}', values: 1x20}
+      # The quorum is lost for a minute.
+      - {series: 'chatterbox_replica_leader{instance="r1"}', values: 1x10 0 1x8}
       - {series: 'chatterbox_replica_leader{instance="r2"}', values: 0x20}
       - {series: 'chatterbox_replica_archive_broken{instance="r1"}', values: 0x9 1x4 0x5}
       - {series: 'chatterbox_replica_archive_broken{instance="r2"}', values: 1x20}

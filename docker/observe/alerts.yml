@@ -85,15 +85,16 @@ groups:
           summary: "The disk of {{ $labels.instance }} is nearly full, so this replica rejects new messages"
           runbook: docs/runbooks/disk-full.md
       - alert: ChatterboxArchiveBehind
-        # Only the leader counts, because a replica that is cut off misses the archiver's records.
-        expr: max(chatterbox_replica_archive_lag_seconds * chatterbox_replica_leader) > 300
+        # Only the leader counts, because a replica that is cut off misses the archiver's records. While there
+        # is no leader, the last value counts, so that an election does not reset the alert.
+        expr: last_over_time(max(chatterbox_replica_archive_lag_seconds and chatterbox_replica_leader == 1)[10m:5s]) > 300
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "Archiving is {{ $value | humanizeDuration }} behind, so a restore would lose recent messages"
           runbook: docs/runbooks/archive-behind.md
       - alert: ChatterboxArchiveBroken
-        expr: max(chatterbox_replica_archive_broken * chatterbox_replica_leader) == 1
+        expr: last_over_time(max(chatterbox_replica_archive_broken and chatterbox_replica_leader == 1)[10m:5s]) == 1
         for: 1m
         labels: {severity: page}
         annotations:

@@ -18,7 +18,10 @@ impl GatewayInfo {
     #[must_use]
     pub fn can_send(&self) -> Option<bool> {
         let is_recent = self.last_heard_ms <= GATEWAY_REPORT_MS_MAX;
-        let health = self.health.as_ref().filter(|_| is_recent)?;
+        let health = self
+            .health
+            .as_ref()
+            .filter(|health| is_recent && !health.stopping)?;
         Some(health.cannot_send.is_empty())
     }
 }

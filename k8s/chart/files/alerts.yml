@@ -4,9 +4,11 @@ groups:
   - name: chatterbox
     rules:
       - alert: ChatterboxNoLeader
-        # A leader that has lost its majority keeps its role, but decides nothing.
-        expr: absent(chatterbox_replica_leader == 1 unless chatterbox_replica_quorum_connected == 0)
-        for: 15s
+        # A leader that has lost its majority keeps its role, but decides nothing. Replicas are scraped at
+        # different moments, so even a quick election can leave one evaluation without a leader.
+        expr: >-
+          absent_over_time((chatterbox_replica_leader == 1 unless chatterbox_replica_quorum_connected == 0)[12s:1s])
+        for: 5s
         labels: {severity: page}
         annotations:
           summary: The cluster has no leader, so users cannot send messages
@@ -84,15 +86,16 @@ groups:
           summary: "The disk of {{ $labels.instance }} is nearly full, so this replica rejects new messages"
           runbook: docs/runbooks/disk-full.md
       - alert: ChatterboxArchiveBehind
-        # Only the leader counts, because a replica that is cut off misses the archiver's records.
-        expr: max(chatterbox_replica_archive_lag_seconds * chatterbox_replica_leader) > 300
+        # Only the leader counts, because a replica that is cut off misses the archiver's records. While there
+        # is no leader, the last value counts, so that an election does not reset the alert.
+        expr: last_over_time(max(chatterbox_replica_archive_lag_seconds and chatterbox_replica_leader == 1)[10m:5s]) > 300
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "Archiving is {{ $value | humanizeDuration }} behind, so a restore would lose recent messages"
           runbook: docs/runbooks/archive-behind.md
       - alert: ChatterboxArchiveBroken
-        expr: max(chatterbox_replica_archive_broken * chatterbox_replica_leader) == 1
+        expr: last_over_time(max(chatterbox_replica_archive_broken and chatterbox_replica_leader == 1)[10m:5s]) == 1
         for: 1m
         labels: {severity: page}
         annotations:

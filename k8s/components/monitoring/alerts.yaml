@@ -14,9 +14,9 @@ spec:
         annotations:
           runbook: docs/runbooks/quorum-lost.md
           summary: The cluster has no leader, so users cannot send messages
-        expr: absent(chatterbox_replica_leader{namespace="chatterbox"} == 1 unless chatterbox_replica_quorum_connected{namespace="chatterbox"}
-          == 0)
-        for: 15s
+        expr: absent_over_time((chatterbox_replica_leader{namespace="chatterbox"} == 1
+          unless chatterbox_replica_quorum_connected{namespace="chatterbox"} == 0)[12s:1s])
+        for: 5s
         labels:
           namespace: chatterbox
           severity: page
@@ -125,8 +125,8 @@ spec:
           runbook: docs/runbooks/archive-behind.md
           summary: Archiving is {{ $value | humanizeDuration }} behind, so a restore would
             lose recent messages
-        expr: max(chatterbox_replica_archive_lag_seconds{namespace="chatterbox"} * chatterbox_replica_leader{namespace="chatterbox"})
-          > 300
+        expr: last_over_time(max(chatterbox_replica_archive_lag_seconds{namespace="chatterbox"}
+          and chatterbox_replica_leader{namespace="chatterbox"} == 1)[10m:5s]) > 300
         for: 1m
         labels:
           namespace: chatterbox
@@ -136,8 +136,8 @@ spec:
           runbook: docs/runbooks/archive-behind.md
           summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox
             status shows the cause
-        expr: max(chatterbox_replica_archive_broken{namespace="chatterbox"} * chatterbox_replica_leader{namespace="chatterbox"})
-          == 1
+        expr: last_over_time(max(chatterbox_replica_archive_broken{namespace="chatterbox"}
+          and chatterbox_replica_leader{namespace="chatterbox"} == 1)[10m:5s]) == 1
         for: 1m
         labels:
           namespace: chatterbox

@@ -122,7 +122,8 @@ async fn drain(app: &App, features: &Features) {
     let view = app.replicas.cluster.view();
     let is_alone = view.gateways == [app.options.name.as_str()];
     app.hub.drain(is_alone).await;
-    let (_, _, _, closed) = tokio::join!(
+    let (_, _, _, _, closed) = tokio::join!(
+        timeout(CLOSE_TIMEOUT, app.replicas.cluster.leave()),
         timeout(DRAIN_TIMEOUT, features.sign_in.stop_rechecks()),
         timeout(DRAIN_TIMEOUT, features.jobs.stop()),
         timeout(DRAIN_TIMEOUT, app.auth.token_uses.report(&app.replicas)),

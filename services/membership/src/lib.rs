@@ -9,6 +9,7 @@ pub mod bootstrap;
 pub mod config;
 pub mod detector;
 pub mod errors;
+pub mod gateways;
 pub mod genesis;
 pub mod limits;
 pub mod metrics;

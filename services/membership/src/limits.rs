@@ -65,7 +65,7 @@ pub const CAUGHT_UP_HEARTBEATS: u32 = 3;
 pub const DRAINED_MAX: usize = SERVERS_MAX;
 
 /// Silence after which a voter does not count as running when the number of voters follows the
-/// replicas, and after which a non-voter is forgotten. Longer than the restart of a machine.
+/// replicas, and after which a non-voter or a gateway is forgotten. Longer than the restart of a machine.
 pub const ABSENT_AFTER: Duration = Duration::from_mins(5);
 
 /// Maximum of the settings `replace_after_ms` and `change_pause_ms`: one day.

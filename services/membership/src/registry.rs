@@ -1,4 +1,4 @@
-//! The known replicas and gateways, with their last heartbeats. Pure: the caller passes the time.
+//! The known replicas, with their last heartbeats. Pure: the caller passes the time.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,8 +8,7 @@ use proto::v1;
 use crate::detector::{Detector, Uptime};
 use crate::genesis::{DiskId, Genesis};
 use crate::limits::{
-    ABSENT_AFTER, CAUGHT_UP_CHUNKS, CAUGHT_UP_HEARTBEATS, CAUGHT_UP_SLOTS, GATEWAYS_MAX,
-    SERVERS_MAX,
+    ABSENT_AFTER, CAUGHT_UP_CHUNKS, CAUGHT_UP_HEARTBEATS, CAUGHT_UP_SLOTS, SERVERS_MAX,
 };
 
 /// The epoch of the genesis.
@@ -44,12 +43,6 @@ pub struct Server {
     pub disk_stalled: bool,
     /// Result of the last sweep, so that each change is logged once.
     suspected: bool,
-}
-
-#[derive(Debug, Clone)]
-struct Gateway {
-    heartbeat: v1::GatewayHeartbeat,
-    last_heartbeat: Uptime,
 }
 
 /// No disk can be evicted for a new one.
@@ -105,7 +98,6 @@ pub struct SuspicionChange {
 #[derive(Debug, Default)]
 pub struct Registry {
     servers: BTreeMap<DiskId, Server>,
-    gateways: BTreeMap<String, Gateway>,
 }
 
 impl Server {
@@ -284,37 +276,8 @@ impl Registry {
         })
     }
 
-    /// Records a gateway's heartbeat. A full registry evicts the gateway that has been silent for
-    /// longest.
-    pub fn gateway(&mut self, heartbeat: v1::GatewayHeartbeat, now: Uptime) {
-        let name = heartbeat.name.clone();
-        if !self.gateways.contains_key(&name) && self.gateways.len() >= GATEWAYS_MAX {
-            let oldest = self
-                .gateways
-                .iter()
-                .min_by_key(|(_, gateway)| gateway.last_heartbeat);
-            let oldest = oldest.map(|(name, _)| name.clone()).unwrap_or_default();
-            self.gateways.remove(&oldest);
-        }
-        self.gateways.insert(
-            name,
-            Gateway {
-                heartbeat,
-                last_heartbeat: now,
-            },
-        );
-    }
-
-    /// Updates suspicions and returns the changes. Removes gateways that have been silent for
-    /// `forget`, because they were scaled down.
-    pub fn sweep(
-        &mut self,
-        detector: Detector,
-        forget: Duration,
-        now: Uptime,
-    ) -> Vec<SuspicionChange> {
-        self.gateways
-            .retain(|_, gateway| now.saturating_sub(gateway.last_heartbeat) < forget);
+    /// Updates suspicions and returns the changes.
+    pub fn sweep(&mut self, detector: Detector, now: Uptime) -> Vec<SuspicionChange> {
         let mut changes = Vec::new();
         for (disk, server) in &mut self.servers {
             let suspected = detector.suspects(server.last_heartbeat, now);
@@ -378,19 +341,6 @@ impl Registry {
         servers.sort_by_key(|server| (server.node == 0, server.node));
         servers
     }
-
-    /// All gateways with recent heartbeats, by name.
-    #[must_use]
-    pub fn gateways(&self, now: Uptime) -> Vec<v1::GatewayInfo> {
-        let info = |(name, gateway): (&String, &Gateway)| v1::GatewayInfo {
-            name: name.clone(),
-            address: gateway.heartbeat.address.clone(),
-            connections: gateway.heartbeat.connections,
-            health: gateway.heartbeat.health.clone(),
-            last_heard_ms: millis(now.saturating_sub(gateway.last_heartbeat)),
-        };
-        self.gateways.iter().map(info).collect()
-    }
 }
 
 fn millis(duration: Duration) -> u64 {
@@ -418,12 +368,12 @@ mod tests {
         let mut registry = Registry::default();
         let detector = Detector::new(AFTER);
         heartbeat(&mut registry, "a", 0);
-        assert!(registry.sweep(detector, AFTER * 10, at(1000)).is_empty());
-        let changes = registry.sweep(detector, AFTER * 10, at(1600));
+        assert!(registry.sweep(detector, at(1000)).is_empty());
+        let changes = registry.sweep(detector, at(1600));
         assert!(changes.len() == 1 && changes[0].suspected, "{changes:?}");
-        assert!(registry.sweep(detector, AFTER * 10, at(1700)).is_empty());
+        assert!(registry.sweep(detector, at(1700)).is_empty());
         heartbeat(&mut registry, "a", 1800);
-        let changes = registry.sweep(detector, AFTER * 10, at(1900));
+        let changes = registry.sweep(detector, at(1900));
         assert!(changes.len() == 1 && !changes[0].suspected, "{changes:?}");
     }
 
@@ -561,16 +511,8 @@ mod tests {
             heartbeat(&mut registry, &format!("d{number}"), 0);
         }
         assert!(registry.server("new", None).is_err(), "all are live");
-        registry.sweep(Detector::new(AFTER), AFTER * 10, at(2000));
+        registry.sweep(Detector::new(AFTER), at(2000));
         assert!(registry.server("new", None).is_ok());
-        for number in 0..1000 {
-            let heartbeat = proto::v1::GatewayHeartbeat {
-                name: format!("g{number}"),
-                ..Default::default()
-            };
-            registry.gateway(heartbeat, at(number));
-        }
-        assert_eq!(registry.gateways(at(1000)).len(), super::GATEWAYS_MAX);
     }
 
     #[test]
@@ -585,7 +527,7 @@ mod tests {
             registry.server(disk, None).expect("space").node = node;
         }
         let mut departed = |voters: &Voters, now: Duration| -> Vec<u64> {
-            registry.sweep(Detector::new(AFTER), AFTER * 10, now);
+            registry.sweep(Detector::new(AFTER), now);
             let is_drained = |address: &str| address != "standby:1";
             let found = registry.remove_departed(Some(&genesis), voters, is_drained, now);
             found.into_iter().map(|(node, _)| node).collect()

@@ -18,6 +18,7 @@ use crate::bootstrap::{Action, Bootstrap, Event};
 use crate::config::Options;
 use crate::detector::{Detector, Uptime};
 use crate::errors::Error;
+use crate::gateways::Gateways;
 use crate::genesis::{DiskId, Genesis};
 use crate::limits::REPLICAS_MAX;
 use crate::registry::{EPOCH_FIRST, Registry, Voters};
@@ -60,6 +61,7 @@ struct Inner {
 #[derive(Debug)]
 struct State {
     registry: Registry,
+    gateways: Gateways,
     bootstrap: Bootstrap,
     /// Reported by the replicas. A cache: the source of truth is the configuration in the log.
     voters: Voters,
@@ -115,6 +117,7 @@ impl Service {
             started: Instant::now(),
             state: Mutex::new(State {
                 registry,
+                gateways: Gateways::default(),
                 bootstrap,
                 voters: Voters::default(),
                 planning: Planning::new(options),
@@ -296,7 +299,7 @@ impl Service {
         if !cluster_id.is_empty() {
             self.check_cluster(&state, cluster_id, &heartbeat.name)?;
         }
-        state.registry.gateway(heartbeat, now);
+        state.gateways.record(heartbeat, now);
         Ok(self.heartbeat_response(&state, now))
     }
 
@@ -365,7 +368,8 @@ impl Service {
                 0
             },
             servers: self.all_servers(&state, now),
-            gateways: state.registry.gateways(now),
+            gateways: state.gateways.running(self.0.forget, now),
+            silent_gateways: state.gateways.silent(now),
             waiting_for,
             plan,
             last_change: state.planning.last_change().to_owned(),

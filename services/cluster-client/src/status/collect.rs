@@ -14,6 +14,7 @@ use proto::v1;
 use tls::Role;
 
 use super::backups::Backups;
+use super::half_broken;
 use super::issues::{self, Issue};
 use super::view::{self, Gateway, Membership, Replica, View};
 use crate::args::ClusterArgs;
@@ -361,7 +362,7 @@ fn replicas_at(
 
 /// All gateways that membership knows, and those of the local cluster. Only the latter are asked
 /// whether they are ready, because those in containers have addresses of another network. Also
-/// returns the issues of their public certificates.
+/// returns the issues of silent gateways and of public certificates.
 async fn gateways(
     services: &Services,
     known: Option<&v1::GetServersResponse>,
@@ -385,6 +386,11 @@ async fn gateways(
         };
         found.insert(info.name.clone(), gateway);
     }
+    // A local gateway is asked directly.
+    let silent = known.iter().flat_map(|known| &known.silent_gateways);
+    let is_remote =
+        |info: &&v1::GatewayInfo| services.gateways.iter().all(|(name, _)| *name != info.name);
+    issues.extend(silent.filter(is_remote).map(half_broken::silent_gateway));
     for (name, address) in &services.gateways {
         let found_there = http::readiness(&format!("{}://{address}", scheme(services.https))).await;
         let days = found_there.certificate_days;
@@ -414,10 +420,16 @@ async fn add_backups(view: &mut View) {
     let Some(newest) = members.max_by_key(|one| (leads(one), one.applied)) else {
         return;
     };
-    if let Ok(status) = remote::backup_status(&newest.address).await {
-        let backups = Backups::new(status);
-        view.issues.extend(backups.issues());
-        view.backups = Some(backups);
+    match remote::backup_status(&newest.address).await {
+        Ok(Some(status)) => {
+            let backups = Backups::new(status);
+            view.issues.extend(backups.issues());
+            view.backups = Some(backups);
+        }
+        Ok(None) => {}
+        Err(error) => view
+            .issues
+            .push(half_broken::unknown_backups(&newest.name, &error)),
     }
 }
 

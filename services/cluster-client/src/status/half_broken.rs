@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use proto::v1::GatewayInfo;
 use terminal::duration;
 
 use super::issues::Issue;
@@ -109,6 +110,24 @@ pub(super) fn of_gateways(gateways: &[Gateway], writable: bool) -> Vec<Issue> {
         }
     }
     issues
+}
+
+/// Not severe, because a load balancer no longer uses a gateway that has crashed.
+pub(super) fn silent_gateway(gateway: &GatewayInfo) -> Issue {
+    let (name, time) = (&gateway.name, duration(gateway.last_heard_ms));
+    warning(
+        format!("gateway {name} has not reported for {time}: it has crashed or is cut off"),
+        "check its process and its network: docs/runbooks/network.md",
+    )
+}
+
+pub(super) fn unknown_backups(replica: &str, error: &anyhow::Error) -> Issue {
+    warning(
+        format!(
+            "the state of backups and the archive is unknown, because {replica} cannot read it: {error:#}"
+        ),
+        "if this persists, check that replica's log and disk: docs/runbooks/slow.md",
+    )
 }
 
 #[cfg(test)]

@@ -26,7 +26,7 @@ impl Service {
     fn sweep(&self) -> Duration {
         let (now, detector) = (self.uptime(), self.0.detector);
         let mut state = self.lock();
-        for change in state.registry.sweep(detector, self.0.forget, now) {
+        for change in state.registry.sweep(detector, now) {
             let genesis = state.bootstrap.genesis();
             let node = genesis.and_then(|genesis| genesis.voter(&change.disk));
             let node = node.map_or_else(String::new, |voter| format!("r{}", voter.node));

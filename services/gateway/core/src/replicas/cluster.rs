@@ -17,8 +17,10 @@ mod view;
 
 use std::sync::Arc;
 
+use ops::shutdown::Token;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, timeout};
+use tokio_util::task::TaskTracker;
 
 pub(crate) use pace::SlotsWanted;
 pub use send_problem::SendProblem;
@@ -39,6 +41,9 @@ pub struct Cluster {
     view: watch::Receiver<Arc<View>>,
     pace: pace::Pace,
     updates: mpsc::Sender<Update>,
+    /// Ends the heartbeats to the membership service.
+    stopping: Token,
+    heartbeats: TaskTracker,
 }
 
 impl Cluster {
@@ -60,18 +65,29 @@ impl Cluster {
             &options.replicas,
         );
         tokio::spawn(monitor.run(inbox));
-        tokio::spawn(membership::follow(
+        let (stopping, heartbeats) = (Token::new(), TaskTracker::new());
+        heartbeats.spawn(membership::follow(
             options.clone(),
             tls,
             updates.clone(),
             view.clone(),
             connections,
+            stopping.clone(),
         ));
         Self {
             view,
             pace,
             updates,
+            stopping,
+            heartbeats,
         }
+    }
+
+    /// Tells the membership service that this gateway is shutting down.
+    pub async fn leave(&self) {
+        self.stopping.cancel();
+        self.heartbeats.close();
+        self.heartbeats.wait().await;
     }
 
     /// The latest view. Roles and voters are up to date; slots and measurements may be some seconds

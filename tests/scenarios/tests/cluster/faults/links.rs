@@ -146,6 +146,26 @@ async fn a_file_crosses_links_of_one_megabit() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn status_misses_a_silent_gateway_but_not_one_that_was_shut_down() -> Result<()> {
+    let mut cluster = Cluster::spawn(1, 2).await?;
+    cluster
+        .until_shown(TIMEOUT, &["gateway1", "gateway2"])
+        .await?;
+    // Each gateway reports once more after the other one has started.
+    sleep(Duration::from_secs(6)).await;
+    cluster.gateways[0].stop(TIMEOUT)?;
+    cluster.gateways[1].pause()?;
+    sleep(Duration::from_secs(8)).await;
+    let (shown, is_healthy) = cluster.ctl(&["status", "--strict"]).await?;
+    ensure!(
+        !is_healthy && shown.contains("gateway gateway2 has not reported"),
+        "{shown}"
+    );
+    cluster.gateways[1].resume()?;
+    cluster.until_healthy(TIMEOUT).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_gateway_that_cannot_send_is_unready_only_while_another_one_can() -> Result<()> {
     let (mut cluster, links, user) = start().await?;
     cluster.add_gateway(2)?;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
+use ops::shutdown::Token;
 use proto::v1::membership_client::MembershipClient;
 use proto::v1::{
     GatewayHealth, GatewayHeartbeat, GetServersRequest, HeartbeatRequest, StreamHeartbeatsRequest,
@@ -28,19 +29,39 @@ use super::view::View;
 /// A lower bound on the interval that the membership service asks for.
 const INTERVAL_MIN: Duration = Duration::from_millis(100);
 
-/// Runs until the receiver of the updates is gone.
+/// Runs until `stopping` is cancelled, and then tells the service, so that it does not miss this gateway.
 pub(super) async fn follow(
     options: Options,
     tls: tls::Mutual,
     updates: mpsc::Sender<Update>,
     view: watch::Receiver<Arc<View>>,
     connections: Arc<AtomicU32>,
+    stopping: Token,
 ) {
     let Some(endpoint) = endpoint(&options.membership) else {
         tracing::error!(url = options.membership, "invalid membership service URL");
         return;
     };
     let mut client = MembershipClient::new(tls.connect_lazy(&endpoint, &[tls::Role::Membership]));
+    let polling = poll(client.clone(), &options, &updates, &view, &connections);
+    stopping.run_until_cancelled(Box::pin(polling)).await;
+    let health = GatewayHealth {
+        stopping: true,
+        ..GatewayHealth::default()
+    };
+    let cluster_id = view.borrow().cluster_id.clone();
+    let last = client.heartbeat(heartbeat(&options, &cluster_id, &connections, health));
+    let _ = timeout(MEMBERSHIP_TIMEOUT, last).await;
+}
+
+/// Runs until the receiver of the updates is gone.
+async fn poll(
+    mut client: MembershipClient<Channel>,
+    options: &Options,
+    updates: &mpsc::Sender<Update>,
+    view: &watch::Receiver<Arc<View>>,
+    connections: &AtomicU32,
+) {
     let mut interval = MEMBERSHIP_INTERVAL_FIRST;
     let mut answered = None;
     loop {
@@ -61,7 +82,7 @@ pub(super) async fn follow(
         let cluster_id = formed.map(|servers| servers.cluster_id.clone());
         let request = |cluster_id: &str| {
             let health = health(&view.borrow());
-            heartbeat(&options, cluster_id, &connections, health)
+            heartbeat(options, cluster_id, connections, health)
         };
         let mut streams = false;
         if let Some(cluster_id) = &cluster_id {
@@ -82,7 +103,7 @@ pub(super) async fn follow(
         }
         if streams && let Some(cluster_id) = &cluster_id {
             let request = || request(cluster_id);
-            Box::pin(follow_stream(&mut client, request, view.clone(), &updates)).await;
+            Box::pin(follow_stream(&mut client, request, view.clone(), updates)).await;
         }
         sleep(interval).await;
     }
@@ -135,6 +156,7 @@ fn health(view: &View) -> GatewayHealth {
     GatewayHealth {
         cannot_send: problem.map(|one| one.to_string()).unwrap_or_default(),
         tunnelled: view.tunnelled().map(|node| node.0).collect(),
+        stopping: false,
     }
 }
 
