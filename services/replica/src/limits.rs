@@ -352,7 +352,7 @@ pub const REACHABLE_VOTER_THRESHOLD: Duration = Duration::from_secs(1);
 pub const OUTAGE_THRESHOLD: Duration = Duration::from_secs(2);
 /// An interruption is over when the cluster has worked for this time.
 pub const OUTAGE_SETTLED_AFTER: Duration = Duration::from_secs(1);
-/// A longer time between two statuses of the driver means that the process was paused.
+/// A longer time without a sign that the cluster works is an interruption, such as a pause of this process.
 pub const PROCESS_PAUSE_THRESHOLD: Duration =
     Duration::from_millis(5 * paxos::limits::SLEEP_MS / 2);
 /// How long a nearby voter may take to say when it last had no leader.

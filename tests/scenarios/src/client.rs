@@ -372,6 +372,20 @@ impl Client {
         }
     }
 
+    /// Waits until `#cluster` reports an outage, and returns the length of the latest one.
+    pub async fn last_outage(&self, within: Duration) -> Result<Duration> {
+        let outage = |page: &Value| {
+            let mut events = page["events"].as_array()?.iter();
+            events.rfind(|event| event["notice"]["what"] == "outage")?["notice"]["duration_ms"]
+                .as_u64()
+        };
+        let path = format!("/api/v1/rooms/{CLUSTER}/events");
+        let page = self
+            .get_until(&path, within, |page| outage(page).is_some())
+            .await?;
+        Ok(Duration::from_millis(outage(&page).context("an outage")?))
+    }
+
     /// All events of a room, read in pages over HTTP. Fails if one is missing.
     pub async fn whole_history(&self, room: u64) -> Result<Vec<Value>> {
         let mut events: Vec<Value> = Vec::new();

@@ -86,7 +86,15 @@ pub(super) fn broken_links(replicas: &[Replica], voters: &[u64]) -> BTreeSet<(u6
 }
 
 /// While the cluster is not `writable`, no gateway can send, and the summary says why.
-pub(super) fn of_gateways(gateways: &[Gateway], writable: bool) -> Vec<Issue> {
+pub(super) fn of_gateways(
+    gateways: &[Gateway],
+    replicas: &[Replica],
+    writable: bool,
+) -> Vec<Issue> {
+    let remedy = match replicas.iter().any(|replica| replica.disk_slow) {
+        true => "check the slow disks that are listed below: docs/runbooks/slow.md",
+        false => "check its links to the replicas: docs/runbooks/network.md",
+    };
     let mut issues = Vec::new();
     for gateway in gateways.iter().filter(|_| writable) {
         let name = &gateway.name;
@@ -94,7 +102,7 @@ pub(super) fn of_gateways(gateways: &[Gateway], writable: bool) -> Vec<Issue> {
         if gateway.can_send == Some(false) {
             issues.push(Issue {
                 message: format!("users of gateway {name} cannot send: {problem}"),
-                remedy: "check its links to the replicas: docs/runbooks/network.md".to_owned(),
+                remedy: remedy.to_owned(),
                 severe: true,
             });
         } else if gateway.ready == Some(false) {

@@ -439,7 +439,7 @@ impl View {
             .filter(|one| one.disk_stalled_ms > 0 && detail.voters.contains(&one.node));
         let writable =
             quorum && !is_stalled && voters.saturating_sub(full + stalled.count()) > voters / 2;
-        issues.extend(half_broken::of_gateways(&gateways, writable));
+        issues.extend(half_broken::of_gateways(&gateways, &replicas, writable));
         let statuses: Vec<_> = taking_part
             .iter()
             .filter_map(|one| one.status.as_ref())

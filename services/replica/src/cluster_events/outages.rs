@@ -31,9 +31,19 @@ pub(crate) async fn post(member: &Member) {
     // Three loops, because the observations must not pause, and the other voters remember only their
     // latest interruption.
     let observe = async {
+        let mut last_progress = None;
         loop {
             let status = member.driver.next_status().await;
+            let applied = member.signals.applied();
+            let progress = Some((status.decided, applied));
+            let is_waiting = status.undecided_slots > 0 || status.durable > applied;
+            let has_advanced = std::mem::replace(&mut last_progress, progress) != progress;
             let seen = observation(member, &status);
+            // Heartbeats prove nothing while a command waits, for example for disks that will be declared
+            // stalled in five seconds. A long time without observations counts as an interruption.
+            if is_waiting && !has_advanced && seen != Observation::Interrupted {
+                continue;
+            }
             if let Some(own) = member.interruptions.observe(member.now(), seen)
                 && matches!(seen, Observation::Leads(_))
             {

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, ensure};
-use scenarios::client::{CLUSTER, GENERAL};
+use anyhow::{Result, ensure};
+use scenarios::client::GENERAL;
 use scenarios::links::{Fault, Links};
 use scenarios::{Client, Cluster};
 use serde_json::Value;
@@ -97,15 +97,7 @@ async fn records_the_whole_length_of_an_outage() -> Result<()> {
     user.send_until_acked(GENERAL, "after", TIMEOUT).await?;
     let felt = began.elapsed();
 
-    let outage = |page: &Value| {
-        let mut events = page["events"].as_array()?.iter();
-        events.rfind(|event| event["notice"]["what"] == "outage")?["notice"]["duration_ms"].as_u64()
-    };
-    let path = format!("/api/v1/rooms/{CLUSTER}/events");
-    let page = user
-        .get_until(&path, TIMEOUT, |page| outage(page).is_some())
-        .await?;
-    let recorded = Duration::from_millis(outage(&page).context("an outage")?);
+    let recorded = user.last_outage(TIMEOUT).await?;
     // A sleeping cluster needs up to a heartbeat round of 1 s, and its timeout, to notice a change.
     let tolerance = Duration::from_secs(2);
     ensure!(

@@ -31,12 +31,6 @@ export function clusterEventText(
   }
 }
 
-/** How long users could not send, if the event says so. */
-export function pauseOf(event: ClusterEvent): number | undefined {
-  if (event.what === "outage") return event.duration_ms;
-  return event.what === "elected" ? event.gap_ms : undefined;
-}
-
 function changeOf(
   { added, removed }: Extract<ClusterEvent, { what: "voters" }>,
   text: OnDemandWords["clusterEvents"],

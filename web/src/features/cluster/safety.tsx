@@ -9,7 +9,8 @@ import { CheckIcon, CloseIcon } from "../../ui/icons.tsx";
 import { NextIcon } from "../../ui/on-demand-icons.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { useClusterEvents } from "./events.ts";
-import { duration, pauseOf } from "./event-text.ts";
+import { duration } from "./event-text.ts";
+import { lastPause } from "./last-pause.ts";
 import { meaning } from "./meaning.ts";
 import { canSend, stateOf } from "./summary.ts";
 import { serverWords } from "./texts/words.ts";
@@ -26,9 +27,7 @@ export function Safety({ cluster, showDetails }: SafetyProps) {
   // Renders again when the outbox changes, because a new latency comes with an ack.
   workspace.outbox.value;
   const latency_ms = workspace.engine.latency.commits_ms.at(-1);
-  // An outage is posted after the election that ends it.
-  const failure = useClusterEvents(workspace).findLast(({ notice }) => pauseOf(notice) !== undefined);
-  const pause_ms = failure && pauseOf(failure.notice);
+  const failure = lastPause(useClusterEvents(workspace));
   return (
     <div class="safety" data-state={stateOf(cluster)}>
       <h2>{title(cluster)}</h2>
@@ -44,9 +43,9 @@ export function Safety({ cluster, showDetails }: SafetyProps) {
         {latency_ms !== undefined && (
           <Fact label={text.lastMessage}>{duration(latency_ms, locale)}</Fact>
         )}
-        {failure !== undefined && pause_ms !== undefined && (
+        {failure !== undefined && (
           <Fact label={text.lastFailure}>
-            {text.pause({ day: dayName(failure.ts), pause: duration(pause_ms, locale) })}
+            {text.pause({ day: dayName(failure.ts), pause: duration(failure.pause_ms, locale) })}
           </Fact>
         )}
       </dl>

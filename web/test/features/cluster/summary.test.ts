@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { pauseOf } from "../../../src/features/cluster/event-text.ts";
+import { lastPause } from "../../../src/features/cluster/last-pause.ts";
 import { stateOf } from "../../../src/features/cluster/summary.ts";
 import type { Cluster } from "../../../src/generated/api.ts";
 
@@ -17,8 +17,15 @@ test("messages count as safe only while the cluster can lose as many servers as 
   assert.equal(stateWith({ read_only: true, may_fail: 0 }), "paused");
 });
 
-test("an outage counts as a pause, like an election", () => {
-  assert.equal(pauseOf({ what: "outage", duration_ms: 20_000 }), 20_000);
-  assert.equal(pauseOf({ what: "elected", node: 2, ballot: "3.2", epoch: 1, gap_ms: 211 }), 211);
-  assert.equal(pauseOf({ what: "silent", node: 1, for_ms: 2_000 }), undefined);
+test("a quick election hides an outage only after a day", () => {
+  const outage = (ts: number, duration_ms: number) => ({ ts, notice: { what: "outage", duration_ms } as const });
+  const election = (ts: number) => ({
+    ts,
+    notice: { what: "elected", node: 2, ballot: "3.2", epoch: 1, gap_ms: 211 } as const,
+  });
+  assert.equal(lastPause([]), undefined);
+  assert.equal(lastPause([election(1)])?.pause_ms, 211);
+  assert.equal(lastPause([election(1), outage(2, 20_000), election(60_000)])?.pause_ms, 20_000);
+  assert.equal(lastPause([outage(2, 20_000), outage(60_000, 12_000)])?.pause_ms, 12_000);
+  assert.equal(lastPause([outage(2, 20_000), election(100_000_000)])?.pause_ms, 211);
 });

@@ -1,7 +1,7 @@
 //! Replicas that respond to heartbeats, but store or apply nothing.
 
 use std::fs;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use scenarios::client::GENERAL;
@@ -36,6 +36,7 @@ async fn two_hung_disks_are_a_lost_quorum() -> Result<()> {
     for index in &followers {
         cluster.failpoint(*index, "after_persist", "pause").await?;
     }
+    let began = Instant::now();
     user.send(GENERAL, uuid::Uuid::now_v7(), "waits", TIMEOUT)
         .await?;
     cluster
@@ -44,9 +45,16 @@ async fn two_hung_disks_are_a_lost_quorum() -> Result<()> {
     let is_paused = |view: &Value| view["quorum"] == false && view["up"] == 1;
     user.get_until("/api/v1/cluster", TIMEOUT, is_paused)
         .await?;
+    let felt = began.elapsed();
     for index in followers {
         cluster.failpoint(index, "after_persist", "off").await?;
     }
+    // The outage began with the message, not when the disks were declared stalled.
+    let recorded = user.last_outage(TIMEOUT).await?;
+    ensure!(
+        recorded + Duration::from_secs(2) > felt,
+        "{recorded:?} of {felt:?}"
+    );
     cluster.until_healthy(TIMEOUT).await
 }
 
