@@ -87,8 +87,8 @@ pub(crate) async fn run(
     let mut ancestry = Ancestry::Same;
     if let Some(tip) = tip {
         ancestry = match compare(cluster, tip).await? {
-            // The record is part of the cluster's own history.
-            Ancestry::Unknown if tip == recorded => Ancestry::Same,
+            // The record is part of the cluster's own history, so it vouches for the archive up to there.
+            Ancestry::Unknown if tip == recorded || tip.slot < promised => Ancestry::Same,
             ancestry => ancestry,
         };
     }

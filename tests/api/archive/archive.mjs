@@ -46,7 +46,9 @@ export class Archive {
 
   /** Starts `chatterbox` with the bucket's credentials. @type {(...args: string[]) => Command} */
   run(...args) {
-    const command = new Command(CHATTERBOX, args, { env: { ...process.env, ...this.bucket?.env, ...this.env } });
+    const command = new Command(CHATTERBOX, args, {
+      env: { ...process.env, ...this.bucket?.env, ...this.env },
+    });
     this.team.onStop(() => command.kill());
     return command;
   }

@@ -9,6 +9,7 @@ import path from "node:path";
 import { test } from "node:test";
 
 import { Team } from "../../support/team.mjs";
+import { until } from "../../support/waiting.mjs";
 import { Archive } from "./archive.mjs";
 
 const FIXTURES = path.join(import.meta.dirname, "../../scenarios/fixtures");
@@ -49,7 +50,11 @@ for (const format of [7, 14, 20]) {
     const anna = await team.withToken(people[0].token);
     const archive = new Archive(team);
     archive.start();
-    await archive.archived();
+    // The replicas' log begins after the backup, so only these records tell the archiver that it continues it.
+    await until("the archiver's records", async () => {
+      const log = await team.cluster.ctl("log", "r1", "--decode");
+      return /archived_slot\D+[1-9]/.test(log) && log.includes("window_ms");
+    });
     await archive.stop();
     const base = await replaceBase(archive, backup);
     archive.start();

@@ -128,5 +128,8 @@ test("never chooses between clusters, and exceeds all their restore generations"
 test("names an invalid FAILPOINTS instead of panicking", async () => {
   const [original] = (await team.cluster.status()).cluster_id.split("-");
   archive.env = { FAILPOINTS: "step=nonsense" };
-  assert.match(await dryRun("--timeline", original).error(), /FAILPOINTS has the invalid entry 'step=nonsense'/);
+  assert.match(
+    await dryRun("--timeline", original).error(),
+    /FAILPOINTS has the invalid entry 'step=nonsense'/,
+  );
 });

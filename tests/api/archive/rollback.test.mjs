@@ -45,7 +45,10 @@ test("a running archiver starts a new timeline, and the abandoned one can still 
   await newTimeline(archive);
   assert.match((await archive.stop()).stderr, /were rolled back/);
   assert.deepEqual(await (await archive.restore()).owner.texts(room), ["common", "real"]);
-  assert.equal((await (await archive.restore("--timeline", abandoned)).owner.texts(room)).at(-1), "abandoned");
+  assert.equal(
+    (await (await archive.restore("--timeline", abandoned)).owner.texts(room)).at(-1),
+    "abandoned",
+  );
 });
 
 test("a check fails, and a later archiver notices although the cluster has passed the archive", async (t) => {

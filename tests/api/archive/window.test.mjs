@@ -130,7 +130,9 @@ test("a forgotten or shorter setting keeps the window, also after a restore", as
   const [original, { cluster_id: id }] = [await archive.names(), await copy.status()];
   const run = ["archive", "run", "--to", archive.location, "--recipient", archive.key.recipient];
   const archiver = archive.run(...run, "--data", copy.data, "--work", team.path(), "--shorten-window", "2s");
-  const own = await eventually(async () => (await bases()).find((name) => name.startsWith(id)) ?? assert.fail());
+  const own = await eventually(
+    async () => (await bases()).find((name) => name.startsWith(id)) ?? assert.fail(),
+  );
   await eventually(async () => assert.ok(!(await bases()).includes(own)));
   await archiver.kill("SIGTERM");
   assert.deepEqual(

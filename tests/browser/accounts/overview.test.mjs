@@ -44,7 +44,12 @@ test("warns about a delayed archive and an old test restore", async () => {
     [{ lag_ms: 1000, behind: false }, 34, /Starting/, /^Last test restore(?!Over|None)/],
     [{ newest_ms: now, lag_ms: 0, behind: false }, 0, /Starting/, /Today/],
     [{ newest_ms: now, lag_ms: 0, behind: false, verified_ms: now }, 0, /Up to date/, /Today/],
-    [{ newest_ms: now, lag_ms: 0, behind: false, problem: "incomplete" }, 0, /Broken.*missing.*behind\.md/, /Today/],
+    [
+      { newest_ms: now, lag_ms: 0, behind: false, problem: "incomplete" },
+      0,
+      /Broken.*missing.*behind\.md/,
+      /Today/,
+    ],
     [{ newest_ms: now - 480_000, lag_ms: 420_000, behind: true }, 36, /Delayed.*7 minutes/, /Over a month/],
   ]) {
     const json = { ...team, archive, restore_tested_ms: now - days * 86_400_000 };

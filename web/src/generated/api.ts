@@ -125,6 +125,11 @@ export interface components {
              */
             t: "archive";
         };
+        /**
+         * @description Why the archive is not known to contain the latest changes. `chatterbox status` shows the details.
+         * @enum {string}
+         */
+        ArchiveProblem: "no_archiver" | "failing" | "incomplete" | "other_history";
         ArchiveStatus: {
             /** @description Whether the lag is more than five minutes. */
             behind: boolean;
@@ -132,6 +137,10 @@ export interface components {
             lag_ms: number;
             /** @description The newest archived change, as Unix time in milliseconds. Omitted until there is a base backup. */
             newest_ms?: number;
+            /** @description Omitted unless the archive is broken. */
+            problem?: components["schemas"]["ArchiveProblem"];
+            /** @description When a running archiver last confirmed that the archive is complete, as Unix time in  milliseconds. Omitted if none has. */
+            verified_ms?: number;
         };
         /** @description The room is read-only. */
         ArchivedEvent: {
@@ -153,7 +162,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -3776,6 +3785,7 @@ export type AddedEvent = components["schemas"]["AddedEvent"];
 export type AppEntry = components["schemas"]["AppEntry"];
 export type AppsAnswer = components["schemas"]["AppsAnswer"];
 export type ArchiveClientFrame = components["schemas"]["ArchiveClientFrame"];
+export type ArchiveProblem = components["schemas"]["ArchiveProblem"];
 export type ArchiveStatus = components["schemas"]["ArchiveStatus"];
 export type ArchivedEvent = components["schemas"]["ArchivedEvent"];
 export type AuditAction = components["schemas"]["AuditAction"];
