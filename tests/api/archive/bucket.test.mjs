@@ -16,7 +16,7 @@ const CHECK_INTERVAL_MS = 60_000;
 
 const bucket = await startBucket();
 const team = await Team.start();
-const { owner, cluster } = team;
+const { owner } = team;
 const archive = new Archive(team, { bucket });
 archive.start();
 await archive.archived();

@@ -101,9 +101,9 @@ impl Generator {
             let factor = if random.per_mille(100) { 6 } else { 1 };
             kinds.extend(std::iter::repeat_n(*kind, kind.weight() * factor));
         }
-        let [first, second, third, current] = VERSIONS;
+        let [first, second, third, fourth, current] = VERSIONS;
         let version = match origin {
-            Origin::Empty => random.pick(&[first, second, third, current, current, current]),
+            Origin::Empty => random.pick(&[first, second, third, fourth, current, current]),
             Origin::Format7 | Origin::Format14 => origin.version(),
         };
         let steps_left = if seed % 500 == 499 {
