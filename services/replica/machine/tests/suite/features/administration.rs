@@ -234,7 +234,7 @@ fn archive_without_a_base_lags_across_restarts() {
     let empty = Record::Archived(ArchivePosition::default());
     for expected in [(4, false), (8, true)] {
         record(&mut team, Record::Archiving(true));
-        record(&mut team, empty);
+        record(&mut team, empty.clone());
         team.wait(4 * MINUTE_MS);
         assert_eq!(lag(&mut team), Some(expected));
     }
