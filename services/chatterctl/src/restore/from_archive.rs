@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::Context as _;
+use archive::encryption::Identities;
 use archive::{Backup, CLOCK_TOLERANCE_MS};
 use archiver::layout::store::Store;
 use archiver::layout::timeline::Timeline;
@@ -14,6 +15,7 @@ use super::args::RestoreArgs;
 use super::create::create;
 use super::undone;
 use crate::archiving::list::audit_table;
+use crate::archiving::recovery::Recovered;
 use crate::archiving::recovery::catalog::Catalog;
 use crate::archiving::recovery::inputs::Recovery;
 use crate::interrupt::interruptible;
@@ -72,8 +74,11 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
         .await?;
     let (point, newest) = (recovered.point, latest.newest);
     output.line(&format!("Restore point: {point}"))?;
-    if let Some(entry) = recovered.undone {
-        output.line(&format!("This is just before:\n{}", audit_table(&[entry])))?;
+    if let Some(entry) = &recovered.undone {
+        output.line(&format!(
+            "This is just before:\n{}",
+            audit_table(std::slice::from_ref(entry))
+        ))?;
     }
     if point.slot >= newest.slot {
         output.line(
@@ -84,15 +89,30 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
         output.line(&format!(
             "The restore leaves out the last {span} of the archive, up to {newest}."
         ))?;
+    }
+    // This comes last, because it replays the rest of the archive, and the chat may be down meanwhile.
+    if !options.dry_run {
+        create_from(args, &catalog, &identities, recovered, output)?;
+    }
+    if point.slot < newest.slot {
+        output.line("Reading the rest of the archive to list what is left out …")?;
         recovery.history = latest;
         let loss = undone::describe(&recovery, point).await;
-        output.line(
-            &loss.unwrap_or_else(|error| format!("Cannot list what is left out: {error:#}")),
-        )?;
+        output.line(&loss.unwrap_or_else(|error| format!("Cannot list it: {error:#}")))?;
     }
     if options.dry_run {
-        return Ok(output.line("This was a dry run. Nothing was created.")?);
+        output.line("This was a dry run. Nothing was created.")?;
     }
+    Ok(())
+}
+
+fn create_from(
+    args: &RestoreArgs,
+    catalog: &Catalog,
+    identities: &Identities,
+    recovered: Recovered,
+    output: &mut Output,
+) -> anyhow::Result<()> {
     let manifest = recovered.backup.manifest();
     let old = OldCluster {
         cluster_name: &manifest.cluster_name,
@@ -102,7 +122,7 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
     };
     let mut new = NewCluster::new(&args.new, &old)?;
     // The state may be older than the archiver's first record of its settings.
-    let recipients = identities.recipients();
+    let (recipients, current) = (identities.recipients(), &catalog.newest()?.timeline);
     new.archive = (recipients.fingerprint() == current.keys).then(|| ArchiveSettings {
         location: current.store.location(),
         recipients: recipients.to_string(),
