@@ -1,5 +1,7 @@
 //! The state that all connections and sockets share.
 
+mod isolation;
+
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
@@ -9,7 +11,6 @@ use tokio::sync::watch;
 use tokio_util::task::TaskTracker;
 
 use crate::auth::Auth;
-use crate::isolation;
 use crate::port::connection_limiter::ConnectionLimiter;
 use crate::presence::PresenceService;
 use crate::replicas::Replicas;

@@ -9,7 +9,6 @@ pub mod app;
 pub mod auth;
 pub mod convert;
 pub mod errors;
-mod isolation;
 pub mod limits;
 pub mod port;
 pub mod presence;

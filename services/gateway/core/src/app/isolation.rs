@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tokio::time::Instant;
 
-use crate::app::App;
+use super::App;
 use crate::limits::{ISOLATED_HANDOVER_DELAY, ISOLATED_HANDOVER_INTERVAL};
 
 /// Runs as long as the gateway. The view changes every few seconds, so this needs no timer.
