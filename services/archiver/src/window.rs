@@ -27,7 +27,7 @@ pub(crate) struct Schedule {
 impl Options {
     /// `remembered_ms`: the window that the cluster or the timeline states.
     pub(crate) fn schedule(self, remembered_ms: Option<u64>, bases: &[BaseName]) -> Schedule {
-        let window_ms = self.shorten_to.or(self.window.max(remembered_ms));
+        let window_ms = self.shorten_to.or_else(|| self.window.max(remembered_ms));
         let window_ms = window_ms.unwrap_or_else(|| unstated_ms(bases));
         if self.shorten_to.is_none()
             && let Some(wanted_ms) = self.window.filter(|wanted_ms| *wanted_ms < window_ms)

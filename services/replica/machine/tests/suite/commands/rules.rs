@@ -24,11 +24,11 @@ fn never_returns_to_older_rules() {
     assert_eq!(version(&fixture), None);
     let second = fixture.log.batch(vec![post(2, 1, 1, "new")]);
     fixture.machine.apply(&[second]).unwrap();
-    assert_eq!(version(&fixture), Some(13));
+    assert_eq!(version(&fixture), Some(14));
     fixture.machine = Machine::open(fixture.path()).unwrap();
     let third = fixture.log.released_batch(vec![post(3, 1, 1, "old")]);
     fixture.machine.apply(&[third]).unwrap();
-    assert_eq!(version(&fixture), Some(13));
+    assert_eq!(version(&fixture), Some(14));
 }
 
 /// Property: a program stops at rules that it does not know, even if only its state has them.
