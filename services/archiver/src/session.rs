@@ -63,7 +63,8 @@ async fn resume_with_retries(settings: &Settings, cluster: &Cluster, health: &He
     health.forget_failures();
     let mut retry = Retry::new(RESUME, RESUME_PAUSE_MAX, Some(health));
     loop {
-        if retry.is_due() {
+        // `replicas` warns if none responds.
+        if retry.is_due() && cluster.decided().is_some() {
             let mut attempt = Box::pin(resume::run(settings, cluster, health));
             let result = match tokio::time::timeout(SLOW_RESUME, &mut attempt).await {
                 Ok(result) => result,
