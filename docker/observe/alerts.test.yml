@@ -318,3 +318,16 @@ tests:
               summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox status shows the cause
               runbook: docs/runbooks/archive-behind.md
       - {eval_time: 16m, alertname: ChatterboxArchiveBroken, exp_alerts: []}
+  - name: a rollback
+    interval: 1m
+    input_series:
+      - {series: 'chatterbox_replica_rolled_back{instance="r1"}', values: 0x4 1x4}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ChatterboxRolledBack, exp_alerts: []}
+      - eval_time: 6m
+        alertname: ChatterboxRolledBack
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: The cluster's disks were rolled back, and the changes that this undid exist only in the archive
+              runbook: docs/runbooks/archive-behind.md

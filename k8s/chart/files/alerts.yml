@@ -101,6 +101,12 @@ groups:
         annotations:
           summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox status shows the cause
           runbook: docs/runbooks/archive-behind.md
+      - alert: ChatterboxRolledBack
+        expr: max(chatterbox_replica_rolled_back) == 1
+        labels: {severity: page}
+        annotations:
+          summary: The cluster's disks were rolled back, and the changes that this undid exist only in the archive
+          runbook: docs/runbooks/archive-behind.md
       - alert: ChatterboxRestoreNotTested
         expr: >-
           time() - max(chatterbox_replica_restore_test_timestamp_seconds) > 35 * 86400

@@ -142,6 +142,15 @@ spec:
         labels:
           namespace: chatterbox
           severity: page
+      - alert: ChatterboxRolledBack
+        annotations:
+          runbook: docs/runbooks/archive-behind.md
+          summary: The cluster's disks were rolled back, and the changes that this undid
+            exist only in the archive
+        expr: max(chatterbox_replica_rolled_back{namespace="chatterbox"}) == 1
+        labels:
+          namespace: chatterbox
+          severity: page
       - alert: ChatterboxRestoreNotTested
         annotations:
           runbook: docs/operate/disaster-recovery.md

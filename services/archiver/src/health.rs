@@ -21,6 +21,7 @@ struct Known {
     position: Option<ArchivePosition>,
     verified: Option<Instant>,
     defect: Option<Defect>,
+    rolled_back_ms: u64,
     /// By operation: when it began to fail, and its latest error.
     failures: BTreeMap<&'static str, (Instant, String)>,
 }
@@ -40,6 +41,11 @@ impl Health {
     /// Sets the newest log entry that can be restored. Slot 0 means that there is no base backup.
     pub(crate) fn set_position(&self, position: ArchivePosition) {
         self.known().position = Some(position);
+    }
+
+    /// See `ArchiverReport::rolled_back_ms`.
+    pub(crate) fn set_rolled_back(&self, ms: u64) {
+        self.known().rolled_back_ms = ms;
     }
 
     /// Marks the archive as broken until it is verified up to the slot `until`.
@@ -103,6 +109,7 @@ impl Health {
             verified_ago_ms: known.verified.map(milliseconds),
             problem: problem.into(),
             cause,
+            rolled_back_ms: known.rolled_back_ms,
         }
     }
 }

@@ -103,6 +103,17 @@ pub(crate) async fn run(
         );
         health.found(ArchiveProblem::OtherHistory, cause, 0);
     }
+    // Once the earlier timeline has expired, there is nothing left to recover from it.
+    let is_earlier =
+        |other: &Timeline| other.cluster_id == cluster.id && other.rollbacks < timeline.rollbacks;
+    let began_ms = bases
+        .first()
+        .map_or_else(ops::clock::now_ms, |base| base.made_ms);
+    health.set_rolled_back(if timelines.iter().any(is_earlier) {
+        began_ms
+    } else {
+        0
+    });
     let mut log = follow(&timeline, &bases, last_segment, decided).await?;
     let mut base = bases.pop();
     let reached = log.written.slot.max(base.map_or(0, |base| base.slot));

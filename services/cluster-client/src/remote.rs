@@ -15,10 +15,10 @@ use tls::{Mutual, Role};
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
 
-/// A call takes one round trip, and a status request may wait briefly for the replica's disk.
+/// For a call to a nearby service. A status request may wait briefly for the replica's disk.
 const CALL_TIMEOUT: Duration = Duration::from_millis(1500);
-/// The TCP and TLS handshakes take two round trips, each of which may last 500 ms and more.
-const CONNECT_TIMEOUT: Duration = Duration::from_millis(1500);
+/// The TCP and TLS handshakes take two round trips, each of which may last a second on a busy, distant link.
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(2500);
 /// A connection is probed when it has received nothing for this time, so that long transfers need no
 /// timeout of their own.
 const KEEP_ALIVE: Duration = Duration::from_secs(10);
@@ -92,6 +92,13 @@ pub async fn channel(address: &str) -> anyhow::Result<Channel> {
     connect(address, &endpoint(address)?).await
 }
 
+/// A new connection, and the timeout for one call on it, which grows with the time that connecting took.
+async fn channel_for_call(address: &str) -> anyhow::Result<(Channel, Duration)> {
+    let began = std::time::Instant::now();
+    let channel = channel(address).await?;
+    Ok((channel, CALL_TIMEOUT + 2 * began.elapsed()))
+}
+
 pub fn endpoint(address: &str) -> anyhow::Result<Endpoint> {
     let address = host_and_port(address);
     Ok(Endpoint::from_shared(format!("http://{address}"))
@@ -137,17 +144,19 @@ pub(crate) async fn status_with(
     address: &str,
     request: GetStatusRequest,
 ) -> anyhow::Result<GetStatusResponse> {
-    let mut client = AdminClient::new(channel(address).await?);
-    let answer = tokio::time::timeout(CALL_TIMEOUT, client.get_status(request)).await;
+    let (channel, limit) = channel_for_call(address).await?;
+    let mut client = AdminClient::new(channel);
+    let answer = tokio::time::timeout(limit, client.get_status(request)).await;
     let answer = answer.with_context(|| format!("{} does not respond", host_and_port(address)))?;
     Ok(answer.map_err(describe)?.into_inner())
 }
 
 /// Requests the recorded backups and the archive's lag from a replica. `None`: its release cannot tell.
 pub(crate) async fn backup_status(address: &str) -> anyhow::Result<Option<BackupStatus>> {
-    let mut client = AdminClient::new(channel(address).await?);
+    let (channel, limit) = channel_for_call(address).await?;
+    let mut client = AdminClient::new(channel);
     let request = client.get_backup_status(GetBackupStatusRequest {});
-    let answer = tokio::time::timeout(CALL_TIMEOUT, request).await;
+    let answer = tokio::time::timeout(limit, request).await;
     let answer = answer.with_context(|| format!("{} does not respond", host_and_port(address)))?;
     match answer {
         // A release denies access to a method that it does not know.
@@ -160,8 +169,9 @@ pub(crate) async fn backup_status(address: &str) -> anyhow::Result<Option<Backup
 
 /// Requests the nodes and gateways that membership knows.
 pub async fn servers(address: &str) -> anyhow::Result<GetServersResponse> {
-    let mut client = MembershipClient::new(channel(address).await?);
-    let answer = tokio::time::timeout(CALL_TIMEOUT, client.get_servers(GetServersRequest {})).await;
+    let (channel, limit) = channel_for_call(address).await?;
+    let mut client = MembershipClient::new(channel);
+    let answer = tokio::time::timeout(limit, client.get_servers(GetServersRequest {})).await;
     let answer = answer.with_context(|| format!("{} does not respond", host_and_port(address)))?;
     Ok(answer.map_err(describe)?.into_inner())
 }

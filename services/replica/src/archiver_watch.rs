@@ -12,7 +12,7 @@ use machine::limits::ARCHIVE_LAG_MS_MAX;
 use paxos::ids::Slot;
 use proto::v1::{ArchivePosition, ArchiveProblem, ArchiveStatus, ArchiverReport};
 
-use crate::limits::ARCHIVER_SILENCE_MAX;
+use crate::limits::{ARCHIVER_SILENCE_MAX, ROLLBACK_REPORTED_FOR};
 
 #[derive(Debug)]
 pub(crate) struct ArchiverWatch(Mutex<Known>);
@@ -85,6 +85,9 @@ impl ArchiverWatch {
         } else if let Some(report) = &known.report {
             status.problem = report.problem;
             status.cause.clone_from(&report.cause);
+            if now_ms.saturating_sub(report.rolled_back_ms) < milliseconds(ROLLBACK_REPORTED_FOR) {
+                status.rolled_back_ms = report.rolled_back_ms;
+            }
             status.verified_ms = report.verified_ago_ms.map_or(0, |ago_ms| {
                 now_ms.saturating_sub(ago_ms.saturating_add(milliseconds(silence)))
             });

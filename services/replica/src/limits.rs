@@ -98,7 +98,11 @@ pub const CLOCK_READING_MAX_AGE: Duration = Duration::from_secs(5);
 pub const CLOCK_JUMP: Duration = Duration::from_secs(30 * 24 * 3600);
 /// How long it has to last to be believed.
 pub const CLOCK_JUMP_LASTS: Duration = Duration::from_secs(60);
-/// How often an idle gRPC connection is probed.
+/// A connection for files or a snapshot is probed when it has received nothing for this time, …
+pub const TRANSFER_KEEPALIVE_INTERVAL: Duration = Duration::from_secs(4);
+/// … and closed if the answer takes longer than this. On a slow link, it waits behind the content.
+pub const TRANSFER_KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How often an idle gRPC stream of frames is probed.
 pub const PEER_KEEPALIVE_INTERVAL: Duration = Duration::from_secs(1);
 /// A direct connection is probed this often, along with a frame that it sends anyway, …
 pub const PEER_PROBE_INTERVAL: Duration = Duration::from_secs(2);
@@ -485,6 +489,9 @@ pub const STOP_THREADS_TIMEOUT: Duration = Duration::from_millis(1000);
 /// How long the archiver may be silent before its archive counts as broken. It reports every five
 /// seconds, so this leaves time for a restart.
 pub(crate) const ARCHIVER_SILENCE_MAX: Duration = Duration::from_secs(30);
+/// How long status and metrics show a rollback of the cluster's disks. The archive recovers in seconds,
+/// but an operator must decide whether to restore the lost changes.
+pub const ROLLBACK_REPORTED_FOR: Duration = Duration::from_hours(24);
 
 const _: () = assert!(
     CLOCK_READING_MAX_AGE.as_millis() >= 4 * paxos::limits::SLEEP_MS as u128,

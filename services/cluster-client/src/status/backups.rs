@@ -28,6 +28,8 @@ struct Archive {
     behind: bool,
     verified_ms: Option<u64>,
     window_ms: Option<u64>,
+    /// When the cluster's disks were rolled back, if that was in the last day.
+    rolled_back_ms: Option<u64>,
     /// Why the archive is broken.
     problem: Option<String>,
 }
@@ -45,6 +47,7 @@ impl Backups {
                 behind: archive.behind,
                 verified_ms: positive(archive.verified_ms),
                 window_ms: status.archive_settings.map(|settings| settings.window_ms),
+                rolled_back_ms: positive(archive.rolled_back_ms),
                 problem: problem(archive),
             }),
             log_ahead_ms: positive(status.log_ahead_ms),
@@ -69,6 +72,14 @@ impl Backups {
             if archive.behind {
                 let lag = duration(archive.lag_ms);
                 add(format!("archiving is {lag} behind"), remedy);
+            }
+            if archive.rolled_back_ms.is_some() {
+                add(
+                    "the cluster's disks were rolled back in the last day, and the changes that this \
+                     undid exist only in the archive"
+                        .to_owned(),
+                    format!("if that was a mistake, restore the earlier timeline: {RUNBOOK}"),
+                );
             }
         }
         if let Some(ahead_ms) = self.log_ahead_ms {

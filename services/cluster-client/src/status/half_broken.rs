@@ -30,6 +30,16 @@ pub(super) fn of_replicas(replicas: &[Replica], voters: &[u64]) -> Vec<Issue> {
                 "check the disk: docs/runbooks/disk-stalled.md",
             ));
         }
+        let mut peers = replicas
+            .iter()
+            .flat_map(|one| &one.status)
+            .flat_map(|status| &status.peers);
+        if !replica.is_reachable() && peers.any(|peer| peer.node == replica.node && peer.heard) {
+            issues.push(warning(
+                format!("{label} counts as down because it does not respond to this command, but other replicas hear it"),
+                "run the command again, or from another machine: docs/runbooks/network.md",
+            ));
+        }
         if replica.stuck_ms > 0 {
             let time = duration(replica.stuck_ms);
             issues.push(warning(

@@ -372,7 +372,11 @@ impl View {
             && self.up == self.voters
             && self.issues.is_empty()
             && self.membership.error.is_none()
-            && self.replicas.iter().all(|one| one.lost_chunks == 0);
+            && self
+                .replicas
+                .iter()
+                .filter_map(|one| one.status.as_ref())
+                .all(|status| status.unavailable_chunks == 0);
     }
 
     /// Whether messages can be sent, and nothing needs an operator now.

@@ -19,6 +19,7 @@ pub(super) struct BackupGauges {
     newest_archived: Gauge,
     archive_lag: Gauge,
     archive_broken: Gauge,
+    rolled_back: Gauge,
     log_ahead: Gauge,
 }
 
@@ -56,6 +57,11 @@ impl BackupGauges {
                 &self.archive_broken,
             ),
             (
+                "rolled_back",
+                "1 for a day after the archiver found that the cluster's disks were rolled back",
+                &self.rolled_back,
+            ),
+            (
                 "log_time_ahead_seconds",
                 "How far the log's time is ahead of this replica's clock; 0 if less than a minute",
                 &self.log_ahead,
@@ -73,6 +79,7 @@ impl BackupGauges {
         self.archiving.set(i64::from(found.archive.is_some()));
         let archive = found.archive.unwrap_or_default();
         self.archive_broken.set(i64::from(archive.problem != 0));
+        self.rolled_back.set(i64::from(archive.rolled_back_ms > 0));
         for (seconds, ms) in [
             (
                 &self.last_backup,

@@ -64,6 +64,7 @@ test("archives the real history after a rollback of the disks, and keeps its win
   const { window_ms } = await archived(await ownerAt(cluster).post(room, "real"));
   assert.equal(window_ms, 90 * DAY_MS);
   assert.match(await cluster.ctl("logs", "archiver"), /were rolled back/);
+  assert.match(await cluster.ctl("status"), /disks were rolled back in the last day/);
   assert.deepEqual(await (await restore()).owner.texts(room), ["common", "real"]);
 });
 

@@ -23,7 +23,10 @@ pub(super) async fn stream(
     hello: PeerFrame,
 ) -> Result<Infallible, Ended> {
     let unreachable = |error: tonic::transport::Error| Ended::Unreachable(error.into());
-    let endpoint = endpoint(address).map_err(unreachable)?;
+    let endpoint = endpoint(address)
+        .map_err(unreachable)?
+        .http2_keep_alive_interval(limits::PEER_KEEPALIVE_INTERVAL)
+        .keep_alive_timeout(limits::PEER_KEEPALIVE_TIMEOUT);
     let connecting = tls.connect(&endpoint, &[tls::Role::Replica]);
     let channel = peer.distance.connect(connecting).await?;
     let mut client = PeerClient::new(channel.map_err(unreachable)?);
@@ -53,8 +56,8 @@ pub(crate) fn endpoint(address: &str) -> Result<Endpoint, tonic::transport::Erro
     Ok(Endpoint::from_shared(format!("http://{address}"))?
         .connect_timeout(limits::PEER_CONNECT_TIMEOUT_MAX)
         .tcp_nodelay(true)
-        .http2_keep_alive_interval(limits::PEER_KEEPALIVE_INTERVAL)
-        .keep_alive_timeout(limits::PEER_KEEPALIVE_TIMEOUT)
+        .http2_keep_alive_interval(limits::TRANSFER_KEEPALIVE_INTERVAL)
+        .keep_alive_timeout(limits::TRANSFER_KEEPALIVE_TIMEOUT)
         .keep_alive_while_idle(true)
         // Late responses to cancelled calls must not close the connection.
         .http2_max_local_error_reset_streams(None)

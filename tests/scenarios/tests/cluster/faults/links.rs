@@ -165,6 +165,26 @@ async fn status_misses_a_silent_gateway_but_not_one_that_was_shut_down() -> Resu
     cluster.until_healthy(TIMEOUT).await
 }
 
+/// The gateways no longer hear of each other, but the refused connections show that they are not cut off.
+#[tokio::test(flavor = "multi_thread")]
+async fn gateways_stay_ready_when_two_voters_and_the_membership_service_crash() -> Result<()> {
+    let mut cluster = Cluster::start(3).await?;
+    cluster.add_gateway(2)?;
+    cluster.ready(TIMEOUT).await?;
+    // Until each gateway has heard of the other one.
+    sleep(Duration::from_secs(6)).await;
+    cluster.membership.kill();
+    for replica in &mut cluster.replicas[1..] {
+        replica.process.kill();
+    }
+    until_health(&cluster.gateway_urls[0], (true, false)).await?;
+    sleep(Duration::from_secs(12)).await;
+    for url in &cluster.gateway_urls {
+        ensure!(health(url).await? == (true, false), "{url}");
+    }
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_gateway_that_cannot_send_is_unready_only_while_another_one_can() -> Result<()> {
     let (mut cluster, links, user) = start().await?;

@@ -41,8 +41,10 @@ pub(super) enum Update {
 pub(super) enum PollResult {
     /// With the usual round trip to the replica.
     Status(Box<GetStatusResponse>, Duration),
-    /// The connection or the request was refused: no replica is running there.
+    /// The machine refused the connection: it is reachable, but no replica is running there.
     Refused,
+    /// The connection or the request failed in another way.
+    Failed,
     /// No answer in time: the replica is busy, paused or cut off.
     TimedOut,
 }
@@ -252,7 +254,7 @@ impl Monitor {
             // Under a known address, there may be a replica of another cluster, for example
             // after its disk was replaced. Its state must not be shown as part of this one.
             if status.cluster_id != self.cluster_id || self.cluster_id.is_empty() {
-                result = PollResult::Refused;
+                result = PollResult::Failed;
             } else if tunnel.is_none_or(|tunnel| tunnel.node == status.node) {
                 replica.id = NodeId(status.node);
             }
@@ -363,6 +365,7 @@ impl Monitor {
                 status: replica.status().cloned(),
                 round_trip: replica.routes.current().round_trip,
                 tunnel: replica.tunnel.clone(),
+                is_refused: replica.routes.direct.is_refused,
             })
             .collect();
         // A replica can be known under two names, such as a seed and the one that it advertises.

@@ -19,6 +19,8 @@ pub(super) struct Route {
     pub(super) status: Option<GetStatusResponse>,
     pub(super) reported_at: Instant,
     pub(super) round_trip: Duration,
+    /// Whether the machine refused the last connection.
+    pub(super) is_refused: bool,
     /// Consecutive requests without a response.
     misses: u32,
     _source: AbortOnDropHandle<()>,
@@ -31,18 +33,20 @@ impl Route {
             status: None,
             reported_at: Instant::now(),
             round_trip: Duration::ZERO,
+            is_refused: false,
             misses: 0,
             _source: source,
         }
     }
 
     pub(super) fn record(&mut self, result: PollResult) {
+        self.is_refused = matches!(result, PollResult::Refused);
         match result {
             PollResult::Status(status, round_trip) => {
                 (self.status, self.round_trip) = (Some(*status), round_trip);
                 (self.reported_at, self.misses) = (Instant::now(), 0);
             }
-            PollResult::Refused => self.misses = POLL_MISSES_MAX,
+            PollResult::Refused | PollResult::Failed => self.misses = POLL_MISSES_MAX,
             PollResult::TimedOut => self.misses = self.misses.saturating_add(1),
         }
         if self.has_failed() {
@@ -116,13 +120,13 @@ impl Routes {
             return;
         };
         // Another node may have taken over the address that the relay knows.
-        let is_refused = match &result {
+        let is_broken = match &result {
             PollResult::Status(status, _) => status.node != tunnel.node,
-            PollResult::Refused => true,
+            PollResult::Refused | PollResult::Failed => true,
             PollResult::TimedOut => false,
         };
         route.record(result);
-        if is_refused || route.is_hopeless() {
+        if is_broken || route.is_hopeless() {
             self.tunnelled = None;
         }
     }

@@ -42,13 +42,16 @@ impl View {
     /// Why users should leave the gateway `own`. `had_others`: other gateways were running when it last
     /// could send.
     ///
-    /// A gateway that hears neither most voters nor another gateway cannot tell whether they are all
+    /// A gateway that hears neither most voters' machines nor another gateway cannot tell whether they are all
     /// down, or whether its own host is cut off. It assumes the latter, which needs only one failure.
     pub(crate) fn isolation(&self, own: &str, had_others: bool) -> Option<SendProblem> {
         let has_lasted = self.send_problem_since?.elapsed() >= ISOLATED_AFTER;
         let names_another =
             |names: &[String]| self.membership && names.iter().any(|name| name != own);
-        let hears_few = self.voters_down() * 2 >= self.voter_count();
+        let reachable = self
+            .voters()
+            .filter(|node| node.status.is_some() || node.is_refused);
+        let hears_few = reachable.count() * 2 <= self.voter_count();
         let is_cut_off = had_others && hears_few && !names_another(&self.gateways);
         self.send_problem()
             .filter(|_| has_lasted && (names_another(&self.sending_gateways) || is_cut_off))

@@ -1,6 +1,8 @@
 //! Follows the status of one replica: on a stream of changes, or by polls while it offers none. That
 //! is so for a replica of a release, for one that is not a member, and for one that does not answer.
 
+use std::error::Error as _;
+use std::io;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -68,7 +70,12 @@ impl StatusSource {
     async fn poll(&mut self, channel: &Channel) -> Result<(), Unanswered> {
         self.demand.mark_unchanged();
         let mut admin = AdminClient::new(channel.clone());
-        let request = async { admin.get_status(GetStatusRequest::default()).await.ok() };
+        let mut is_refused = false;
+        let request = async {
+            let response = admin.get_status(GetStatusRequest::default()).await;
+            is_refused = response.as_ref().is_err_and(is_connection_refused);
+            response.ok()
+        };
         let status = self
             .response(request)
             .await?
@@ -76,7 +83,8 @@ impl StatusSource {
         let streams = status.as_ref().is_some_and(|status| status.streams_status);
         match status {
             Some(status) => self.report_status(status).await,
-            None => self.report(PollResult::Refused).await,
+            None if is_refused => self.report(PollResult::Refused).await,
+            None => self.report(PollResult::Failed).await,
         }
         // Counted from here, so a poll follows at once when a stream breaks that has lasted.
         let due = self.next_request(POLL_INTERVAL);
@@ -165,6 +173,14 @@ impl StatusSource {
         // If this fails, the gateway stops.
         let _ = self.updates.send(update).await;
     }
+}
+
+fn is_connection_refused(status: &tonic::Status) -> bool {
+    let mut causes = std::iter::successors(status.source(), |cause| (*cause).source());
+    causes.any(|cause| {
+        let error = cause.downcast_ref::<io::Error>();
+        error.is_some_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
+    })
 }
 
 #[cfg(test)]

@@ -30,6 +30,8 @@ pub struct Node {
     pub round_trip: Duration,
     /// `None`: this gateway connects to it directly.
     pub(crate) tunnel: Option<Tunnel>,
+    /// Its machine refuses connections, which shows that the network works.
+    pub(super) is_refused: bool,
 }
 
 impl Node {
@@ -297,6 +299,7 @@ pub(super) mod tests {
             suspected: false,
             round_trip: Duration::ZERO,
             tunnel: None,
+            is_refused: false,
             status: Some(GetStatusResponse {
                 node: id,
                 role: role.to_owned(),
