@@ -54,6 +54,12 @@ impl Backups {
         }
     }
 
+    /// Whether archiving is off, or a running archiver has verified an archive with a base backup.
+    pub(super) fn is_archive_proven(&self) -> bool {
+        let is_proven = |archive: &Archive| archive.slot > 0 && archive.verified_ms.is_some();
+        self.archive.as_ref().is_none_or(is_proven)
+    }
+
     /// None is severe, because the chat works and scripts wait for `status` to succeed.
     pub(super) fn issues(&self) -> Vec<Issue> {
         let mut issues = Vec::new();
@@ -206,6 +212,10 @@ mod tests {
             );
             let text = backups.text(3_601_000);
             assert!(text.starts_with(&expected), "{text}");
+            assert_eq!(
+                backups.is_archive_proven(),
+                !condition.starts_with("waiting")
+            );
             let found = backups.issues();
             assert!(
                 found.iter().map(|issue| &issue.message).eq(issues),

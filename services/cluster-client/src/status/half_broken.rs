@@ -174,6 +174,8 @@ mod tests {
     fn names_each_half_broken_replica_and_fails_only_the_strict_check() {
         type Damage = fn(&mut GetStatusResponse);
         assert!(judged(|_| {}, Vec::new()).healthy);
+        assert!(!judged(|r3| r3.disk_slow = true, Vec::new()).healthy);
+        assert!(!judged(|r3| r3.unavailable_chunks = 1, Vec::new()).healthy);
         let cases: [(Damage, _, _); 4] = [
             (
                 |r3| r3.disk_stalled_ms = 70_000,

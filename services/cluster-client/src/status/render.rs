@@ -1,5 +1,6 @@
 //! Formats the status for the terminal.
 
+use proto::health::GATEWAY_REPORT_MS_MAX;
 use terminal::{bytes, duration, table};
 
 use super::view::{Gateway, Replica, View};
@@ -98,6 +99,7 @@ fn gateway(gateway: &Gateway) -> Vec<String> {
         _ if gateway.can_send == Some(false) => "cannot send",
         Some(true) => "ready",
         Some(false) => "not ready",
+        None if gateway.last_heard_ms > Some(GATEWAY_REPORT_MS_MAX) => "silent",
         None => "alive",
     };
     let connections = gateway.connections.map(|count| count.to_string());

@@ -291,6 +291,17 @@ impl Replica {
         self.is_reachable() && self.why.is_none() && self.disk_stalled_ms == 0
     }
 
+    /// Whether it has a problem that does not pass by itself, unlike files that it is still fetching.
+    fn needs_attention(&self) -> bool {
+        self.status.as_ref().is_some_and(|status| {
+            status.disk_slow
+                || status.no_space
+                || status.damaged_slots + status.unavailable_chunks > 0
+                || !status.trouble.is_empty()
+                || !status.why.is_empty()
+        })
+    }
+
     /// Whether its disk has neither completed a write recently, nor been found to be stalled.
     pub(super) fn is_disk_unproven(&self) -> bool {
         self.disk_stalled_ms == 0 && self.last_write_ms.is_some_and(|ms| ms > WRITE_AGE_MS_MAX)
@@ -372,11 +383,8 @@ impl View {
             && self.up == self.voters
             && self.issues.is_empty()
             && self.membership.error.is_none()
-            && self
-                .replicas
-                .iter()
-                .filter_map(|one| one.status.as_ref())
-                .all(|status| status.unavailable_chunks == 0);
+            && self.backups.as_ref().is_none_or(Backups::is_archive_proven)
+            && !self.replicas.iter().any(Replica::needs_attention);
     }
 
     /// Whether messages can be sent, and nothing needs an operator now.

@@ -18,7 +18,10 @@ test("messages count as safe only while the cluster can lose as many servers as 
 });
 
 test("a quick election hides an outage only after a day", () => {
-  const outage = (ts: number, duration_ms: number) => ({ ts, notice: { what: "outage", duration_ms } as const });
+  const outage = (ts: number, duration_ms: number) => ({
+    ts,
+    notice: { what: "outage", duration_ms } as const,
+  });
   const election = (ts: number) => ({
     ts,
     notice: { what: "elected", node: 2, ballot: "3.2", epoch: 1, gap_ms: 211 } as const,

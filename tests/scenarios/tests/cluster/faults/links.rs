@@ -134,6 +134,31 @@ async fn a_gateway_and_a_restarted_voter_connect_from_500_ms_away() -> Result<()
     cluster.until_healthy(TIMEOUT).await
 }
 
+/// The answer to a keepalive waits behind the chunks that are already on their way.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_replica_fetches_a_file_over_links_of_one_megabit() -> Result<()> {
+    let (mut cluster, links, mut user) = start().await?;
+    let slow = cluster.others(cluster.leader(TIMEOUT).await?)[0];
+    cluster.replicas[slow].process.kill();
+    let content: Vec<u8> = (0..3 << 20).map(|index: u32| (index % 251) as u8).collect();
+    user.send_file(GENERAL, "large.bin", &content).await?;
+    for other in cluster.others(slow) {
+        let fault = Some(Fault::Bandwidth(125_000));
+        links.set(&Links::replica(slow), &Links::replica(other), fault);
+    }
+    cluster.replicas[slow].process.restart()?;
+    links.track_all(&cluster)?;
+    cluster
+        .until(slow, TIMEOUT, |status| {
+            (1..=3).contains(&status.missing_chunks)
+        })
+        .await?;
+    cluster
+        .until(slow, TIMEOUT, |status| status.missing_chunks == 0)
+        .await?;
+    Ok(())
+}
+
 /// Three chunks share the link, so each takes 25 s.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_file_crosses_links_of_one_megabit() -> Result<()> {

@@ -143,6 +143,8 @@ impl Monitor {
         let Some(mut answer) = answer else { return };
         self.waiting_for = answer.waiting_for;
         self.gateways = answer.gateways;
+        self.gateways
+            .retain(|one| one.health.as_ref().is_none_or(|health| !health.stopping));
         if answer.cluster_id.is_empty() || !answer.formed {
             return;
         }
