@@ -214,6 +214,19 @@ mod tests {
     }
 
     #[test]
+    fn names_a_replica_that_only_this_command_cannot_reach() {
+        let mut silent = Replica::new("h:3".to_owned(), None, Err(anyhow::anyhow!("timed out")));
+        silent.node = 3;
+        let replicas = [
+            Replica::new("h:1".to_owned(), None, Ok(status(1, "leader", 5))),
+            silent,
+        ];
+        let issues = super::of_replicas(&replicas, &[1, 2, 3]);
+        assert_eq!(issues.len(), 1, "{issues:?}");
+        assert!(issues[0].message.ends_with("but other replicas hear it"));
+    }
+
+    #[test]
     fn fails_if_the_users_of_a_gateway_cannot_send_or_no_gateway_is_ready() {
         let gateway = |ready, can_send| Gateway {
             ready: Some(ready),

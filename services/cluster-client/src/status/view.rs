@@ -582,7 +582,12 @@ pub(super) mod tests {
                 suspected: role.is_none(),
                 ..Default::default()
             };
-            let response = role.map(|(role, applied)| status(node, role, applied));
+            let mut response = role.map(|(role, applied)| status(node, role, applied));
+            for peer in response.iter_mut().flat_map(|status| &mut status.peers) {
+                peer.heard = (1..)
+                    .zip(roles)
+                    .any(|(node, role)| node == peer.node && role.is_some());
+            }
             let response = response.ok_or_else(|| anyhow::anyhow!("does not respond"));
             Replica::new(format!("127.0.0.1:106{node}"), Some(&known), response)
         });
