@@ -116,6 +116,7 @@ pub(crate) fn apply_entry(
         permission: Permission::ANONYMOUS,
         index: 0,
         address: String::new(),
+        hourly_limits: Default::default(),
         effects: Vec::new(),
         file_changes: Vec::new(),
         jobs_changed: false,
@@ -195,9 +196,11 @@ impl Context<'_> {
             sender_session,
             sender_seq,
             address,
+            hourly_limits,
             body,
         } = command;
         (self.index, self.address) = (index, address);
+        self.hourly_limits = hourly_limits.unwrap_or_default();
         let Some(body) = body else {
             return Err(Error::UnknownCommand { slot, index }.into());
         };

@@ -12,11 +12,11 @@ pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// `PRAGMA application_id` of `state.db`: "CBXS".
 pub const APPLICATION_ID: i32 = 0x4342_5853;
 /// `PRAGMA user_version`: the format that this program writes.
-pub const FORMAT_VERSION: i32 = 23;
+pub const FORMAT_VERSION: i32 = 24;
 /// The format of the first release. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
 /// The formats of the releases, which are migrated (storage/migrate.rs). All others are refused.
-pub const FORMAT_VERSIONS_RELEASED: [i32; 3] = [FORMAT_VERSION_OLDEST, 14, 20];
+pub const FORMAT_VERSIONS_RELEASED: [i32; 4] = [FORMAT_VERSION_OLDEST, 14, 20, 23];
 /// Rows that a migration moves in one transaction: some ten milliseconds, and at most 16 MiB of
 /// texts.
 pub const MIGRATED_ROWS: i64 = 1000;

@@ -110,6 +110,18 @@ impl Rule {
 
     /// A backup or test restore is dated by its sender's clock if the log's time is ahead of it.
     pub(crate) const BACKUP_CLOCK: Self = Self(14);
+    /// `@here` and groups mention exactly their members, however many they are.
+    pub(crate) const EXACT_AUDIENCES: Self = Self(14);
+    /// Creating rooms and adding members have hourly limits.
+    pub(crate) const HOURLY_LIMITS: Self = Self(14);
+    /// One member cannot use up the team's custom emoji.
+    pub(crate) const EMOJI_PER_PERSON: Self = Self(14);
+    /// An owner can hold any room, and all conversations of a person.
+    pub(crate) const LEGAL_HOLDS: Self = Self(14);
+    /// A sync knows whether a provider sends groups when it refreshes a token.
+    pub(crate) const SAFE_SYNCS: Self = Self(14);
+    /// A reminder for a past time is due now.
+    pub(crate) const PAST_REMINDERS: Self = Self(14);
 }
 
 /// All rules up to a batch version.

@@ -1,7 +1,7 @@
 //! The entry that is being applied. Every command is a method of [`Context`].
 
 use paxos::ids::{Slot, Timestamp};
-use proto::v1::{Effect, Outcome, TeamChanges, outcome};
+use proto::v1::{Effect, HourlyLimits, Outcome, TeamChanges, outcome};
 use rusqlite::Connection;
 
 use crate::model::applied::FileChange;
@@ -30,6 +30,7 @@ pub(crate) struct Context<'a> {
     pub(crate) index: usize,
     /// The client's; empty if unknown.
     pub(crate) address: String,
+    pub(crate) hourly_limits: HourlyLimits,
     /// The effects of this slot so far. Their number is the ordinal of the next one.
     pub(crate) effects: Vec<Effect>,
     pub(crate) file_changes: Vec<FileChange>,

@@ -64,6 +64,12 @@ const LATER_TABLES: &[&str] = &[
     "provider_sessions",
     "sidebar_sections",
     "discarded_texts",
+    "mention_blocks",
+    "hidden_rooms",
+    "blocked_accounts",
+    "hourly_counts",
+    "held_accounts",
+    "room_purges",
 ];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format

@@ -831,3 +831,53 @@ CREATE INDEX views_by_bot ON views (bot, home, since_ms);
 CREATE INDEX views_by_age ON views (home, since_ms);
 
 CREATE UNIQUE INDEX views_by_external_id ON views (bot, external_id);
+
+-- The recipients of a message whose `@here` and groups notify too many members for `mentions`. One row
+-- covers 64 account ids (mentions/blocks.rs). Filled from batch version 14 on, as are the tables below.
+CREATE TABLE mention_blocks (
+    block  INTEGER NOT NULL, -- the account id divided by 64
+    room   INTEGER NOT NULL,
+    seq    INTEGER NOT NULL,
+    thread INTEGER NOT NULL, -- as in `mentions`
+    bits   INTEGER NOT NULL, -- bit n: the account `block * 64 + n` is mentioned
+    PRIMARY KEY (block, room, seq)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX mention_blocks_by_message ON mention_blocks (room, seq, block, bits);
+
+CREATE INDEX mention_blocks_by_thread ON mention_blocks (block, room, thread, seq, bits);
+
+-- Direct rooms that a user has hidden until the next message (rooms/hidden.rs).
+CREATE TABLE hidden_rooms (
+    user INTEGER NOT NULL,
+    room INTEGER NOT NULL,
+    PRIMARY KEY (room, user)
+) STRICT, WITHOUT ROWID;
+
+-- The accounts whose direct messages a user has blocked (shared/blocking.rs).
+CREATE TABLE blocked_accounts (
+    user    INTEGER NOT NULL,
+    blocked INTEGER NOT NULL,
+    PRIMARY KEY (user, blocked)
+) STRICT, WITHOUT ROWID;
+
+-- How much of its hourly limits each account has used (rooms/hourly_limits.rs).
+CREATE TABLE hourly_counts (
+    user     INTEGER NOT NULL,
+    kind     INTEGER NOT NULL, -- 1 rooms created, 2 members added
+    since_ms INTEGER NOT NULL, -- the start of the hour, by the leader's clock
+    count    INTEGER NOT NULL,
+    PRIMARY KEY (user, kind)
+) STRICT, WITHOUT ROWID;
+
+-- Accounts whose conversations are under legal hold.
+CREATE TABLE held_accounts (
+    user     INTEGER PRIMARY KEY,
+    since_ms INTEGER NOT NULL -- by the leader's clock, milliseconds since 1970
+) STRICT;
+
+-- Erased accounts whose rooms are still being deleted.
+CREATE TABLE room_purges (
+    user       INTEGER PRIMARY KEY,
+    after_room INTEGER NOT NULL -- the rooms up to this id are examined
+) STRICT;

@@ -436,4 +436,34 @@ pub(crate) const TABLES: [Table; 79] = [
         columns: "id, bot, user, home, place, external_id, since_ms, view",
         key: &["id"],
     },
+    Table {
+        name: "mention_blocks",
+        columns: "block, room, seq, thread, bits",
+        key: &["block", "room", "seq"],
+    },
+    Table {
+        name: "hidden_rooms",
+        columns: "user, room",
+        key: &["room", "user"],
+    },
+    Table {
+        name: "blocked_accounts",
+        columns: "user, blocked",
+        key: &["user", "blocked"],
+    },
+    Table {
+        name: "hourly_counts",
+        columns: "user, kind, since_ms, count",
+        key: &["user", "kind"],
+    },
+    Table {
+        name: "held_accounts",
+        columns: "user, since_ms",
+        key: &["user"],
+    },
+    Table {
+        name: "room_purges",
+        columns: "user, after_room",
+        key: &["user"],
+    },
 ];

@@ -133,7 +133,13 @@ const TABLES_14: &str = "
     removed_messages texts_to_forget user_events latest_user_events dedupe recent_answers files
     file_chunks file_usage";
 
-/// Turns a file of this format into one of format 20.
+/// Turns a file of this format into one of format 23.
+const FORMAT_23: &str = "
+    DROP TABLE mention_blocks; DROP TABLE hidden_rooms; DROP TABLE blocked_accounts;
+    DROP TABLE hourly_counts; DROP TABLE held_accounts; DROP TABLE room_purges;
+    PRAGMA user_version = 23;";
+
+/// Turns a file of format 23 into one of format 20.
 const FORMAT_20: &str = "
     DROP TABLE last_activity;
     DROP INDEX deleted_replies;
@@ -202,6 +208,10 @@ const FORMAT_7: &str = "
 /// `format`: that of a release.
 pub(super) fn downgrade(path: &Path, format: i32) {
     let connection = Connection::open(path).unwrap();
+    connection.execute_batch(FORMAT_23).unwrap();
+    if format == 23 {
+        return;
+    }
     connection.execute_batch(FORMAT_20).unwrap();
     if format == 20 {
         return;
@@ -277,7 +287,11 @@ fn log_of(format: i32) -> Log {
         }),
     ];
     let mut push = |commands| {
-        let version = if format == 14 { 11 } else { 12 };
+        let version = match format {
+            14 => 11,
+            20 => 12,
+            _ => 13,
+        };
         let payload = Batch { version, commands }.encode_to_vec();
         log.push(EntryKind::Batch, payload.into()).timestamp.0
     };
