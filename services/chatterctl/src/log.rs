@@ -315,6 +315,11 @@ fn body(command: &Command) -> (&'static str, Value) {
             json!({"file": c.file, "offset": c.offset, "chunks": c.chunks.len()}),
         ),
         Body::DeleteFile(c) => ("delete_file", json!({"file": c.file})),
+        Body::HideRoom(c) => ("hide_room", json!({"room": c.room, "hidden": c.hidden})),
+        Body::BlockPerson(c) => (
+            "block_person",
+            json!({"user": c.user, "blocked": c.blocked}),
+        ),
         Body::SetSections(_) => ("set_sections", json!({})),
         Body::ChangeNotifications(_) => ("change_notifications", json!({})),
         Body::SetLanguage(c) => ("set_language", json!({"language": c.language})),

@@ -82,7 +82,14 @@ impl Api {
 
     /// The rooms that the user can join.
     pub(super) async fn rooms(&self) -> Result<Vec<RoomSummary>, Failure> {
-        Ok(self.get::<RoomsAnswer>("/api/v1/rooms").await?.rooms)
+        let mut list: RoomsAnswer = self.get("/api/v1/rooms").await?;
+        while list.has_more {
+            let path = format!("/api/v1/rooms?offset={}", list.rooms.len());
+            let page: RoomsAnswer = self.get(&path).await?;
+            list.rooms.extend(page.rooms);
+            list.has_more = page.has_more;
+        }
+        Ok(list.rooms)
     }
 
     pub(super) async fn members(&self, room: RoomId) -> Result<Vec<Person>, Failure> {

@@ -215,6 +215,7 @@ pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
         level: level(room.level()),
         favourite: room.favourite,
         muted_until_ms: room.muted_until_ms,
+        hidden: room.hidden,
         id: RoomId(room.room),
         name: room.name,
         head: Seq(room.head),
@@ -248,6 +249,7 @@ pub(crate) fn notification_settings(settings: v1::RoomWishes) -> NotificationSet
         level: level(settings.level()),
         favourite: settings.favourite,
         muted_until_ms: settings.muted_until_ms,
+        hidden: settings.hidden,
     }
 }
 

@@ -14,7 +14,7 @@ use proto::v1::{Refusal, RefusalCode};
 use tonic::Code;
 
 use crate::limits::overload::OVERLOAD_RETRY_MS;
-use crate::limits::{HTTP_RETRY_MS, LOCKED_RETRY_MS};
+use crate::limits::{HOURLY_LIMIT_RETRY_MS, HTTP_RETRY_MS, LOCKED_RETRY_MS};
 use crate::telemetry::overload;
 use crate::telemetry::overload::Queue;
 use frames::ids::Cid;
@@ -32,6 +32,8 @@ pub struct Error {
     pub message: Cow<'static, str>,
     /// How long to wait before trying again.
     pub retry_ms: Option<u32>,
+    /// The state machine has stored this result, so only a request with a new `cid` can succeed.
+    is_final: bool,
 }
 
 impl Error {
@@ -40,6 +42,7 @@ impl Error {
             code,
             message: message.into(),
             retry_ms: None,
+            is_final: false,
         }
     }
 
@@ -118,15 +121,16 @@ impl Error {
 
     /// Whether the same request may succeed later.
     pub fn is_temporary(&self) -> bool {
-        matches!(
-            self.code,
-            ErrorCode::RateLimited
-                | ErrorCode::NoQuorum
-                | ErrorCode::Overloaded
-                | ErrorCode::Behind
-                | ErrorCode::NoSpace
-                | ErrorCode::Internal
-        )
+        !self.is_final
+            && matches!(
+                self.code,
+                ErrorCode::RateLimited
+                    | ErrorCode::NoQuorum
+                    | ErrorCode::Overloaded
+                    | ErrorCode::Behind
+                    | ErrorCode::NoSpace
+                    | ErrorCode::Internal
+            )
     }
 
     /// As in the table of docs/protocol.md, section 5.
@@ -203,6 +207,12 @@ impl Error {
             RefusalCode::PasswordsOff => ErrorCode::PasswordsOff,
             RefusalCode::LinkNeeded => ErrorCode::LinkNeeded,
             RefusalCode::NotAdmitted => ErrorCode::NotAdmitted,
+            RefusalCode::HourlyLimit => {
+                return Self {
+                    is_final: true,
+                    ..Self::rate_limited(refusal.message.clone(), HOURLY_LIMIT_RETRY_MS)
+                };
+            }
             // `features::files::tus` answers it with a status of its own.
             RefusalCode::FileOffset => ErrorCode::BadRequest,
             // Gateways open no producer sessions, so these cannot answer a command of theirs.

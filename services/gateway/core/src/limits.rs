@@ -25,6 +25,14 @@ fn prune<K: Eq + Hash, V>(map: &mut HashMap<K, V>, mut is_used: impl FnMut(&mut 
 /// A frame from a client. It is larger than a message, since JSON may write a character as
 /// `\u0000`.
 pub(crate) const FRAME_BYTES_MAX: usize = 64 * 1024;
+/// `start` and `resume`, in which released clients name all of their rooms: about 80,000.
+pub(crate) const ROOMS_FRAME_BYTES_MAX: usize = 1024 * 1024;
+/// Such a frame counts as one frame for each part of this size, because parsing it takes that much longer.
+pub(crate) const ROOMS_FRAME_PART_BYTES: usize = 16 * 1024;
+/// Rooms and unread threads in one read of a user's state: some tens of milliseconds.
+pub(crate) const USER_STATE_PAGE: u32 = 2000;
+/// When a script should try again after an hourly limit.
+pub(crate) const HOURLY_LIMIT_RETRY_MS: u32 = 10 * 60 * 1000;
 pub(crate) const ROOM_NAME_CHARS_MAX: usize = 64;
 
 /// Accounts and addresses with a token bucket. All of them take a few MiB.
@@ -56,7 +64,10 @@ pub(crate) const OUTBOX_FRAMES_KEPT: usize = 8;
 /// A queue that has not been empty for this long is a backlog, which a deletion or a removal discards.
 pub(crate) const OUTBOX_BACKLOG_AFTER: Duration = Duration::from_secs(1);
 /// Events that wait for a session: its user joined a room, it lags, the gateway stops.
-pub(crate) const SESSION_EVENTS_MAX: usize = 64;
+pub(crate) const SESSION_EVENTS_MAX: usize = OUTBOX_FRAMES_MAX / 2;
+/// User events that wait while a new session reads its rooms. Without them, a colleague who keeps adding the
+/// user to rooms would make it read again for ever.
+pub(crate) const WAITING_USER_EVENTS_MAX: usize = SESSION_EVENTS_MAX / 2;
 /// A socket is closed at this number of malformed frames.
 pub(crate) const MALFORMED_MAX: u32 = 10;
 
@@ -261,7 +272,7 @@ pub(crate) const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
 pub(crate) const PING_AFTER: Duration = Duration::from_secs(17);
 /// How long a new socket may take to send `start`.
 pub(crate) const START_TIMEOUT: Duration = Duration::from_secs(5);
-/// A client that takes nothing for this long is gone.
+/// A client that takes less than [`OUTBOX_BYTES_MAX`] in this time is gone.
 pub(crate) const FLUSH_TIMEOUT: Duration = Duration::from_secs(35);
 /// How long a cached session is valid. Usually the log reports its end at once; this is the bound
 /// for a gateway that cannot follow the log.

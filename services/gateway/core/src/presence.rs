@@ -241,8 +241,8 @@ impl PresenceService {
             if !self.table().is_watched(user) {
                 continue;
             }
-            if let Ok(state) = self.reads.user_state(user, slot).await {
-                let profile = PersonEntry::from(state.user);
+            if let Ok(profile) = self.reads.profile(user, slot).await {
+                let profile = PersonEntry::from(profile);
                 self.table().send_profile(&profile);
             }
         }

@@ -73,7 +73,7 @@ pub enum EventKind {
         /// In the order in which each emoji was first used.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         reactions: Vec<Reaction>,
-        /// The mentioned users. 0 means the whole room.
+        /// The mentioned users. 0 means the whole room, or more than 500 members including the reader.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         mentions: Vec<UserId>,
         /// Attachments, in the order in which they were added.

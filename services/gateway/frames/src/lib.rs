@@ -11,6 +11,7 @@ use crate::ids::{Cid, MsgNo, RoomId, Seq, Slot, UserId, UserSeq};
 
 mod administration;
 mod block_fields;
+mod blocking;
 mod blocks;
 mod bots;
 mod client;
@@ -42,6 +43,7 @@ mod views;
 
 pub use administration::*;
 pub use block_fields::*;
+pub use blocking::*;
 pub use blocks::*;
 pub use bots::*;
 pub use client::ClientFrame;
@@ -139,6 +141,9 @@ pub struct Joined {
     /// The room is muted until this time, in Unix milliseconds.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub muted_until_ms: u64,
+    /// The user has hidden this direct conversation.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub hidden: bool,
     #[serde(flatten)]
     pub about: About,
 }
@@ -331,8 +336,8 @@ pub enum ServerFrame {
         /// The user followed or unfollowed a thread, or moved its read marker.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         thread: Option<ThreadState>,
-        /// The user's notification preferences or sidebar sections changed. Reload them with
-        /// `GET /me/notifications` and `GET /me/sections`.
+        /// The user's notification preferences, sidebar sections or blocked people changed. Reload them
+        /// with `GET /me/notifications`, `GET /me/sections` and `GET /me/blocked`.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         preferences: bool,
         /// The user's notification settings for a room changed.

@@ -31,6 +31,9 @@ pub struct NotificationSettings {
     /// The room is muted until this time, in Unix milliseconds.
     #[serde(skip_serializing_if = "is_zero", default, deserialize_with = "number")]
     pub muted_until_ms: u64,
+    /// The user has hidden this direct conversation. A `wish` frame does not change it.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub hidden: bool,
 }
 
 /// A user's preferences for all notifications.

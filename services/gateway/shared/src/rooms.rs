@@ -1,11 +1,11 @@
 //! Looks up the room that a request names.
 
-use proto::v1::ListRoomsRequest;
+use proto::v1::{ListRoomsRequest, Selection};
 
 use crate::api::extract::path_id;
 use frames::ErrorCode::{NotMember, RoomArchived};
 use frames::RoomSummary;
-use frames::ids::{RoomId, Slot, UserId};
+use frames::ids::{RoomId, UserId};
 use gateway_core::convert;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
@@ -14,18 +14,18 @@ pub fn room_id(room: &str) -> Result<RoomId, Error> {
     path_id(room, "room").map(RoomId)
 }
 
-/// The rooms that the user is a member of or can join.
-pub(crate) async fn summaries(
-    replicas: &Replicas,
-    user: UserId,
-    min_slot: Slot,
-) -> Result<Vec<RoomSummary>, Error> {
-    let request = ListRoomsRequest {
-        user: user.0,
+/// Selects one room, because the whole list can include every public room of the team.
+pub fn request_for(user: UserId, room: RoomId) -> ListRoomsRequest {
+    let selection = Selection {
+        ids: vec![room.0],
+        limit: 1,
         ..Default::default()
     };
-    let found = replicas.reads.query_at(min_slot, request).await?;
-    Ok(found.rooms.into_iter().map(convert::summary).collect())
+    ListRoomsRequest {
+        user: user.0,
+        selection: Some(selection),
+        ..Default::default()
+    }
 }
 
 /// A room in which the user can write, for what reaches a program without a command in the log.
@@ -34,7 +34,9 @@ pub async fn writable(
     user: UserId,
     room: RoomId,
 ) -> Result<RoomSummary, Error> {
-    let mut rooms = summaries(replicas, user, Slot(0)).await?.into_iter();
+    let found = replicas.reads.query(request_for(user, room)).await?;
+    // A replica of an early release ignores the selection.
+    let mut rooms = found.rooms.into_iter().map(convert::summary);
     let room = rooms.find(|found| found.id == room);
     let room = room.ok_or_else(|| Error::no_such("room"))?;
     if !room.joined {

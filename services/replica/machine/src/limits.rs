@@ -60,9 +60,16 @@ pub const PINS_PER_PERSON_MAX: u64 = 50;
 /// Positions of an `@` at which a mention is searched for. A text with more is no message to
 /// people.
 pub const MENTION_CANDIDATES_MAX: usize = 32;
-/// Members that `@here` and groups call in one message, each with a row and a number in its event. A
-/// message that would call more calls the whole room.
+/// Members that `@here` and groups mention with a row each, and with their ids in the event. More are
+/// stored as bitmaps (mentions/blocks.rs).
 pub const CALLED_MEMBERS_MAX: usize = 500;
+/// Recipients of such large mentions in one account's replies. Each costs a row as a follower, so this
+/// is about a second of applying.
+pub const FOLLOWERS_PER_HOUR: u32 = 100_000;
+/// Accounts that one user can block. Each device loads the whole list.
+pub const BLOCKED_MAX: usize = 1000;
+/// It takes ten members to use up the team's custom emoji. Admins have no limit of their own.
+pub const EMOJI_PER_PERSON_MAX: u64 = 200;
 /// Word ends at which a name may end, up to batch version 7.
 pub const MENTION_WORDS_MAX: usize = 8;
 /// Accounts that are compared if they have the same name apart from accents.
@@ -201,6 +208,7 @@ pub const HISTORY_EVENTS_MAX: usize = 500;
 /// Bytes of events after which a response ends early: half of gRPC's default limit of 4 MiB, so
 /// that one more event of the largest kind and the framing fit.
 pub const PAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// One page of the list of rooms. With the longest names and topics, it stays below a gateway's limit of 16 MiB.
 pub const ROOMS_LISTED_MAX: usize = 10_000;
 /// With names of ordinary length, 50,000 members stay below gRPC's limit.
 pub const MEMBERS_LISTED_MAX: usize = 50_000;

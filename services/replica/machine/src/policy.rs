@@ -205,6 +205,8 @@ fn current(body: &Body) -> Policy {
                 .wake_jobs()
                 .changes(Settings)
         }
+        Body::HideRoom(_) => allow_in(AnyAccount, AS_MEMBER).retain(Recent),
+        Body::BlockPerson(_) => allow(AnyAccount).retain(Recent),
         Body::SetRoomWishes(_) => allow_in(AnyAccount, &[Exclusion::NonMember])
             .retain(Recent)
             .wake_jobs(),

@@ -116,19 +116,16 @@ impl Reader {
             }
 
             // Rooms and their messages.
-            Request::ListRooms(request) => {
-                let rooms = self.rooms(UserId(request.user))?.value;
-                let (rooms, has_more) = select(rooms, request.selection.as_ref(), |one| {
-                    (one.room, &one.name)
-                });
-                Response::ListRooms(pb::ListRoomsResponse { rooms, has_more })
-            }
+            Request::ListRooms(request) => Response::ListRooms(self.select_rooms(&request)?),
             Request::ListMembers(request) => {
                 let caller = Caller::from_wire(request.user);
                 let members = self.members(caller, RoomId(request.room))?.value?;
-                let (members, has_more) = select(members, request.selection.as_ref(), |one| {
-                    (one.user, &one.name)
-                });
+                let (members, has_more) = select(
+                    members,
+                    request.selection.as_ref(),
+                    crate::limits::MEMBERS_LISTED_MAX,
+                    |one| (one.user, &one.name),
+                );
                 Response::ListMembers(pb::ListMembersResponse { members, has_more })
             }
             Request::GetHistory(request) => {

@@ -6,8 +6,10 @@
 //! account stops its scheduled messages.
 
 pub(crate) mod authorization;
+pub(crate) mod blocking;
 pub(crate) mod context;
 pub(crate) mod events;
+pub(crate) mod hourly_limits;
 pub(crate) mod job_lease;
 pub(crate) mod reader;
 pub(crate) mod room_controls;

@@ -72,6 +72,8 @@ kinds! {
     MarkThreadRead = 2,
     FollowThread = 2,
     SetRoomWishes = 2,
+    HideRoom = 3,
+    BlockPerson = 2,
     PostNotice = 2,
     CreateFile = 4,
     AppendFile = 5,

@@ -28,7 +28,7 @@ impl Online {
         self.0.get_or_init(|| source);
     }
 
-    /// Without a list, `@here` calls the whole room.
+    /// Without a list, `@here` notifies all members.
     pub(crate) fn add_to(&self, command: &mut Command) {
         let (is_needed, online) = match &mut command.body {
             Some(Body::PostMessage(post)) => (may_call_here(&post.body), &mut post.online),

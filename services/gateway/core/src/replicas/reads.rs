@@ -6,6 +6,7 @@
 //! this gateway has already shown.
 
 mod call;
+mod rooms;
 
 use std::sync::Arc;
 
@@ -13,14 +14,13 @@ use proto::Query;
 use proto::v1::get_history_request::Range;
 use proto::v1::{
     GetHistoryRequest, GetSessionRequest, GetSessionResponse, GetTeamChangesRequest,
-    GetUserStateRequest, ListPeopleRequest, TeamChanges, query_request, query_response,
+    ListPeopleRequest, TeamChanges, query_request, query_response,
 };
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status};
 
 use self::call::{call, wrong_response};
 use crate::convert;
-use crate::convert::UserState;
 use crate::errors::{Error, another_replica_may_answer};
 use crate::limits::{
     LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, READ_SLOW_AFTER,
@@ -236,15 +236,6 @@ impl Reads {
             found => Some(found?),
         };
         Ok(session.and_then(unless_ended))
-    }
-
-    /// The user's profile and rooms, in a state that contains `min_slot`.
-    pub async fn user_state(&self, user: UserId, min_slot: Slot) -> Result<UserState, Error> {
-        let request = GetUserStateRequest {
-            user: user.0,
-            ..Default::default()
-        };
-        Ok(convert::user_state(self.query_at(min_slot, request).await?))
     }
 
     /// The people that the user can see.

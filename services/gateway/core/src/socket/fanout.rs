@@ -7,6 +7,7 @@
 //! the subscriber lags and replays again.
 
 use std::collections::VecDeque;
+use std::mem::take;
 use std::sync::Arc;
 
 use axum::extract::ws::Utf8Bytes;
@@ -15,28 +16,40 @@ use proto::v1::{RoomEvent, room_event};
 use crate::convert;
 use crate::limits::{RING_BYTES_MAX, RING_FRAMES_MAX};
 use frames::ids::{RoomId, Seq, Slot, UserId};
-use frames::{EventKind, ServerFrame};
+use frames::{Event, EventKind, ServerFrame};
 
 use super::connection::Connection;
 use super::outbox::{Pushed, Urgency};
 
-/// An event, serialised once for all subscribers, and a reply once more for the followers of its
-/// thread. No client learns who else follows.
+/// An event, serialised once for all subscribers, and once more for each kind of reader who sees it
+/// differently. No client learns who else follows a thread or is in a large mention.
 #[derive(Clone, Debug)]
 pub(super) struct EventFrame {
     text: Utf8Bytes,
-    /// The ids of the followers, ascending, and their text.
-    followed: Option<(Arc<[u64]>, Utf8Bytes)>,
+    personal: Option<Arc<Personal>>,
     /// Someone has joined or left.
     is_notice: bool,
+}
+
+#[derive(Debug)]
+struct Personal {
+    /// Of the reply's thread, ascending.
+    followers: Vec<u64>,
+    /// The recipients of a large mention, ascending.
+    audience: Vec<u64>,
+    /// For a follower, a recipient, and a user who is both. Empty if there can be no such user.
+    texts: [Utf8Bytes; 3],
 }
 
 impl EventFrame {
     /// `None` for an event that this gateway cannot convert.
     pub(super) fn new(mut event: RoomEvent) -> Option<Self> {
-        let followers = match &mut event.kind {
-            Some(room_event::Kind::Message(message)) => std::mem::take(&mut message.followers),
-            _ => Vec::new(),
+        let (followers, audience) = match &mut event.kind {
+            Some(room_event::Kind::Message(message)) => {
+                (take(&mut message.followers), take(&mut message.audience))
+            }
+            Some(room_event::Kind::Edited(edited)) => (Vec::new(), take(&mut edited.audience)),
+            _ => Default::default(),
         };
         let (room, event) = (RoomId(event.room), convert::event(event).ok()?);
         let is_notice = matches!(
@@ -46,36 +59,65 @@ impl EventFrame {
                 | EventKind::Added { .. }
                 | EventKind::Removed { .. }
         );
-        let mut frame = ServerFrame::RoomEvent { room, event };
-        let text = convert::serialise(&frame)?;
-        let mut followed = None;
-        if !followers.is_empty()
-            && let ServerFrame::RoomEvent { event, .. } = &mut frame
-            && let EventKind::Message { following, .. } = &mut event.kind
-        {
-            *following = true;
-            followed = Some((followers.into(), convert::serialise(&frame)?));
+        let mut personal = None;
+        if !followers.is_empty() || !audience.is_empty() {
+            let text = |follows: bool, is_mentioned: bool| {
+                if follows && followers.is_empty() || is_mentioned && audience.is_empty() {
+                    return Some(Utf8Bytes::default());
+                }
+                let event = as_seen(event.clone(), follows, is_mentioned);
+                convert::serialise(&ServerFrame::RoomEvent { room, event })
+            };
+            let texts = [text(true, false)?, text(false, true)?, text(true, true)?];
+            personal = Some(Arc::new(Personal {
+                followers,
+                audience,
+                texts,
+            }));
         }
         Some(Self {
-            text,
-            followed,
+            text: convert::serialise(&ServerFrame::RoomEvent { room, event })?,
+            personal,
             is_notice,
         })
     }
 
     fn text_for(&self, user: UserId) -> &Utf8Bytes {
-        match &self.followed {
-            Some((followers, text)) if followers.binary_search(&user.0).is_ok() => text,
-            _ => &self.text,
+        let Some(personal) = &self.personal else {
+            return &self.text;
+        };
+        let includes = |users: &[u64]| users.binary_search(&user.0).is_ok();
+        match (includes(&personal.followers), includes(&personal.audience)) {
+            (false, false) => &self.text,
+            (true, false) => &personal.texts[0],
+            (false, true) => &personal.texts[1],
+            (true, true) => &personal.texts[2],
         }
     }
 
     /// The memory that it takes in the ring.
     fn bytes(&self) -> usize {
-        let followed = self.followed.as_ref();
-        let extra = followed.map_or(0, |(users, text)| size_of_val(&**users) + text.len());
+        let extra = self.personal.as_ref().map_or(0, |personal| {
+            let texts: usize = personal.texts.iter().map(|text| text.len()).sum();
+            texts + size_of_val(&*personal.followers) + size_of_val(&*personal.audience)
+        });
         self.text.len() + extra
     }
+}
+
+fn as_seen(mut event: Event, follows: bool, is_mentioned: bool) -> Event {
+    const WHOLE_ROOM: UserId = UserId(0);
+    if let EventKind::Message { following, .. } = &mut event.kind {
+        *following = follows;
+    }
+    if let EventKind::Message { mentions, .. } | EventKind::Edited { mentions, .. } =
+        &mut event.kind
+        && is_mentioned
+        && !mentions.contains(&WHOLE_ROOM)
+    {
+        mentions.insert(0, WHOLE_ROOM);
+    }
+    event
 }
 
 /// The progress of a subscriber.
@@ -291,13 +333,13 @@ mod tests {
     }
 
     fn event(room: &mut Room, seq: u64) {
-        let (text, followed) = (format!("e{seq}").into(), None);
+        let (text, personal) = (format!("e{seq}").into(), None);
         room.publish(
             Seq(seq),
             &EventFrame {
                 is_notice: false,
                 text,
-                followed,
+                personal,
             },
         );
     }
@@ -399,19 +441,35 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn marks_a_reply_in_the_ring_only_for_its_followers() {
+    async fn marks_a_reply_in_the_ring_only_for_its_followers_and_recipients() {
         let mut room = Room::new(Slot(100));
-        let frame = EventFrame {
-            is_notice: false,
-            text: "reply".into(),
-            followed: Some(([2].into(), "followed".into())),
+        let message = proto::v1::MessageEvent {
+            cid: vec![0; 16],
+            mentions: vec![9],
+            followers: vec![2, 4],
+            audience: vec![3, 4],
+            ..Default::default()
         };
-        room.publish(Seq(6), &frame);
-        for (user, expected) in [(1, "reply"), (2, "followed")] {
+        let reply = RoomEvent {
+            kind: Some(room_event::Kind::Message(message)),
+            ..RoomEvent::default()
+        };
+        room.publish(Seq(6), &EventFrame::new(reply).unwrap());
+        for (user, follows, mentions) in [
+            (1, false, "[9]"),
+            (2, true, "[9]"),
+            (3, false, "[0,9]"),
+            (4, true, "[0,9]"),
+        ] {
             let (connection, _events) = connection(user);
             room.subscribe(&connection);
             assert!(room.go_live(ROOM, &connection, Seq(5)));
-            assert_eq!(sent(&connection).await[0], expected);
+            let text = &sent(&connection).await[0];
+            assert_eq!(text.contains(r#""following":true"#), follows, "{text}");
+            assert!(
+                text.contains(&format!(r#""mentions":{mentions}"#)),
+                "{text}"
+            );
         }
     }
 

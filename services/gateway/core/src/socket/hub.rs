@@ -21,6 +21,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::auth::session_cache::SessionCache;
 use crate::convert;
+use crate::limits::WAITING_USER_EVENTS_MAX;
 use crate::limits::overload::{
     CLOSE_TIME_PER_SOCKET, HANDOVER_GROUP_MIN, HANDOVER_GROUPS_MAX, HANDOVER_PAUSE,
     RETURN_INTERVAL, ROOM_BUCKETS,
@@ -41,9 +42,9 @@ struct UserSubscription {
     connection: Arc<Connection>,
     /// The last user event that was delivered, or that the connection's initial state included.
     user_seq: UserSeq,
-    /// Whether the connection is subscribed to its rooms. Until then its state is not recent enough
-    /// to apply events to.
-    is_ready: bool,
+    /// The user events that arrive until the connection has subscribed to its rooms, at most
+    /// [`WAITING_USER_EVENTS_MAX`]. `None` from then on.
+    waiting: Option<Vec<(UserSeq, SessionEvent)>>,
 }
 
 #[derive(Debug, Default)]
@@ -104,45 +105,27 @@ impl Hub {
 
     fn user_event(&self, state: &mut State, event: UserEvent) {
         let (user, user_seq) = (UserId(event.user), UserSeq(event.useq));
-        let (room, session_event) = match event.kind {
-            Some(user_event::Kind::Joined(room)) => (
-                RoomId(room.room),
-                SessionEvent::Joined(user_seq, Box::new(convert::joined(room))),
-            ),
-            Some(user_event::Kind::Left(room)) => {
-                (RoomId(room), SessionEvent::Left(user_seq, RoomId(room)))
+        let session_event = match event.kind {
+            Some(user_event::Kind::Joined(room)) => {
+                SessionEvent::Joined(user_seq, Box::new(convert::joined(room)))
             }
+            Some(user_event::Kind::Left(room)) => SessionEvent::Left(user_seq, RoomId(room)),
             Some(user_event::Kind::Read(marker)) => {
                 let marker = ReadMarker {
                     room: RoomId(marker.room),
                     seq: Seq(marker.seq),
                     unread: marker.unread,
                 };
-                (marker.room, SessionEvent::Read(user_seq, marker))
+                SessionEvent::Read(user_seq, marker)
             }
             Some(user_event::Kind::Thread(thread)) => {
-                let thread = convert::thread_state(thread);
-                (thread.room, SessionEvent::Thread(user_seq, thread))
+                SessionEvent::Thread(user_seq, convert::thread_state(thread))
             }
-            Some(user_event::Kind::PreferencesChanged(_)) => {
-                for connection in state.record_user_event(user, user_seq) {
-                    connection.notify(SessionEvent::Preferences(user_seq));
-                }
-                return;
-            }
+            Some(user_event::Kind::PreferencesChanged(_)) => SessionEvent::Preferences(user_seq),
             Some(user_event::Kind::Wishes(settings)) => {
-                let settings = convert::notification_settings(settings);
-                (
-                    settings.room,
-                    SessionEvent::Notifications(user_seq, settings),
-                )
+                SessionEvent::Notifications(user_seq, convert::notification_settings(settings))
             }
-            Some(user_event::Kind::LaterChanged(_)) => {
-                for connection in state.record_user_event(user, user_seq) {
-                    connection.notify(SessionEvent::Later(user_seq));
-                }
-                return;
-            }
+            Some(user_event::Kind::LaterChanged(_)) => SessionEvent::Later(user_seq),
             Some(user_event::Kind::SessionRevoked(token_hash)) => {
                 state.end_sessions(user, |connection| {
                     connection.token_hash[..] == token_hash[..]
@@ -161,28 +144,14 @@ impl Hub {
                     state.rooms.values_mut().for_each(Room::forget_events);
                 }
                 self.sessions.remove_all_of(user);
-                for connection in state.record_user_event(user, user_seq) {
-                    connection.notify(SessionEvent::Profile(user_seq));
-                }
                 self.changed_profiles().insert(user, Slot(event.slot));
                 self.profile_changed.notify_one();
-                return;
+                SessionEvent::Profile(user_seq)
             }
             None => return,
         };
-        for connection in state.record_user_event(user, user_seq) {
-            // Subscribed here and not by the session, which handles the event later. Until then, a
-            // user who left would still receive messages, and leaving again could miss the
-            // subscription.
-            match session_event {
-                SessionEvent::Joined(..) => drop(state.subscribe(&connection, room)),
-                SessionEvent::Left(..) => state.unsubscribe(room, connection.id),
-                _ => {}
-            }
-            connection.notify(session_event.clone());
-            if matches!(session_event, SessionEvent::Left(..)) {
-                connection.discard_backlog();
-            }
+        for connection in state.record_user_event(user, user_seq, &session_event) {
+            state.deliver(&connection, session_event.clone());
         }
     }
 
@@ -222,7 +191,7 @@ impl Hub {
             .push(UserSubscription {
                 connection: Arc::clone(connection),
                 user_seq: UserSeq(0),
-                is_ready: false,
+                waiting: Some(Vec::new()),
             });
         Some(position)
     }
@@ -233,8 +202,8 @@ impl Hub {
     ///
     /// # Errors
     ///
-    /// If newer user events have arrived, the list may be outdated. The slot says from where to
-    /// read it again.
+    /// If more user events have arrived than could be kept, the list may be outdated. The slot says from
+    /// where to read it again.
     pub(crate) fn subscribe_rooms(
         &self,
         connection: &Arc<Connection>,
@@ -243,13 +212,20 @@ impl Hub {
     ) -> Result<Slot, Slot> {
         let mut state = self.lock();
         let position = state.position.unwrap_or_default();
+        let mut newer = Vec::new();
         if let Some(subscription) = state.subscription(connection) {
-            if subscription.user_seq > user_seq {
+            newer = subscription.waiting.take().unwrap_or_default();
+            if newer.len() >= WAITING_USER_EVENTS_MAX && subscription.user_seq > user_seq {
+                subscription.waiting = Some(Vec::new());
                 return Err(position);
             }
-            (subscription.user_seq, subscription.is_ready) = (user_seq, true);
+            newer.retain(|(seq, _)| *seq > user_seq);
+            subscription.user_seq = subscription.user_seq.max(user_seq);
         }
         let since = rooms.map(|room| state.subscribe(connection, room)).max();
+        for (_, event) in newer {
+            state.deliver(connection, event);
+        }
         Ok(since.unwrap_or_default())
     }
 
@@ -401,19 +377,41 @@ impl State {
 
     /// Records a user event. Returns the connections that have not seen it and are ready to handle
     /// it.
-    fn record_user_event(&mut self, user: UserId, user_seq: UserSeq) -> Vec<Arc<Connection>> {
+    fn record_user_event(
+        &mut self,
+        user: UserId,
+        user_seq: UserSeq,
+        event: &SessionEvent,
+    ) -> Vec<Arc<Connection>> {
         let mut notified = Vec::new();
         for subscription in self.subscriptions.get_mut(&user).into_iter().flatten() {
             if subscription.user_seq < user_seq {
                 subscription.user_seq = user_seq;
-                notified.extend(
-                    subscription
-                        .is_ready
-                        .then(|| Arc::clone(&subscription.connection)),
-                );
+                match &mut subscription.waiting {
+                    None => notified.push(Arc::clone(&subscription.connection)),
+                    Some(waiting) if waiting.len() < WAITING_USER_EVENTS_MAX => {
+                        waiting.push((user_seq, event.clone()));
+                    }
+                    Some(_) => {}
+                }
             }
         }
         notified
+    }
+
+    fn deliver(&mut self, connection: &Arc<Connection>, event: SessionEvent) {
+        // Subscribed here and not by the session, which handles the event later. Until then, a user who
+        // left would still receive messages, and leaving again could miss the subscription.
+        match &event {
+            SessionEvent::Joined(_, room) => drop(self.subscribe(connection, room.id)),
+            SessionEvent::Left(_, room) => self.unsubscribe(*room, connection.id),
+            _ => {}
+        }
+        let has_left = matches!(event, SessionEvent::Left(..));
+        connection.notify(event);
+        if has_left {
+            connection.discard_backlog();
+        }
     }
 
     fn remove_if_empty(&mut self, room: RoomId) {
@@ -495,7 +493,7 @@ impl Sockets for Hub {
 
     fn send_ephemeral(&self, user: UserId, text: &Utf8Bytes) {
         for subscription in self.lock().subscriptions.get(&user).into_iter().flatten() {
-            if subscription.is_ready {
+            if subscription.waiting.is_none() {
                 subscription
                     .connection
                     .outbox
@@ -544,6 +542,39 @@ mod tests {
         hub.reset();
         hub.start_at(Slot(50));
         assert_eq!([7, 8].map(since), [50, 50]);
+    }
+
+    #[test]
+    fn applies_the_user_events_that_arrive_while_the_rooms_are_read() {
+        let hub = Hub::new(Arc::default(), Arc::default());
+        let (inbox, mut events) = mpsc::channel(SESSION_EVENTS_MAX);
+        let connection = Arc::new(Connection::new(1, UserId(1), [0; 32], inbox));
+        hub.start_at(Slot(1));
+        hub.subscribe_user(&connection).unwrap();
+        let leave = |useq: u64| {
+            let kind = Some(user_event::Kind::Left(useq));
+            let event = UserEvent {
+                user: 1,
+                useq,
+                slot: useq,
+                kind,
+            };
+            hub.apply(Slot(useq), [effect::Kind::User(event)].into_iter());
+        };
+        let kept = WAITING_USER_EVENTS_MAX as u64;
+        (1..=kept + 1).for_each(leave);
+        let subscribe = |user_seq| {
+            let rooms = [kept + 3, 1000].map(RoomId).into_iter();
+            hub.subscribe_rooms(&connection, UserSeq(user_seq), rooms)
+        };
+        assert_eq!(subscribe(0), Err(Slot(kept + 1)), "an event was not kept");
+        (kept + 2..=kept + 3).for_each(leave);
+        subscribe(kept + 2).unwrap();
+        let left = SessionEvent::Left(UserSeq(kept + 3), RoomId(kept + 3));
+        assert_eq!(events.try_recv(), Ok(left));
+        assert!(events.is_empty());
+        assert_eq!(hub.head(RoomId(kept + 3)), None);
+        assert!(hub.head(RoomId(1000)).is_some());
     }
 
     #[tokio::test]

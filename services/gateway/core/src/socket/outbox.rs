@@ -1,7 +1,7 @@
 //! The queue of frames for one client. It is bounded, and cleared when it overflows.
 //!
 //! In: serialised frames from the hub and the session. Out: batches for the writer.
-//! Must hold: there are never more than 512 frames or 1 MiB. If events overflow the queue, all
+//! Must hold: there are never more than 512 frames or 1 MiB, apart from one `ready` and one `lag`. If events overflow the queue, all
 //! events are dropped and the client gets `lag`. Answers to its own requests stay; if they alone
 //! overflow the queue, the socket is closed. Typing and presence wait apart, in a
 //! [`PresenceQueue`]: they never take space from other frames, and are sent when nothing else
@@ -35,6 +35,19 @@ enum Class {
     Cluster,
     /// Must be delivered, or the socket is closed.
     Control,
+    /// These two list all rooms of the user, so they can have any size. Only the latest of each is kept.
+    Ready,
+    Lag,
+}
+
+impl Class {
+    /// How much of [`OUTBOX_BYTES_MAX`] a frame uses.
+    fn bytes(self, text: &Utf8Bytes) -> usize {
+        match self {
+            Self::Ready | Self::Lag => 0,
+            _ => text.len(),
+        }
+    }
 }
 
 /// When a frame is written.
@@ -174,8 +187,13 @@ impl Outbox {
 
     /// Adds a frame that must be delivered. If it does not fit, the socket is closed.
     pub fn push(&self, frame: &ServerFrame) {
+        let class = match frame {
+            ServerFrame::Ready { .. } => Class::Ready,
+            ServerFrame::Lag { .. } => Class::Lag,
+            _ => Class::Control,
+        };
         if let Some(text) = crate::convert::serialise(frame) {
-            self.push_text(Class::Control, text, Urgency::Now);
+            self.push_text(class, text, Urgency::Now);
         }
     }
 
@@ -201,10 +219,10 @@ impl Outbox {
         if queue.close.is_some() {
             return;
         }
-        if class == Class::Cluster {
-            queue.remove(Class::Cluster);
+        if class != Class::Control {
+            queue.remove(class);
         }
-        if queue.fits(text.len()) {
+        if queue.fits(class.bytes(&text)) {
             queue.push(class, text);
         } else {
             queue.frames.clear();
@@ -360,10 +378,10 @@ impl Outbox {
         let mut batch = Vec::new();
         let mut bytes: usize = 0;
         while batch.len() < FLUSH_FRAMES_MAX && bytes < FLUSH_BYTES_MAX {
-            let Some((_, text)) = queue.frames.pop_front() else {
+            let Some((class, text)) = queue.frames.pop_front() else {
                 break;
             };
-            queue.bytes -= text.len();
+            queue.bytes -= class.bytes(&text);
             bytes += text.len();
             batch.push(text);
         }
@@ -410,7 +428,7 @@ impl Queue {
     }
 
     fn push(&mut self, class: Class, text: Utf8Bytes) {
-        self.bytes += text.len();
+        self.bytes += class.bytes(&text);
         self.frames.push_back((class, text));
     }
 
@@ -419,13 +437,17 @@ impl Queue {
         if let Some(at) = self.frames.iter().position(|(other, _)| *other == class)
             && let Some((_, text)) = self.frames.remove(at)
         {
-            self.bytes -= text.len();
+            self.bytes -= class.bytes(&text);
         }
     }
 
     fn clear_events(&mut self) {
         self.frames.retain(|(class, _)| *class != Class::Event);
-        self.bytes = self.frames.iter().map(|(_, text)| text.len()).sum();
+        self.bytes = self
+            .frames
+            .iter()
+            .map(|(class, text)| class.bytes(text))
+            .sum();
     }
 }
 

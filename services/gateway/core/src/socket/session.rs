@@ -24,7 +24,7 @@ use crate::limits::token_bucket::{Rate, TokenBucket};
 use crate::limits::{
     CLOSE_TIMEOUT, DRAIN_SPREAD_MS, DRAIN_TIMEOUT, FRAME_BYTES_MAX, HEARTBEAT, IDLE_TIMEOUT,
     IN_FLIGHT_MAX, MALFORMED_MAX, MESSAGE_BYTES_MAX, PING_AFTER, REPLAYS_MAX, REPLIES_MAX,
-    SESSION_EVENTS_MAX, START_TIMEOUT,
+    ROOMS_FRAME_BYTES_MAX, ROOMS_FRAME_PART_BYTES, SESSION_EVENTS_MAX, START_TIMEOUT,
 };
 use crate::replicas::cluster::SlotsWanted;
 use crate::replicas::markers::Marker;
@@ -336,10 +336,16 @@ impl Session {
                 return Err(None);
             }
         };
-        if text.len() > FRAME_BYTES_MAX {
+        if text.len() > ROOMS_FRAME_BYTES_MAX {
             return Err(Some(FRAME_TOO_LARGE));
         }
+        let is_large = text.len() > FRAME_BYTES_MAX;
+        if is_large {
+            bucket.adjust(*rate, -((text.len() / ROOMS_FRAME_PART_BYTES) as f64));
+        }
         match serde_json::from_str(&text) {
+            Ok(frame @ (ClientFrame::Start { .. } | ClientFrame::Resume { .. })) => Ok(Some(frame)),
+            _ if is_large => Err(Some(FRAME_TOO_LARGE)),
             Ok(frame) => Ok(Some(frame)),
             Err(error) => {
                 let reference = serde_json::from_str::<WithCid>(&text).ok();
@@ -463,12 +469,13 @@ impl Session {
                     ..UserChange::default()
                 });
                 self.refresh_watched(false);
+                self.cancel_replays(|other| other == room);
                 self.queue_replay(room, ReplayFrom::Nothing);
             }
             SessionEvent::Left(user_seq, room) if user_seq > self.user_seq => {
                 self.user_seq = user_seq;
                 self.rooms.remove(&room);
-                self.cancel_replay(room);
+                self.cancel_replays(|other| other == room);
                 self.refresh_watched(false);
                 self.app.hub.unsubscribe(&self.connection, room);
                 self.send_user_event(UserChange {
@@ -570,8 +577,8 @@ impl Session {
 
     // --- Replays ---
 
+    /// The room has no replay yet, or the caller has cancelled it.
     pub(super) fn queue_replay(&mut self, room: RoomId, from: ReplayFrom) {
-        self.cancel_replay(room);
         if self.connection.outbox.is_lagging() {
             // `resume` will replay all rooms, including this one.
             return;
@@ -587,9 +594,10 @@ impl Session {
         self.start_replays();
     }
 
-    fn cancel_replay(&mut self, room: RoomId) {
-        self.pending_replays.retain(|(other, _)| *other != room);
-        self.replays.retain(|replay| replay.room != room);
+    pub(super) fn cancel_replays(&mut self, is_cancelled: impl Fn(RoomId) -> bool) {
+        self.pending_replays
+            .retain(|(room, _)| !is_cancelled(*room));
+        self.replays.retain(|replay| !is_cancelled(replay.room));
     }
 
     fn start_replays(&mut self) {

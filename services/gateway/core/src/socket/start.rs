@@ -5,8 +5,8 @@
 //!
 //! 1. The connection subscribes to the user's events, and the session is checked again.
 //! 2. A replica returns the user's rooms.
-//! 3. The connection subscribes to these rooms, unless a user event arrived since step 2, which may
-//!    have changed them. From here on, the hub has everything that happens in them.
+//! 3. The connection subscribes to these rooms, and gets the user events that arrived since step 2.
+//!    From here on, the hub has everything that happens in them.
 //! 4. The heads of the rooms are read again if one of them had an event between steps 2 and 3.
 //! 5. Each room is replayed up to the events that the hub has.
 
@@ -19,7 +19,7 @@ use futures_util::StreamExt as _;
 use proto::v1::GetUserStateRequest;
 use tokio::time::{Instant, sleep, timeout_at};
 
-use crate::convert::{UserState, user_state};
+use crate::convert::UserState;
 use crate::errors::Error;
 use crate::limits::overload::{LAZY_START_WAIT, START_WAIT};
 use crate::limits::shares::Permit;
@@ -176,10 +176,8 @@ impl Session {
         min_slot: Slot,
     ) -> Result<UserState, CloseReason> {
         let reads = &self.app.replicas.reads;
-        let state = reads.query_at(min_slot, request.clone()).await;
-        state
-            .map(user_state)
-            .map_err(|status| self.behind(&status.into()))
+        let state = reads.whole_user_state(request.clone(), min_slot).await;
+        state.map_err(|status| self.behind(&status.into()))
     }
 
     /// Tells the client why it has to try again, maybe at another gateway.
@@ -188,7 +186,7 @@ impl Session {
         CloseReason::Behind
     }
 
-    /// Subscribes to the rooms. If a user event arrived meanwhile, it reads them again.
+    /// Subscribes to the rooms. If too many user events arrived meanwhile, it reads them again.
     async fn subscribe(
         &mut self,
         request: &GetUserStateRequest,
@@ -244,6 +242,7 @@ impl Session {
             self.app.hub.subscribe(&self.connection, *room);
         }
         self.connection.outbox.resume();
+        self.cancel_replays(|room| lagged || last.0.contains_key(&room));
         for room in rooms {
             self.queue_replay(room, replay_from(room, last));
         }

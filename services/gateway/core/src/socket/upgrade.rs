@@ -19,7 +19,8 @@ use crate::auth::{Credentials, Identity, Token};
 use crate::errors::Error;
 use crate::limits::user_limiter::SocketPermit;
 use crate::limits::{
-    CLOSE_TIMEOUT, FLUSH_BYTES_MAX, FRAME_BYTES_MAX, OUTBOX_BYTES_MAX, SOCKET_READ_BUFFER_BYTES,
+    CLOSE_TIMEOUT, FLUSH_BYTES_MAX, FRAME_BYTES_MAX, ROOMS_FRAME_BYTES_MAX,
+    SOCKET_READ_BUFFER_BYTES,
 };
 use crate::port::connection_limiter::Proxied;
 use crate::proxies::ClientAddress;
@@ -30,7 +31,7 @@ use frames::{ErrorCode, TokenScope};
 pub(crate) const SUBPROTOCOL: &str = "chatterbox.v1.json";
 /// tungstenite closes the socket without a reason above its limit. Ours is lower, so that the
 /// client learns why.
-const FRAME_BYTES_HARD: usize = 2 * FRAME_BYTES_MAX;
+const FRAME_BYTES_HARD: usize = ROOMS_FRAME_BYTES_MAX + FRAME_BYTES_MAX;
 
 /// What a client asks for in the query. Without one, it gets what the releases do. Unknown parameters are
 /// ignored, as they are there.
@@ -101,8 +102,7 @@ async fn upgrade(
         .max_message_size(FRAME_BYTES_HARD)
         .max_frame_size(FRAME_BYTES_HARD)
         .read_buffer_size(SOCKET_READ_BUFFER_BYTES)
-        .write_buffer_size(FLUSH_BYTES_MAX)
-        .max_write_buffer_size(OUTBOX_BYTES_MAX);
+        .write_buffer_size(FLUSH_BYTES_MAX);
     if socket.selected_protocol().is_none() {
         let message = format!("the subprotocol must be {SUBPROTOCOL}");
         return Error::bad_request(message).into_response();

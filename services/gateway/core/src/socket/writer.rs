@@ -8,7 +8,7 @@ use futures_util::SinkExt as _;
 use futures_util::stream::SplitSink;
 use tokio::time::timeout;
 
-use crate::limits::{CLOSE_TIMEOUT, FLUSH_TIMEOUT};
+use crate::limits::{CLOSE_TIMEOUT, FLUSH_TIMEOUT, OUTBOX_BYTES_MAX};
 
 use super::CloseReason;
 use super::connection::Connection;
@@ -19,13 +19,15 @@ pub(super) async fn run(mut sink: SplitSink<WebSocket, Message>, connection: Arc
     loop {
         match connection.outbox.next().await {
             Next::Frames(frames) => {
+                let bytes: usize = frames.iter().map(|text| text.len()).sum();
+                let parts = u32::try_from(bytes / OUTBOX_BYTES_MAX + 1).unwrap_or(u32::MAX);
                 let sending = async {
                     for text in frames {
                         sink.feed(Message::Text(text)).await?;
                     }
                     sink.flush().await
                 };
-                match timeout(FLUSH_TIMEOUT, sending).await {
+                match timeout(FLUSH_TIMEOUT * parts, sending).await {
                     Ok(Ok(())) => {}
                     Ok(Err(_)) | Err(_) => return,
                 }

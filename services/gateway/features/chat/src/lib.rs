@@ -3,6 +3,7 @@
 mod activity;
 mod administration;
 mod audit;
+mod blocking;
 mod cluster;
 mod files;
 mod jobs;
@@ -60,6 +61,7 @@ pub fn routes() -> Routes<Chat> {
         .merge(activity::routes())
         .merge(administration::routes())
         .merge(audit::routes())
+        .merge(blocking::routes())
         .merge(cluster::routes())
         .merge(storage::routes())
         .merge(jobs::routes())

@@ -23,8 +23,8 @@ pub(crate) struct ListQuery {
     ids: Option<String>,
     /// The number of matches to skip.
     offset: Option<u32>,
-    /// Defaults to 500 if `q`, `ids` or `offset` is set. Otherwise, the whole list is returned by
-    /// default.
+    /// Defaults to 500 if `q`, `ids` or `offset` is set. Otherwise, the response has up to 10,000 rooms or
+    /// 50,000 people.
     #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = LIST_PAGE_MAX)))]
     page_size: Option<u32>,
     /// The highest slot that the client has seen from any gateway. The response is at least this

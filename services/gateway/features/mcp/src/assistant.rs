@@ -65,7 +65,15 @@ impl Assistant {
 
     /// Reads, also through a change of leader, before which followers may lack the last slot.
     pub(super) async fn query<Q: Query>(&self, request: Q) -> Result<Q::Response, Error> {
-        let read = || self.replicas().reads.query(request.clone());
+        self.read(|| self.replicas().reads.query(request.clone()))
+            .await
+    }
+
+    /// As [`Self::query`], for a read that takes several queries.
+    pub(super) async fn read<T, F: Future<Output = Result<T, Error>>>(
+        &self,
+        read: impl Fn() -> F,
+    ) -> Result<T, Error> {
         with_retries(self.arrived + RETRIES_FOR, COMMAND_RETRY_PAUSE, read).await
     }
 

@@ -4,13 +4,12 @@
 use std::collections::HashMap;
 
 use proto::names::Target;
-use proto::v1::{ListPeopleRequest, ListRoomsRequest};
+use proto::v1::ListPeopleRequest;
 use serde::Deserialize;
 
 use super::assistant::Assistant;
 use frames::ids::{RoomId, UserId};
 use frames::{RoomKind, RoomSummary};
-use gateway_core::convert;
 use gateway_core::errors::Error;
 
 #[cfg(feature = "openapi")]
@@ -56,17 +55,15 @@ impl RoomName {
 
 pub(super) struct Directory {
     pub(super) rooms: Vec<RoomSummary>,
+    /// Of each room in `rooms`.
+    positions: HashMap<RoomId, usize>,
 }
 
 impl Directory {
     pub(super) async fn load(assistant: &Assistant) -> Result<Self, Error> {
         let user = assistant.user;
-        let request = ListRoomsRequest {
-            user: user.0,
-            ..Default::default()
-        };
-        let listed = assistant.query(request).await?.rooms;
-        let mut rooms: Vec<_> = listed.into_iter().map(convert::summary).collect();
+        let reads = &assistant.replicas().reads;
+        let mut rooms = assistant.read(|| reads.rooms(user)).await?;
         // The stored name of a direct room has the names that its people had at first.
         let mut names: HashMap<UserId, String> = HashMap::new();
         if rooms.iter().any(|room| room.about.kind == RoomKind::Direct) {
@@ -89,12 +86,13 @@ impl Directory {
                 format!("#{}", room.name)
             };
         }
-        Ok(Self { rooms })
+        let positions = rooms.iter().map(|room| room.id).zip(0..).collect();
+        Ok(Self { rooms, positions })
     }
 
     /// Empty for a room that the user has left a moment ago.
     pub(super) fn name(&self, id: RoomId) -> String {
-        let room = self.rooms.iter().find(|room| room.id == id);
+        let room = self.positions.get(&id).map(|at| &self.rooms[*at]);
         room.map(|room| room.name.clone()).unwrap_or_default()
     }
 

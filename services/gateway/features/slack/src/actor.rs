@@ -22,6 +22,17 @@ use gateway_core::errors::Error;
 use gateway_core::replicas::router::accepted;
 use gateway_core::replicas::with_retries;
 
+/// Rooms that are compared with a name. Two of them already make it ambiguous.
+const NAMESAKES_MAX: u32 = 100;
+
+/// A direct room has no name by which it can be found.
+fn id_and_name(room: &RoomSummary) -> (u64, &str) {
+    match room.about.kind {
+        RoomKind::Direct => (room.id.0, ""),
+        _ => (room.id.0, room.name.as_str()),
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct Actor {
     pub(super) slack: Slack,
@@ -123,20 +134,27 @@ impl Actor {
         let name = channel.trim_start_matches('#');
         // Some clients put a `#` before whatever they are configured with.
         let target = target(slack_id(name, "CDG"), ids::number(channel, "CDG"), name);
-        let pick = |found: proto::v1::ListRoomsResponse| {
-            let rooms = found.rooms.into_iter().map(convert::summary);
-            target
-                .resolve(rooms, |room| match room.about.kind {
-                    RoomKind::Direct => (room.id.0, ""),
-                    _ => (room.id.0, room.name.as_str()),
-                })
-                .transpose()
+        let requests = match target {
+            Target::Id(id) => vec![self.room_request(id)],
+            Target::Name(name) => vec![self.name_request(name)],
+            Target::Either(id, name) => vec![self.room_request(id), self.name_request(name)],
         };
-        let request = match target {
-            Target::Id(id) => self.room_request(id),
-            _ => self.rooms_request(),
-        };
-        let found = self.find(request, pick).await?.transpose();
+        let mut rooms = Vec::new();
+        for request in requests {
+            let matching = |found: proto::v1::ListRoomsResponse| {
+                let rooms = found.rooms.into_iter().map(convert::summary);
+                let is_meant = |room: &RoomSummary| {
+                    matches!(
+                        target.resolve([room], |room| id_and_name(room)),
+                        Ok(Some(_))
+                    )
+                };
+                Some(rooms.filter(is_meant).collect::<Vec<_>>()).filter(|rooms| !rooms.is_empty())
+            };
+            rooms.extend(self.find(request, matching).await?.unwrap_or_default());
+        }
+        rooms.dedup_by_key(|room| room.id);
+        let found = target.resolve(rooms, id_and_name);
         let found = found.map_err(|error| self.report_ambiguous(&error, 'C'))?;
         found.ok_or_else(|| {
             let remedy = match self.is_bot {
@@ -153,26 +171,23 @@ impl Actor {
     }
 
     pub(super) async fn rooms(&self) -> Result<Vec<RoomSummary>, Error> {
-        let found = self.query(self.rooms_request()).await?;
-        Ok(found.rooms.into_iter().map(convert::summary).collect())
+        retrying(|| self.slack.replicas.reads.rooms(self.id)).await
     }
 
-    /// Selects one room, because the whole list can include every public room of the team.
     pub(super) fn room_request(&self, room: u64) -> ListRoomsRequest {
+        gateway_shared::rooms::request_for(self.id, frames::ids::RoomId(room))
+    }
+
+    /// The rooms with exactly this name come first.
+    fn name_request(&self, name: &str) -> ListRoomsRequest {
         let selection = Selection {
-            ids: vec![room],
-            limit: 1,
+            text: name.to_owned(),
+            limit: NAMESAKES_MAX,
             ..Default::default()
         };
         ListRoomsRequest {
-            selection: Some(selection),
-            ..self.rooms_request()
-        }
-    }
-
-    fn rooms_request(&self) -> ListRoomsRequest {
-        ListRoomsRequest {
             user: self.id.0,
+            selection: Some(selection),
             ..Default::default()
         }
     }

@@ -169,6 +169,10 @@ fn count(
                SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
                WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND (?5 OR
                  NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
+               UNION
+               SELECT m.seq FROM mention_blocks m
+               WHERE m.block = ?3 >> 6 AND m.room = ?1 AND m.seq > ?2 AND m.bits >> (?3 & 63) & 1 AND (?5 OR
+                 NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
                ORDER BY 1 LIMIT ?4)",
             params![id, read, user, limits::UNREAD_MAX, with_threads],
         )?

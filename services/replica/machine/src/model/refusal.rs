@@ -366,6 +366,22 @@ command_refusals! {
         "shortcuts: at most {} are allowed, each with a name of 1 to {} characters and a unique \
          callback ID of 1 to {} characters",
         limits::BOT_SHORTCUTS_MAX, limits::SHORTCUT_NAME_CHARS_MAX, limits::VIEW_ID_CHARS_MAX;
+    HourlyRooms = 167, HourlyLimit,
+        "you have reached the hourly limit for creating rooms and group conversations: try again in an hour";
+    HourlyMembers = 168, HourlyLimit,
+        "you have reached the hourly limit for adding people to rooms: try again in an hour";
+    HourlyFollowers = 169, Forbidden,
+        "your replies have mentioned {} people in the last hour: remove @here and the groups, or post in the room",
+        limits::FOLLOWERS_PER_HOUR;
+    BlockedByPerson = 170, Forbidden,
+        "this person does not accept direct messages or invitations from you";
+    PersonBlocked = 171, Forbidden, "you have blocked this person: unblock them first";
+    NotBlockable = 172, BadRequest, "you cannot block yourself or the reminder bot";
+    TooManyBlocked = 173, BadRequest,
+        "you can block at most {} people: unblock someone first", limits::BLOCKED_MAX;
+    NotHideable = 174, Forbidden, "only a direct conversation can be hidden: leave the room instead";
+    TooManyOwnEmoji = 175, BadRequest,
+        "you can add at most {} custom emoji: delete one of yours, or ask an admin", limits::EMOJI_PER_PERSON_MAX;
 }
 
 impl CommandRefusal {
@@ -416,7 +432,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=166).collect();
+        let expected: Vec<u64> = (1..=175).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -425,7 +441,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 167] {
+        for unknown in [0, 176] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

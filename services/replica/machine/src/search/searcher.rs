@@ -182,10 +182,13 @@ fn statement(
     let rooms = match &request.in_room {
         Some(name) => rooms_named(connection, user, with_public, name)?,
         // With a phrase, `expression` only needs to know whether there are too many rooms to name.
-        None if !phrases.is_empty() => {
-            rooms_of(connection, user, with_public, limits::SEARCH_ROOMS_MAX + 1)?
-        }
-        None => rooms_of(connection, user, with_public, limits::ROOMS_LISTED_MAX)?,
+        None if !phrases.is_empty() => rooms_of(
+            connection,
+            user,
+            with_public,
+            limits::SEARCH_ROOMS_MAX as i64 + 1,
+        )?,
+        None => rooms_of(connection, user, with_public, i64::MAX)?,
     };
     let Some(expression) = expression(request, phrases, &rooms) else {
         return Ok(None);
@@ -264,13 +267,11 @@ fn rooms_of(
     connection: &Connection,
     user: UserId,
     with_public: bool,
-    limit: usize,
+    limit: i64,
 ) -> rusqlite::Result<Vec<i64>> {
-    connection.rows(
-        SEARCHED_ROOMS,
-        params![user, limit as i64, with_public],
-        |row| row.get(0),
-    )
+    connection.rows(SEARCHED_ROOMS, params![user, limit, with_public], |row| {
+        row.get(0)
+    })
 }
 
 fn hit(
@@ -346,7 +347,7 @@ fn rooms_named(
     }
     let mut closest = Closest::to(name.trim_start_matches('@'));
     let mut statement = connection.prepare_cached(SEARCHED_ROOMS)?;
-    let mut found = statement.query(params![user, limits::ROOMS_LISTED_MAX as i64, with_public])?;
+    let mut found = statement.query(params![user, i64::MAX, with_public])?;
     while let Some(row) = found.next()? {
         let (id, kind): (i64, i64) = (row.get(0)?, row.get(2)?);
         let people = room_kind::people_of(kind, &row.get::<_, String>(3)?)?;

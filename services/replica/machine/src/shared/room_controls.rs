@@ -48,13 +48,14 @@ impl Context<'_> {
         }))
     }
 
-    /// Enforces announcement rooms. `thread_only`: the change appears only in a thread.
+    /// Enforces announcement rooms and blocks. `thread_only`: the change appears only in a thread.
     pub(crate) fn require_may_post(
         &mut self,
         user: UserId,
         room: RoomId,
         thread_only: bool,
     ) -> Result<(), CommandError> {
+        self.require_no_block(user, room)?;
         match self.restrictions(user, room)? {
             Some(controls) if controls.allow_replies && thread_only => Ok(()),
             Some(controls) if controls.announcement => Err(CommandRefusal::AnnouncementRoom.into()),

@@ -4,14 +4,17 @@ use proto::v1::Selection;
 
 use crate::model::fold::fold_for_search;
 
-/// Returns the selected entries, and whether more match. `key` gives the id and the name of an entry.
+/// Returns at most `max` selected entries, and whether more match. `key` gives the id and the name of an entry.
 pub(crate) fn select<T>(
-    entries: Vec<T>,
+    mut entries: Vec<T>,
     selection: Option<&Selection>,
+    max: usize,
     key: fn(&T) -> (u64, &str),
 ) -> (Vec<T>, bool) {
     let Some(selection) = selection else {
-        return (entries, false);
+        let has_more = entries.len() > max;
+        entries.truncate(max);
+        return (entries, has_more);
     };
     let text = fold_for_search(selection.text.trim());
     let mut ranked: Vec<(u8, T)> = entries
@@ -24,7 +27,10 @@ pub(crate) fn select<T>(
         .into_iter()
         .map(|(_, entry)| entry)
         .skip(selection.offset as usize);
-    let page = rest.by_ref().take(selection.limit as usize).collect();
+    let page = rest
+        .by_ref()
+        .take(max.min(selection.limit as usize))
+        .collect();
     (page, rest.next().is_some())
 }
 

@@ -83,19 +83,20 @@ pub(crate) fn write_room_event(
 
 /// Without the mentions, which have a table of their own: it has those of the newest text.
 fn encode_without_mentions(kind: &mut room_event::Kind) -> Vec<u8> {
-    let mentions = mentions_of(kind).map(std::mem::take);
+    let mentions = mentions_of(kind).map(|lists| lists.map(std::mem::take));
     let mut encoded = Vec::with_capacity(kind.encoded_len());
     kind.encode(&mut encoded);
-    if let (Some(taken), Some(mentions)) = (mentions_of(kind), mentions) {
-        *taken = mentions;
+    if let (Some([listed, audience]), Some(mentions)) = (mentions_of(kind), mentions) {
+        [*listed, *audience] = mentions;
     }
     encoded
 }
 
-const fn mentions_of(kind: &mut room_event::Kind) -> Option<&mut Vec<u64>> {
+/// The event's `mentions` and `audience`.
+pub(crate) const fn mentions_of(kind: &mut room_event::Kind) -> Option<[&mut Vec<u64>; 2]> {
     match kind {
-        room_event::Kind::Message(message) => Some(&mut message.mentions),
-        room_event::Kind::Edited(edited) => Some(&mut edited.mentions),
+        room_event::Kind::Message(message) => Some([&mut message.mentions, &mut message.audience]),
+        room_event::Kind::Edited(edited) => Some([&mut edited.mentions, &mut edited.audience]),
         _ => None,
     }
 }

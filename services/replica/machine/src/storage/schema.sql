@@ -861,10 +861,10 @@ CREATE TABLE blocked_accounts (
     PRIMARY KEY (user, blocked)
 ) STRICT, WITHOUT ROWID;
 
--- How much of its hourly limits each account has used (rooms/hourly_limits.rs).
+-- How much of its hourly limits each account has used (shared/hourly_limits.rs).
 CREATE TABLE hourly_counts (
     user     INTEGER NOT NULL,
-    kind     INTEGER NOT NULL, -- 1 rooms created, 2 members added
+    kind     INTEGER NOT NULL, -- 1 rooms created, 2 members added, 3 followers added
     since_ms INTEGER NOT NULL, -- the start of the hour, by the leader's clock
     count    INTEGER NOT NULL,
     PRIMARY KEY (user, kind)

@@ -15,7 +15,7 @@ fn words(words: &[&str]) -> Search {
     }
 }
 
-fn indexed(fixture: &Fixture) -> Index {
+pub(crate) fn indexed(fixture: &Fixture) -> Index {
     let mut index = Index::open(&fixture.path()).unwrap();
     loop {
         let progress = index.catch_up().unwrap();

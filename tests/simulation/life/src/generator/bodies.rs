@@ -368,6 +368,15 @@ impl Draw<'_> {
                     }),
                 )
             }
+            Kind::HideRoom => {
+                let ((author, room), hidden) = (self.seat(anyone), self.chance(700));
+                (author, body!(HideRoom { room, hidden }))
+            }
+            Kind::BlockPerson => {
+                let (author, blocked) = (self.account(anyone), self.chance(500));
+                let user = self.target(author);
+                (author, body!(BlockPerson { user, blocked }))
+            }
             Kind::PostNotice => {
                 let notice = Some(v1::Notice {
                     kind: Some(self.cluster_event()),

@@ -139,6 +139,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::MarkThreadRead(change) => is_in(change.room),
         Body::FollowThread(change) => is_in(change.room),
         Body::SetRoomWishes(change) => is_in(change.room),
+        Body::HideRoom(change) => is_in(change.room),
         _ => team.is_active(author),
     }
 }

@@ -1,6 +1,5 @@
 //! The tools `rooms` and `unread`.
 
-use proto::v1::GetUserStateRequest;
 use serde::{Deserialize, Serialize};
 
 use super::Tool;
@@ -8,9 +7,8 @@ use crate::assistant::Assistant;
 use crate::directory::Directory;
 use crate::limits::{ROOMS_DEFAULT, ROOMS_MAX};
 use crate::position::Position;
-use frames::ids::{RoomId, Seq};
+use frames::ids::{RoomId, Seq, Slot};
 use frames::{RoomKind, UnreadCounts};
-use gateway_core::convert;
 use gateway_core::errors::Error;
 use gateway_shared::api::extract::Limit;
 
@@ -95,6 +93,9 @@ pub(super) struct Unread {}
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub(super) struct UnreadList {
     rooms: Vec<UnreadRoom>,
+    /// How many further rooms are unread but not listed.
+    #[serde(skip_serializing_if = "is_zero")]
+    more_rooms: usize,
 }
 
 #[derive(Debug, Serialize)]
@@ -131,6 +132,14 @@ struct Counts {
     read: Seq,
 }
 
+#[allow(
+    clippy::trivially_copy_pass_by_ref,
+    reason = "serde passes a reference"
+)]
+const fn is_zero(count: &usize) -> bool {
+    *count == 0
+}
+
 impl Tool for Unread {
     const NAME: &'static str = "unread";
     const TITLE: &'static str = "List unread rooms and threads";
@@ -140,15 +149,17 @@ impl Tool for Unread {
     async fn run(self, assistant: &Assistant) -> Result<UnreadList, Error> {
         let markers = &assistant.replicas().router.markers;
         markers.settle(assistant.user).await;
-        let request = GetUserStateRequest {
-            user: assistant.user.0,
-            ..Default::default()
+        let read = || {
+            assistant
+                .replicas()
+                .reads
+                .user_state(assistant.user, Slot(0))
         };
-        let mut joined = convert::user_state(assistant.query(request).await?).rooms;
+        let mut joined = assistant.read(read).await?.rooms;
         joined.retain(|room| !room.system);
         joined.sort_by_key(|room| room.mentions == 0);
         let directory = Directory::load(assistant).await?;
-        let rooms = joined.into_iter().filter_map(|room| {
+        let mut rooms = joined.into_iter().filter_map(|room| {
             let counts = room.without_threads.unwrap_or(UnreadCounts {
                 unread: room.unread,
                 unread_more: room.unread_more,
@@ -174,7 +185,9 @@ impl Tool for Unread {
                 more: counts.unread_more || room.threads_more,
             })
         });
-        let rooms = rooms.collect();
-        Ok(UnreadList { rooms })
+        Ok(UnreadList {
+            rooms: rooms.by_ref().take(ROOMS_MAX as usize).collect(),
+            more_rooms: rooms.count(),
+        })
     }
 }

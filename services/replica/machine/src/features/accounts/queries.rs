@@ -211,9 +211,9 @@ impl Reader {
         user: UserId,
         selection: Option<&Selection>,
     ) -> Result<ListPeopleResponse, Error> {
-        let caller = Caller::User(user);
+        let (caller, max) = (Caller::User(user), limits::MEMBERS_LISTED_MAX);
         let candidates = match selection {
-            None => self.people(user)?,
+            None => self.first_people(user, max as i64 + 1)?,
             Some(selection) if !selection.ids.is_empty() => {
                 self.some_people(caller, &selection.ids)?
             }
@@ -228,15 +228,16 @@ impl Reader {
                     .value
                     .unwrap_or_default();
                 let (found, has_more) =
-                    selection::select(names, selection, |one| (one.user, &one.name));
+                    selection::select(names, selection, max, |one| (one.user, &one.name));
                 let ids: Vec<u64> = found.iter().map(|one| one.user).collect();
                 let mut people = self.some_people(caller, &ids)?.value;
                 people.sort_by_cached_key(|one| ids.iter().position(|id| *id == one.user));
                 return Ok(ListPeopleResponse { people, has_more });
             }
         };
-        let (people, has_more) =
-            selection::select(candidates.value, selection, |one| (one.user, &one.name));
+        let (people, has_more) = selection::select(candidates.value, selection, max, |one| {
+            (one.user, &one.name)
+        });
         Ok(ListPeopleResponse { people, has_more })
     }
 }

@@ -6,7 +6,7 @@ use rusqlite::{Connection, params};
 use crate::features::activity::newest::{Entry, List, Newest, rooms_of};
 use crate::features::mentions::parse::{name_ends, starts};
 use crate::features::mentions::rows::WHOLE_ROOM;
-use crate::features::messages::message_states::add_current_state;
+use crate::features::messages::message_states::{add_current_state, add_large_mentions};
 use crate::features::read_markers;
 use crate::features::threads::thread_states::ThreadId;
 use crate::limits;
@@ -15,14 +15,23 @@ use crate::model::fold::{fold_for_search, fold_name};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::names::is_keyword;
 use crate::permissions::{Read, reader_role};
-use crate::shared::reader::{Reader, View};
+use crate::shared::reader::{Caller, Reader, View};
 use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
+
+const LISTED: &str =
+    "SELECT e.eid, m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+     WHERE m.user = ?1 AND m.room = ?2 AND m.seq < ?3 ORDER BY m.seq DESC LIMIT 1";
+const IN_AUDIENCE: &str =
+    "SELECT e.eid, m.seq FROM mention_blocks m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+     WHERE m.block = ?1 >> 6 AND m.room = ?2 AND m.seq < ?3 AND m.bits >> (?1 & 63) & 1
+     ORDER BY m.seq DESC LIMIT 1";
 
 /// Mentions of one user, or of the whole room.
 struct InRoom<'r> {
     room: RoomId,
     name: &'r str,
+    query: &'static str,
     mentioned: u64,
 }
 
@@ -33,8 +42,7 @@ impl List for InRoom<'_> {
 
     fn entry_below(&self, connection: &Connection, seq: i64) -> rusqlite::Result<Option<Entry>> {
         connection.find_row(
-            "SELECT e.eid, m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-             WHERE m.user = ?1 AND m.room = ?2 AND m.seq < ?3 ORDER BY m.seq DESC LIMIT 1",
+            self.query,
             params![to_sql(self.mentioned), self.room, seq],
             |row| {
                 let (eid, seq) = (row.get(0)?, row.get(1)?);
@@ -78,9 +86,15 @@ fn mentions(
     let own_name = fold_for_search(&own_name);
     let rooms = rooms_of(connection, user)?;
     let lists = rooms.iter().flat_map(|(room, name)| {
-        [user.0, WHOLE_ROOM].map(|mentioned| InRoom {
+        let kinds = [
+            (LISTED, user.0),
+            (LISTED, WHOLE_ROOM),
+            (IN_AUDIENCE, user.0),
+        ];
+        kinds.map(|(query, mentioned)| InRoom {
             room: *room,
             name,
+            query,
             mentioned,
         })
     });
@@ -120,6 +134,11 @@ fn mentions(
             _ => 0,
         };
         add_current_state(connection, &mut message)?;
+        add_large_mentions(
+            connection,
+            Caller::User(user),
+            std::slice::from_mut(&mut message),
+        )?;
         page.hits.push(SearchHit {
             room: list.room.0,
             room_name: list.name.to_owned(),

@@ -14,6 +14,7 @@ use crate::model::error::CommandError;
 use crate::model::ids::{FileId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
+use crate::permissions::Allowed;
 use crate::shared::context::Context;
 use crate::shared::validation::require_emoji;
 use crate::storage::sql::Sql as _;
@@ -25,6 +26,13 @@ impl Context<'_> {
         command: &AddEmoji,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
+        let is_admin = Allowed::Admins.includes(self.known_account(author)?.role, false);
+        if self.rules.has(Rule::EMOJI_PER_PERSON) && !is_admin {
+            let query = "SELECT count(*) FROM emoji WHERE created_by = ?1";
+            if from_sql(self.connection.value(query, [author])?) >= limits::EMOJI_PER_PERSON_MAX {
+                return Err(CommandRefusal::TooManyOwnEmoji.into());
+            }
+        }
         self.insert_emoji(author, &command.name, command.file)?;
         Ok(Answer::done())
     }

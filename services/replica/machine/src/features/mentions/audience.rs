@@ -1,6 +1,7 @@
 //! Decides whom a message calls: turns `@here` and groups into mentions of accounts.
 //!
-//! Unread counts, notifications and mails then treat them as any other mention.
+//! Unread counts, notifications and emails then treat them as any other mention. Many recipients are
+//! stored as bitmaps (blocks.rs).
 //!
 //! Must hold: `@here` and groups call only active members of the room, so that an event names no
 //! account that a guest may not see. An edit keeps the members whom `@here` has called, and lets a
@@ -13,11 +14,12 @@ use prost::Message as _;
 use proto::v1::{Ids, StoredCalls};
 use rusqlite::{Connection, params};
 
+use crate::features::mentions::blocks;
 use crate::features::mentions::parse::{Mention, Mentionable};
 use crate::features::mentions::rows::{self, WHOLE_ROOM};
 use crate::limits;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, Seq, UserId, from_sql, next, to_sql};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
@@ -37,24 +39,48 @@ pub(crate) struct Text<'a> {
     pub(crate) online: Option<&'a Ids>,
 }
 
+/// The accounts that a text notifies, without its author.
+#[derive(Default)]
+pub(crate) struct Mentioned {
+    /// Ascending. May begin with [`WHOLE_ROOM`].
+    pub(crate) listed: Vec<u64>,
+    /// The members of `@here` and groups, ascending, if they are too many for `listed`.
+    pub(crate) audience: Vec<u64>,
+    calls: Option<StoredCalls>,
+}
+
+impl Mentioned {
+    /// The message's event must exist, and earlier mentions must have been deleted.
+    pub(crate) fn store(
+        &self,
+        connection: &Connection,
+        room: RoomId,
+        message: Seq,
+    ) -> rusqlite::Result<()> {
+        rows::store(connection, room, message, &self.listed)?;
+        blocks::store(connection, room, message, &self.audience)?;
+        let Some(calls) = &self.calls else {
+            return Ok(());
+        };
+        connection.run(
+            "INSERT INTO message_calls (room, seq, calls) VALUES (?1, ?2, ?3)",
+            params![room, message, calls.encode_to_vec()],
+        )
+    }
+}
+
 impl Context<'_> {
-    /// The mentions of the message that will be the next event of its room, ascending. The caller
-    /// stores them. `may_call_several`: keywords and groups count.
+    /// The mentions of the message that will be the next event of its room. The caller stores them.
+    /// `may_call_several`: keywords and groups count.
     pub(crate) fn mentions_of_new_message(
         &mut self,
         text: Text<'_>,
         may_call_several: bool,
-    ) -> Result<Vec<u64>, StorageError> {
+    ) -> Result<Mentioned, StorageError> {
         if !text.body.contains('@') {
-            return Ok(Vec::new());
+            return Ok(Mentioned::default());
         }
-        let mut calls = None;
-        let mentioned = self.called_accounts(text, may_call_several, &mut calls)?;
-        let message = Seq(next(
-            self.cache.known_room(self.connection, text.room)?.head,
-        )?);
-        self.store_calls(text.room, message, calls)?;
-        Ok(mentioned)
+        self.called_accounts(text, may_call_several, None)
     }
 
     /// Rejects a new message that would notify the whole room against the room's controls.
@@ -107,9 +133,9 @@ impl Context<'_> {
         &mut self,
         text: Text<'_>,
         message: Seq,
-    ) -> Result<Vec<u64>, CommandError> {
+    ) -> Result<Mentioned, CommandError> {
         let room = text.room;
-        let mut calls = stored(self.connection, room, message)?;
+        let calls = stored(self.connection, room, message)?;
         let is_bot = self.known_account(text.author)?.role == Role::Bot;
         // This matters only if the new text can have mentions.
         let had_room = text.body.contains('@')
@@ -127,26 +153,25 @@ impl Context<'_> {
         if may_call_several && self.restricted_mentions(text)?.iter().any(is_new) {
             return Err(CommandRefusal::RoomMentionRestricted.into());
         }
-        let mentioned = self.called_accounts(text, may_call_several, &mut calls)?;
+        let mentioned = self.called_accounts(text, may_call_several, calls)?;
         rows::delete(self.connection, room, message)?;
-        rows::store(self.connection, room, message, &mentioned)?;
-        self.store_calls(room, message, calls)?;
+        mentioned.store(self.connection, room, message)?;
         Ok(mentioned)
     }
 
-    /// The accounts that the text calls, ascending and without its author. `calls`: those of the
-    /// text before, which are replaced by those of this one.
+    /// `before`: what was stored for the text that this one replaces.
     fn called_accounts(
         &mut self,
         text: Text<'_>,
         may_call_several: bool,
-        calls: &mut Option<StoredCalls>,
-    ) -> Result<Vec<u64>, StorageError> {
+        before: Option<StoredCalls>,
+    ) -> Result<Mentioned, StorageError> {
         // Bots repeat what users wrote, such as a reminder or a slash command. If a bot's mentions included people
         // from its other rooms, a guest could use it to discover accounts and their ids.
         let members_only =
             self.rules.has(Rule::EXACT_NAMES) && self.known_account(text.author)?.role == Role::Bot;
-        let mut called_before = calls.take().and_then(|before| before.here);
+        let mut called_before = before.and_then(|before| before.here);
+        let mut calls: Option<StoredCalls> = None;
         let (mut called, mut expanded) = (BTreeSet::new(), BTreeSet::new());
         for mention in self.parse_mentions(text)? {
             match mention {
@@ -175,16 +200,27 @@ impl Context<'_> {
                 }
             }
         }
-        if let Some(calls) = calls
-            && self.rules.has(Rule::HERE_IN_LARGE_TEAMS)
-            && expanded.len() > limits::CALLED_MEMBERS_MAX
-        {
-            let ids: Vec<u64> = expanded.union(&called).copied().collect();
-            calls.audience = (!ids.contains(&WHOLE_ROOM)).then_some(Ids { ids });
+        let mut audience = Vec::new();
+        if expanded.len() > limits::CALLED_MEMBERS_MAX {
+            if self.rules.has(Rule::EXACT_AUDIENCES) {
+                expanded.remove(&text.author.0);
+                // An edit can inherit the whole room from the `@here` of an earlier release.
+                called.extend(expanded.take(&WHOLE_ROOM));
+                audience = std::mem::take(&mut expanded).into_iter().collect();
+            } else if let Some(calls) = &mut calls
+                && self.rules.has(Rule::HERE_IN_LARGE_TEAMS)
+            {
+                let ids: Vec<u64> = expanded.union(&called).copied().collect();
+                calls.audience = (!ids.contains(&WHOLE_ROOM)).then_some(Ids { ids });
+            }
         }
         called.extend(within_limit(expanded, text.author));
         called.remove(&text.author.0);
-        Ok(called.into_iter().collect())
+        Ok(Mentioned {
+            listed: called.into_iter().collect(),
+            audience,
+            calls,
+        })
     }
 
     fn online_members(&self, text: Text<'_>) -> rusqlite::Result<Ids> {
@@ -194,7 +230,10 @@ impl Context<'_> {
             false => RELEASED_ONLINE_USERS_MAX,
         };
         let Some(online) = online.filter(|ids| ids.len() <= limit) else {
-            let ids = vec![WHOLE_ROOM];
+            let ids = match self.rules.has(Rule::EXACT_AUDIENCES) {
+                true => self.other_active_members(text)?,
+                false => vec![WHOLE_ROOM],
+            };
             return Ok(Ids { ids });
         };
         let mut is_active_member = self.connection.prepare_cached(
@@ -227,16 +266,12 @@ impl Context<'_> {
         )
     }
 
-    fn store_calls(
-        &self,
-        room: RoomId,
-        message: Seq,
-        calls: Option<StoredCalls>,
-    ) -> rusqlite::Result<()> {
-        let Some(calls) = calls else { return Ok(()) };
-        self.connection.run(
-            "INSERT INTO message_calls (room, seq, calls) VALUES (?1, ?2, ?3)",
-            params![room, message, calls.encode_to_vec()],
+    fn other_active_members(&self, text: Text<'_>) -> rusqlite::Result<Vec<u64>> {
+        self.connection.rows(
+            "SELECT m.user FROM members m CROSS JOIN accounts a ON a.id = m.user
+             WHERE m.room = ?1 AND m.user <> ?2 AND a.deactivated_slot = 0 ORDER BY m.user",
+            params![text.room, text.author],
+            |row| row.get(0).map(from_sql),
         )
     }
 }
@@ -253,7 +288,8 @@ fn stored(
     )
 }
 
-/// The recipients of messages that mention the whole room only because `@here` or groups have too many members.
+/// The recipients of messages from before [`Rule::EXACT_AUDIENCES`] that mention the whole room only because
+/// `@here` or groups had too many members.
 /// Each list is read once.
 #[derive(Default)]
 pub(crate) struct Audiences(BTreeMap<(RoomId, Seq), Option<Ids>>);
@@ -279,8 +315,7 @@ impl Audiences {
     }
 }
 
-/// The members without the author, or the whole room if they are too many. A refusal would lose the
-/// message of a webhook, and a part of the members would be an arbitrary one.
+/// The members without the author. Before [`Rule::EXACT_AUDIENCES`], too many became the whole room.
 fn within_limit(mut members: BTreeSet<u64>, author: UserId) -> Vec<u64> {
     members.remove(&author.0);
     match members.len() <= limits::CALLED_MEMBERS_MAX {

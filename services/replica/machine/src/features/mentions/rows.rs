@@ -35,6 +35,10 @@ pub(crate) fn delete(connection: &Connection, room: RoomId, message: Seq) -> rus
         params![room, message],
     )?;
     connection.run(
+        "DELETE FROM mention_blocks WHERE room = ?1 AND seq = ?2",
+        params![room, message],
+    )?;
+    connection.run(
         "DELETE FROM mentions WHERE room = ?1 AND seq = ?2",
         params![room, message],
     )

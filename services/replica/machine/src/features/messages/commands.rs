@@ -14,7 +14,7 @@ use proto::v1::{
 };
 use rusqlite::params;
 
-use crate::features::mentions::audience::Text;
+use crate::features::mentions::audience::{Mentioned, Text};
 use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::messages::streams;
 use crate::features::threads::commands::Reply;
@@ -29,6 +29,7 @@ use crate::model::roles::Role;
 use crate::model::rules::Rule;
 use crate::permissions::limit_per_person;
 use crate::shared::context::Context;
+use crate::shared::hourly_limits::Counted;
 use crate::storage::sql::Sql as _;
 use crate::storage::{import_runs, lookup};
 use crate::{limits, names};
@@ -82,11 +83,6 @@ impl Context<'_> {
         self.require_may_post(author, room, reply_to != 0 && !also_in_room)?;
         self.require_allowed_mentions(author, room, &body, calls_room)?;
         let files = self.files_to_send(author, &files)?;
-
-        let state = self.cache.room_mut(self.connection, room)?;
-        state.messages = next(state.messages)?;
-        let msg_no = state.messages;
-        let event = self.next_event_id()?;
         let is_bot =
             self.rules.has(Rule::BOT_MESSAGES) && self.known_account(author)?.role == Role::Bot;
         let text = Text {
@@ -96,6 +92,14 @@ impl Context<'_> {
             online: online.as_ref(),
         };
         let mentioned = self.mentions_of_new_message(text, !is_bot || calls_room)?;
+        if reply_to != 0 {
+            self.count_hourly(author, Counted::Followers, mentioned.audience.len())?;
+        }
+
+        let state = self.cache.room_mut(self.connection, room)?;
+        state.messages = next(state.messages)?;
+        let msg_no = state.messages;
+        let event = self.next_event_id()?;
         // The page recognises the messages of bots by it.
         let shown_name = match names::has_length(&shown_name, limits::PERSON_NAME_CHARS_MAX) {
             _ if !is_bot => String::new(),
@@ -106,7 +110,7 @@ impl Context<'_> {
         let may_have_links = link_previews::commands::may_have_links(&body);
         let is_threaded = reply_to != 0 && self.rules.has(Rule::THREAD_MARKERS);
         // A call to the whole room must be where its members look.
-        let also_in_room = is_threaded && (also_in_room || mentioned.contains(&WHOLE_ROOM));
+        let also_in_room = is_threaded && (also_in_room || mentioned.listed.contains(&WHOLE_ROOM));
         let thread_only = is_threaded && !also_in_room;
         let message = MessageEvent {
             msg_no,
@@ -117,7 +121,8 @@ impl Context<'_> {
             reply_to,
             also_in_room,
             thread_only,
-            mentions: mentioned.clone(),
+            mentions: mentioned.listed.clone(),
+            audience: mentioned.audience.clone(),
             files: files.clone(),
             shown_name,
             shown_emoji: if has_emoji {
@@ -132,12 +137,12 @@ impl Context<'_> {
         if may_have_links {
             self.request_link_previews(author, room, seq, seq)?;
         }
-        mentions::rows::store(self.connection, room, seq, &mentioned)?;
+        mentioned.store(self.connection, room, seq)?;
         if is_threaded {
             let reply = Reply {
                 seq,
                 author,
-                mentioned: &mentioned,
+                mentioned: &[mentioned.listed, mentioned.audience].concat(),
                 thread_only,
             };
             let thread = Seq(reply_to);
@@ -146,6 +151,7 @@ impl Context<'_> {
         if reply_to != 0 {
             self.count_reply(room, Seq(reply_to), seq)?;
         }
+        self.show_after_message(room, author)?;
         let timestamp_ms = self.timestamp.0;
         let posted = MessagePosted {
             room: room.0,
@@ -180,6 +186,7 @@ impl Context<'_> {
         }
         let blocks = self.kept_blocks(author, command.blocks)?;
         let target = self.own_message(author, command.room, command.seq)?;
+        self.require_no_block(author, target.room)?;
         let newest = lookup::newest_content(self.connection, target.room, target.seq)?;
         if newest.is_some_and(|newest| newest.body == command.body && newest.blocks == blocks) {
             return Ok(target);
@@ -192,13 +199,14 @@ impl Context<'_> {
         };
         // A mention would make imported history unread.
         let mentioned = match import_runs::contain(self.connection, target.room, target.seq)? {
-            true => Vec::new(),
+            true => Mentioned::default(),
             false => self.replace_mentions(text, target.seq)?,
         };
         let edited = EditedEvent {
             target: target.seq.0,
             body: command.body,
-            mentions: mentioned,
+            mentions: mentioned.listed,
+            audience: mentioned.audience,
             blocks,
         };
         let rev = self.emit_room_event(target.room, author, room_event::Kind::Edited(edited))?;
@@ -334,6 +342,7 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         self.require_known_emoji(&command.emoji)?;
         let target = self.target_message(author, command.room, command.seq)?;
+        self.require_no_block(author, target.room)?;
         let (room, seq) = (target.room, target.seq);
         let same = self.same_reactions(&target, &command.emoji)?;
         if same.iter().any(|(_, user)| *user == author) {

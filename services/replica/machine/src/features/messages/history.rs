@@ -53,6 +53,7 @@ impl Reader {
             };
             let mut page = page(connection, room, head, range, limit)?;
             thread_states::add_following(connection, caller, &mut page.events)?;
+            message_states::add_large_mentions(connection, caller, &mut page.events)?;
             Ok(Ok(page))
         })
     }

@@ -7,6 +7,7 @@
 use proto::v1::{ListMessagesResponse, MessageState, Reaction, Reactor, RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
+use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::threads::thread_states::{ThreadId, add_following};
 use crate::features::{link_previews, mentions};
 use crate::limits;
@@ -52,9 +53,32 @@ impl Reader {
             let limit = limit.min(limits::HISTORY_EVENTS_MAX);
             let mut page = related(connection, room, which, limit)?;
             add_to_replies(connection, caller, room, which, page.as_mut())?;
+            if let Some(page) = &mut page {
+                add_large_mentions(connection, caller, &mut page.events)?;
+            }
             Ok(Ok(page))
         })
     }
+}
+
+/// The message whose present mentions belong in this event, and the event's `mentions` and `audience`.
+fn mentions_in<'e>(
+    connection: &Connection,
+    event: &'e mut RoomEvent,
+) -> rusqlite::Result<Option<(Seq, [&'e mut Vec<u64>; 2])>> {
+    let message = match &event.kind {
+        Some(room_event::Kind::Message(message)) if message.body.contains('@') => Some(event.seq),
+        Some(room_event::Kind::Edited(edited)) if edited.body.contains('@') => {
+            let newest: Option<Option<i64>> = connection.find_value(
+                "SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2",
+                params![to_sql(event.room), to_sql(edited.target)],
+            )?;
+            (newest.flatten() == Some(to_sql(event.seq))).then_some(edited.target)
+        }
+        _ => None,
+    };
+    let lists = event.kind.as_mut().and_then(event_rows::mentions_of);
+    Ok(message.map(Seq).zip(lists))
 }
 
 /// Adds the present mentions, which are stored apart from the event.
@@ -62,21 +86,39 @@ pub(crate) fn add_mentions(
     connection: &Connection,
     event: &mut RoomEvent,
 ) -> Result<(), StorageError> {
-    let (room, seq) = (event.room, event.seq);
-    match &mut event.kind {
-        Some(room_event::Kind::Message(message)) if message.body.contains('@') => {
-            message.mentions = mentions::rows::of_message(connection, room, seq)?;
+    let room = event.room;
+    if let Some((message, [listed, _])) = mentions_in(connection, event)? {
+        *listed = mentions::rows::of_message(connection, room, message.0)?;
+    }
+    Ok(())
+}
+
+/// Adds the recipients of a large mention to an effect.
+pub(crate) fn add_audience(connection: &Connection, event: &mut RoomEvent) -> rusqlite::Result<()> {
+    let room = RoomId(event.room);
+    if let Some((message, [_, audience])) = mentions_in(connection, event)? {
+        *audience = mentions::blocks::of_message(connection, room, message)?;
+    }
+    Ok(())
+}
+
+/// Shows a large mention as one of the whole room, if the caller is among its recipients.
+pub(crate) fn add_large_mentions(
+    connection: &Connection,
+    caller: Caller,
+    events: &mut [RoomEvent],
+) -> rusqlite::Result<()> {
+    let Caller::User(user) = caller else {
+        return Ok(());
+    };
+    for event in events {
+        let room = RoomId(event.room);
+        if let Some((message, [listed, _])) = mentions_in(connection, event)?
+            && !listed.contains(&WHOLE_ROOM)
+            && mentions::blocks::include(connection, room, message, user)?
+        {
+            listed.insert(0, WHOLE_ROOM);
         }
-        Some(room_event::Kind::Edited(edited)) if edited.body.contains('@') => {
-            let newest: Option<Option<i64>> = connection.find_value(
-                "SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2",
-                params![to_sql(room), to_sql(edited.target)],
-            )?;
-            if newest.flatten() == Some(to_sql(seq)) {
-                edited.mentions = mentions::rows::of_message(connection, room, edited.target)?;
-            }
-        }
-        _ => {}
     }
     Ok(())
 }

@@ -12,6 +12,7 @@ use crate::model::error::{Error, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::room_kind;
 use crate::permissions::programs::is_program;
+use crate::shared::blocking::has_blocked;
 use crate::shared::reader::{Reader, View};
 use crate::storage::import_runs;
 
@@ -89,11 +90,23 @@ fn unread_since_ms(
          FROM mentions m INDEXED BY mentions_by_thread
          CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
          WHERE m.user = ?4 AND m.room = ?1 AND m.thread = ?3 AND m.seq > ?2 ORDER BY m.seq DESC";
+    const LARGE_MENTIONS: &str = "SELECT e.author, e.ts,
+           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq), m.seq
+         FROM mention_blocks m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+         WHERE m.block = ?3 >> 6 AND m.room = ?1 AND m.seq > ?2 AND m.bits >> (?3 & 63) & 1
+         ORDER BY m.seq DESC";
+    const LARGE_MENTIONS_IN_REPLIES: &str = "SELECT e.author, e.ts,
+           NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq), m.seq
+         FROM mention_blocks m INDEXED BY mention_blocks_by_thread
+         CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+         WHERE m.block = ?4 >> 6 AND m.room = ?1 AND m.thread = ?3 AND m.seq > ?2
+           AND m.bits >> (?4 & 63) & 1 ORDER BY m.seq DESC";
     let mut oldest_ms = None;
     // Each list is read from its newest message back to the last mail. So a user who never reads
     // does not cost more with each day.
     let mut examine = |list: &str, values: &[i64]| -> Result<(), StorageError> {
         let room = RoomId(values.first().copied().map_or(0, from_sql));
+        let is_direct = [MESSAGES, REPLIES].contains(&list);
         let mut statement = connection.prepare_cached(list)?;
         let messages = statement.query_map(rusqlite::params_from_iter(values), |row| {
             let has_other_marker: bool = row.get(2)?;
@@ -113,6 +126,7 @@ fn unread_since_ms(
             if is_unread
                 && oldest_ms.is_none_or(|oldest_ms| at_ms < oldest_ms)
                 && !audiences.excludes(connection, room, seq, of.user)?
+                && !(is_direct && has_blocked(connection, UserId(of.user), UserId(author))?)
             {
                 oldest_ms = Some(at_ms);
             }
@@ -142,6 +156,7 @@ fn unread_since_ms(
         } else {
             examine(MENTIONS, &[room, read, user])?;
             examine(MENTIONS, &[room, read, to_sql(WHOLE_ROOM)])?;
+            examine(LARGE_MENTIONS, &[room, read, user])?;
         }
         let threads = with_news(connection, UserId(of.user), RoomId(from_sql(room)))?;
         for (id, marker) in threads.into_iter().take(limits::UNREAD_THREADS_MAX) {
@@ -150,6 +165,7 @@ fn unread_since_ms(
                 examine(REPLIES, &[room, read, thread])?;
             } else {
                 examine(MENTIONS_IN_REPLIES, &[room, read, thread, user])?;
+                examine(LARGE_MENTIONS_IN_REPLIES, &[room, read, thread, user])?;
             }
         }
     }

@@ -26,6 +26,7 @@ use proto::v1::{
 use rusqlite::{Connection, params};
 
 use crate::features::mentions::audience::Audiences;
+use crate::features::mentions::blocks;
 use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::notifications::mail_queries;
 use crate::features::read_markers;
@@ -39,6 +40,7 @@ use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating
 use crate::model::room_kind;
 use crate::permissions::programs::is_program;
 use crate::search::keywords::Terms;
+use crate::shared::blocking::has_blocked;
 use crate::shared::job_lease;
 use crate::shared::reader::{Reader, View, latest_time};
 use crate::storage::event_kind::user_event_kind;
@@ -129,6 +131,7 @@ impl Reader {
                     .address,
                 profile_version: profile_version(connection, user)?,
                 sections: sections::stored(connection, user)?,
+                blocked: crate::features::rooms::blocks::stored(connection, user)?,
             })
         })
     }
@@ -241,7 +244,9 @@ fn of_message(
             continue;
         }
         let (level, _, muted_until_ms) = room_settings::stored(connection, user, message.room)?;
-        if level == NotificationLevel::Nothing {
+        if level == NotificationLevel::Nothing
+            || is_direct && has_blocked(connection, user, message.author)?
+        {
             continue;
         }
         notifications.push(Notification {
@@ -332,6 +337,8 @@ fn reasons(
         }
         add(meant, Reason::Room);
     }
+    let audience = blocks::of_message(connection, message.room, message.seq)?;
+    add(audience.into_iter().map(to_sql).collect(), Reason::Room);
     add(mentioned, Reason::Mention);
     Ok(reasons)
 }

@@ -29,7 +29,8 @@ impl Context<'_> {
                 Some(room_event::Kind::Message(message)) if !message.imported => {
                     let kind = self.cache.room_kind(connection, RoomId(event.room))?;
                     let is_direct = kind == Some(room_kind::DIRECT);
-                    reach.mail |= is_direct || !message.mentions.is_empty();
+                    reach.mail |=
+                        is_direct || !message.mentions.is_empty() || !message.audience.is_empty();
                     let known = audience.map_or_else(|| Audience::read(connection), Ok)?;
                     audience = Some(known);
                     reach.push = reach.push
@@ -37,7 +38,9 @@ impl Context<'_> {
                 }
                 // An edit sends no push notification, but the progress must pass its message.
                 // Otherwise the next lease holder would take the new mention for the first text.
-                Some(room_event::Kind::Edited(edit)) if !edit.mentions.is_empty() => {
+                Some(room_event::Kind::Edited(edit))
+                    if !edit.mentions.is_empty() || !edit.audience.is_empty() =>
+                {
                     (reach.push, reach.mail) = (true, true);
                 }
                 // The same for a new keyword.
@@ -79,7 +82,7 @@ impl Audience {
         if !self.has_browsers {
             return Ok(false);
         }
-        if !message.mentions.is_empty() || message.reply_to != 0 {
+        if !message.mentions.is_empty() || !message.audience.is_empty() || message.reply_to != 0 {
             return Ok(true);
         }
         let notified_of_all = if is_direct {

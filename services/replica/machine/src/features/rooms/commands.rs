@@ -12,6 +12,7 @@ use crate::model::ids::{RoomId, Seq, UserId, next, to_sql};
 use crate::model::room_kind;
 use crate::names;
 use crate::shared::context::Context;
+use crate::shared::hourly_limits::Counted;
 use crate::shared::room_controls;
 use crate::storage::sql::Sql as _;
 
@@ -26,13 +27,15 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         let name = names::room(&command.name, self.rules)?;
         self.require_role(author, None)?;
-        let room = if command.private {
-            self.insert_room(author, name, room_kind::PRIVATE)?
+        let kind = if command.private {
+            room_kind::PRIVATE
         } else {
             // No room has the id 0, so every room with this name counts.
             self.require_free_name(&name, RoomId(0))?;
-            self.insert_room(author, name, room_kind::PUBLIC)?
+            room_kind::PUBLIC
         };
+        self.count_hourly(author, Counted::Rooms, 1)?;
+        let room = self.insert_room(author, name, kind)?;
         self.add_joining_member(room, author)?;
         Ok(Answer::room_changed(room))
     }

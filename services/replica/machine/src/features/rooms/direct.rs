@@ -16,6 +16,7 @@ use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::names::Name;
 use crate::shared::context::Context;
+use crate::shared::hourly_limits::Counted;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
@@ -35,16 +36,22 @@ impl Context<'_> {
             return Err(CommandRefusal::DirectMemberCount.into());
         }
         let people: Vec<u64> = people.into_iter().collect();
-        let found = self.find_direct_room(&people)?.map(Answer::room_changed);
+        let found = self.find_direct_room(&people)?;
         if self.reopens_direct_rooms()
-            && let Some(found) = found
+            && let Some(room) = found
         {
-            return Ok(found);
+            self.set_hidden(author, room, false)?;
+            return Ok(Answer::room_changed(room));
         }
         for user in &people {
             if !self.can_see_account(author, UserId(*user))? {
                 return Err(CommandRefusal::NoSuchPerson.into());
             }
+            self.require_not_blocked_by(author, UserId(*user))?;
+        }
+        // Two people have only one room, so a bot may write to a whole team.
+        if people.len() > 2 {
+            self.count_hourly(author, Counted::Rooms, 1)?;
         }
         Ok(Answer::room_changed(self.direct_room_of(author, &people)?))
     }

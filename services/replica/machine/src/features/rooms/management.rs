@@ -16,7 +16,9 @@ use crate::model::error::CommandError;
 use crate::model::ids::{RoomId, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
+use crate::permissions::Allowed;
 use crate::shared::context::Context;
+use crate::shared::hourly_limits::Counted;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
@@ -32,6 +34,10 @@ impl Context<'_> {
             return Err(CommandRefusal::NoSuchPerson.into());
         }
         if !self.cache.is_member(self.connection, room, user)? {
+            if !Allowed::Moderators.includes(self.known_account(author)?.role, false) {
+                self.require_not_blocked_by(author, user)?;
+            }
+            self.count_hourly(author, Counted::Members, 1)?;
             self.skip_messages_of_suspended_hooks()?;
             let added = AddedEvent { by: author.0 };
             self.insert_membership(room, user, Some(room_event::Kind::Added(added)))?;

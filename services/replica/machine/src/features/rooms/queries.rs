@@ -1,12 +1,10 @@
 //! Lists of rooms, and of their members.
 
-use std::collections::BTreeMap;
-
-use proto::v1::{Member, RoomSummary};
-use rusqlite::params;
+use proto::v1::{ListRoomsRequest, ListRoomsResponse, Member, RoomSummary};
+use rusqlite::{Connection, params};
 
 use crate::limits;
-use crate::model::error::Error;
+use crate::model::error::{Error, StorageError};
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::ReadRefusal;
 use crate::model::room_kind;
@@ -15,59 +13,116 @@ use crate::permissions::{ALL_ACCOUNTS, Read, known_accounts, lists_public_member
 use crate::shared::authorization::joined_head;
 use crate::shared::reader::{Caller, Reader, View};
 use crate::shared::room_controls;
+use crate::shared::selection::select;
 use crate::storage::sql::Sql as _;
 
 /// The ranges skip the keys of private and direct rooms, which begin with `+` and `@`. Blobs sort after all texts.
-const LISTED_ROOMS: &str =
-    "SELECT r.id, r.name, r.members, 1, r.head, r.kind, r.name_folded, r.topic, r.archived,
-            r.created_ms, r.created_by
+const LISTED_ROOMS: &str = "SELECT r.id, r.name, r.name_folded
      FROM members m CROSS JOIN rooms r ON r.id = m.room WHERE m.user = ?1
      UNION ALL
-     SELECT id, name, members, 0, head, kind, name_folded, topic, archived, created_ms, created_by FROM rooms r
+     SELECT id, name, name_folded FROM rooms r
      WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'
-            OR name_folded BETWEEN 'A' AND x'') AND kind = 1 AND ?3
-       AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)
-     LIMIT ?2";
+            OR name_folded BETWEEN 'A' AND x'') AND kind = 1 AND ?2
+       AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)";
+const LISTED_ROOM: &str = "SELECT id, name, name_folded FROM rooms WHERE id = ?3
+       AND (kind = 1 AND ?2 OR EXISTS (SELECT 1 FROM members WHERE room = ?3 AND user = ?1))";
+
+/// What selecting and sorting need of a room.
+struct Listed {
+    room: u64,
+    name: String,
+    key: String,
+}
+
+/// The rooms that the user is in or can join, by key, without the cluster room. `ids`: only these; empty: any.
+fn listed(connection: &Connection, user: UserId, ids: &[u64]) -> Result<Vec<Listed>, StorageError> {
+    let Some(role) = reader_role(connection, user, Read::Own)? else {
+        return Ok(Vec::new());
+    };
+    let with_public = sees_public_rooms(connection, user, role)?;
+    let read = |row: &rusqlite::Row<'_>| {
+        Ok(Listed {
+            room: from_sql(row.get(0)?),
+            name: row.get(1)?,
+            key: row.get(2)?,
+        })
+    };
+    let mut rooms = match ids {
+        [] => connection.rows(LISTED_ROOMS, params![user, with_public], read)?,
+        _ => Vec::new(),
+    };
+    for id in ids {
+        let values = params![user, with_public, RoomId(*id)];
+        rooms.extend(connection.find_row(LISTED_ROOM, values, read)?);
+    }
+    rooms.sort_unstable_by(|one, other| one.key.cmp(&other.key));
+    rooms.dedup_by_key(|one| one.room);
+    Ok(rooms)
+}
+
+fn summaries(
+    connection: &Connection,
+    user: UserId,
+    rooms: Vec<Listed>,
+) -> Result<Vec<RoomSummary>, StorageError> {
+    let mut statement = connection.prepare_cached(
+        "SELECT members, EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = ?2), head, kind, topic,
+                archived, created_ms, created_by
+         FROM rooms WHERE id = ?1",
+    )?;
+    let mut summaries = Vec::with_capacity(rooms.len());
+    for Listed { room, name, key } in rooms {
+        let mut found = statement.query(params![RoomId(room), user])?;
+        let Some(row) = found.next()? else { continue };
+        let (joined, kind) = (row.get(1)?, row.get(3)?);
+        summaries.push(RoomSummary {
+            room,
+            name,
+            members: from_sql(row.get(0)?),
+            joined,
+            head: from_sql(row.get(2)?),
+            kind: room_kind::to_wire(kind)?.into(),
+            people: room_kind::people_of(kind, &key)?,
+            topic: row.get(4)?,
+            archived: row.get(5)?,
+            created_ms: from_sql(row.get(6)?),
+            created_by: from_sql(row.get(7)?),
+            controls: match joined {
+                true => room_controls::of(connection, RoomId(room))?,
+                false => None,
+            },
+        });
+    }
+    Ok(summaries)
+}
 
 impl Reader {
-    /// The rooms that the user is in or can join, by name, without the cluster room; at most
-    /// [`limits::ROOMS_LISTED_MAX`].
+    /// All rooms that the user is in or can join, by name, without the cluster room.
     pub fn rooms(&mut self, user: UserId) -> Result<View<Vec<RoomSummary>>, Error> {
-        self.read(|connection| {
-            let Some(role) = reader_role(connection, user, Read::Own)? else {
-                return Ok(Vec::new());
-            };
-            let mut statement = connection.prepare_cached(LISTED_ROOMS)?;
-            let limit = limits::ROOMS_LISTED_MAX as i64;
-            let with_public = sees_public_rooms(connection, user, role)?;
-            let mut found = statement.query(params![user, limit, with_public])?;
-            let mut rooms = BTreeMap::new();
-            while let Some(row) = found.next()? {
-                let (kind, key): (i64, String) = (row.get(5)?, row.get(6)?);
-                let room = RoomSummary {
-                    room: from_sql(row.get(0)?),
-                    name: row.get(1)?,
-                    members: from_sql(row.get(2)?),
-                    joined: row.get(3)?,
-                    head: from_sql(row.get(4)?),
-                    kind: room_kind::to_wire(kind)?.into(),
-                    people: room_kind::people_of(kind, &key)?,
-                    topic: row.get(7)?,
-                    archived: row.get(8)?,
-                    created_ms: from_sql(row.get(9)?),
-                    created_by: from_sql(row.get(10)?),
-                    controls: match row.get::<_, bool>(3)? {
-                        true => room_controls::of(connection, RoomId(from_sql(row.get(0)?)))?,
-                        false => None,
-                    },
-                };
-                rooms.insert(key, room);
-            }
-            Ok(rooms.into_values().collect())
-        })
+        self.read(|connection| summaries(connection, user, listed(connection, user, &[])?))
     }
 
-    /// The members of a room, by id; at most [`limits::MEMBERS_LISTED_MAX`]. Every account is in
+    /// A page of these rooms. The selection applies to all of them, before any limit.
+    pub fn select_rooms(&mut self, request: &ListRoomsRequest) -> Result<ListRoomsResponse, Error> {
+        let (user, selection) = (UserId(request.user), request.selection.as_ref());
+        let view = self.read(|connection| {
+            let ids = selection.map_or(&[][..], |selection| &selection.ids);
+            let mut rooms = listed(connection, user, ids)?;
+            rooms.retain(|one| one.key > request.after);
+            let (page, has_more) = select(rooms, selection, limits::ROOMS_LISTED_MAX, |one| {
+                (one.room, &one.name)
+            });
+            let last = page.last().filter(|_| has_more && selection.is_none());
+            Ok(ListRoomsResponse {
+                next: last.map(|one| one.key.clone()).unwrap_or_default(),
+                rooms: summaries(connection, user, page)?,
+                has_more,
+            })
+        })?;
+        Ok(view.value)
+    }
+
+    /// The members of a room, by id. Every account is in
     /// the cluster room, but guests and bots see only the accounts that [`Self::people`] returns to
     /// them.
     pub fn members(
@@ -90,10 +145,8 @@ impl Reader {
                 Caller::Gateway => (ALL_ACCOUNTS, 0),
             };
             let members = connection.rows(
-                &format!(
-                    "SELECT a.id, a.name FROM accounts a WHERE {condition} ORDER BY a.id LIMIT ?2"
-                ),
-                params![to_sql(parameter), limits::MEMBERS_LISTED_MAX as i64],
+                &format!("SELECT a.id, a.name FROM accounts a WHERE {condition} ORDER BY a.id"),
+                [to_sql(parameter)],
                 |row| {
                     Ok(Member {
                         user: from_sql(row.get(0)?),

@@ -7,7 +7,7 @@ use proto::v1::{JoinedRoom, NotificationLevel, RoomWishes, SetRoomWishes, user_e
 use rusqlite::{Connection, params};
 
 use crate::model::applied::Answer;
-use crate::model::error::CommandError;
+use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
@@ -46,14 +46,25 @@ impl Context<'_> {
                 to_sql(muted_until_ms)
             ],
         )?;
+        self.announce_room_settings(author, room)?;
+        Ok(Answer::room_changed(room))
+    }
+
+    /// Sends the stored settings to the user's devices.
+    pub(super) fn announce_room_settings(
+        &mut self,
+        user: UserId,
+        room: RoomId,
+    ) -> Result<(), StorageError> {
+        let (level, favourite, muted_until_ms) = stored(self.connection, user, room)?;
         let settings = RoomWishes {
             room: room.0,
-            level: command.level,
-            favourite: command.favourite,
+            level: level.into(),
+            favourite,
             muted_until_ms,
+            hidden: is_hidden(self.connection, user, room)?,
         };
-        self.emit_user_event(author, user_event::Kind::Wishes(settings))?;
-        Ok(Answer::room_changed(room))
+        self.emit_user_event(user, user_event::Kind::Wishes(settings))
     }
 
     pub(crate) fn delete_notification_settings(
@@ -61,6 +72,10 @@ impl Context<'_> {
         user: UserId,
         room: RoomId,
     ) -> rusqlite::Result<()> {
+        self.connection.run(
+            "DELETE FROM hidden_rooms WHERE user = ?1 AND room = ?2",
+            params![user, room],
+        )?;
         self.connection.run(
             "DELETE FROM notification_settings WHERE user = ?1 AND room = ?2",
             params![user, room],
@@ -87,6 +102,17 @@ pub(crate) fn stored(
     ))
 }
 
+pub(super) fn is_hidden(
+    connection: &Connection,
+    user: UserId,
+    room: RoomId,
+) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM hidden_rooms WHERE user = ?1 AND room = ?2",
+        params![user, room],
+    )
+}
+
 /// Adds the user's settings to a room in the list of the user's rooms.
 pub(crate) fn add_to(
     connection: &Connection,
@@ -97,5 +123,6 @@ pub(crate) fn add_to(
     room.set_level(level);
     room.favourite = favourite;
     room.muted_until_ms = muted_until_ms;
+    room.hidden = !room.people.is_empty() && is_hidden(connection, user, RoomId(room.room))?;
     Ok(())
 }

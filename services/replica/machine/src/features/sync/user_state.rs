@@ -2,14 +2,14 @@
 
 use proto::v1 as pb;
 use proto::v1::{GetUserStateRequest, GetUserStateResponse, JoinedRoom, RoomKind};
-use rusqlite::Connection;
+use rusqlite::{Connection, params};
 
 use crate::features::accounts::queries::{PROFILE_COLUMNS, profile_of};
 use crate::features::rooms::room_settings;
 use crate::features::threads::thread_states;
 use crate::features::{read_markers, settings};
 use crate::model::error::{Error, QueryError};
-use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::model::ids::{RoomId, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::model::room_kind;
 use crate::permissions::{Read, reader_role};
 use crate::shared::authorization;
@@ -75,14 +75,21 @@ impl Reader {
             let mut statement = connection.prepare_cached(
                 "SELECT r.id, r.name, r.head, r.members, r.kind, r.name_folded, r.topic, r.archived
                  FROM members m CROSS JOIN rooms r ON r.id = m.room
-                 WHERE m.user = ?1 ORDER BY m.room",
+                 WHERE m.user = ?1 AND m.room > ?2 ORDER BY m.room",
             )?;
-            let mut found = statement.query([user])?;
+            let mut found =
+                statement.query(params![user, to_sql_saturating(request.after_room)])?;
             let (mut rooms, mut unchanged) = (Vec::new(), Vec::new());
+            let (mut listed, mut last, mut next) = (0, 0, 0);
             let knows_user_events =
                 request.known_useq > 0 && request.known_useq == from_sql(user_seq);
             while let Some(row) = found.next()? {
+                if request.limit > 0 && listed >= request.limit as usize {
+                    next = last;
+                    break;
+                }
                 let (id, head) = (from_sql(row.get(0)?), from_sql(row.get(2)?));
+                (listed, last) = (listed + 1, id);
                 if knows_user_events && request.known_heads.get(&id) == Some(&head) {
                     unchanged.push(id);
                     continue;
@@ -103,11 +110,14 @@ impl Reader {
                 read_markers::add_unread(connection, user, &mut room)?;
                 thread_states::add_news(connection, user, &mut room)?;
                 room_settings::add_to(connection, user, &mut room)?;
+                listed += room.threads.len();
                 rooms.push(room);
             }
-            let mut cluster = cluster_room(connection)?;
-            room_settings::add_to(connection, user, &mut cluster)?;
-            rooms.push(cluster);
+            if next == 0 {
+                let mut cluster = cluster_room(connection)?;
+                room_settings::add_to(connection, user, &mut cluster)?;
+                rooms.push(cluster);
+            }
             if request.with_last_ms {
                 for room in &mut rooms {
                     add_last_time(connection, room)?;
@@ -120,6 +130,7 @@ impl Reader {
                 useq: from_sql(user_seq),
                 rooms,
                 unchanged,
+                next,
                 // `Reader::query` takes it from the view.
                 applied: 0,
                 team: settings::rows::read(connection)?.team,

@@ -198,10 +198,16 @@ impl ThreadId {
         } else {
             connection.value(
                 "SELECT count(*) FROM (
-                   SELECT 1 FROM mentions m INDEXED BY mentions_by_thread
+                   SELECT m.seq FROM mentions m INDEXED BY mentions_by_thread
                    CROSS JOIN thread_replies r ON r.room = m.room AND r.seq = m.seq
                    WHERE m.user = ?1 AND m.room = ?2 AND m.thread = ?3 AND m.seq > ?4
-                     AND r.author <> ?1 LIMIT ?5)",
+                     AND r.author <> ?1
+                   UNION
+                   SELECT m.seq FROM mention_blocks m INDEXED BY mention_blocks_by_thread
+                   CROSS JOIN thread_replies r ON r.room = m.room AND r.seq = m.seq
+                   WHERE m.block = ?1 >> 6 AND m.room = ?2 AND m.thread = ?3 AND m.seq > ?4
+                     AND m.bits >> (?1 & 63) & 1
+                   ORDER BY 1 LIMIT ?5)",
                 params![user, room, thread, marker.seq, counted_max],
             )?
         };

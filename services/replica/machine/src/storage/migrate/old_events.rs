@@ -153,6 +153,7 @@ fn user_event(row: &Row<'_>) -> Result<(EventId, UserEvent), StorageError> {
         user_event_kind::NOTIFICATION_SETTINGS => {
             let level = level_of(from_sql(row.get(6)?));
             user_event::Kind::Wishes(RoomWishes {
+                hidden: false,
                 room: from_sql(row.get(4)?),
                 level: level.into(),
                 favourite: row.get::<_, i64>(7)? == 1,

@@ -54,6 +54,7 @@ mark_read                  all      all     all       all        all     -      
 mark_thread_read           all      all     all       all        all     -        -
 follow_thread              all      all     all       all        all     -        -
 set_notification_settings  all      all     all       all        all     all      -
+hide_room                  -        -       -         -          all     -        -
 join_room                  all      all     all       all        all     all      OAMm
 leave_room                 all      all     all       all        -       -        -
 add_member                 OAMm     OAMm    -         -          -       -        -
@@ -92,6 +93,7 @@ delete_emoji            all
 enable_link_previews    OA
 store_link_previews     -
 set_sections            all
+block_person            all
 change_notifications    all
 set_language            all
 subscribe_push          all
@@ -209,6 +211,7 @@ impl RoomCase {
         Err(match self {
             Self::Outside | Self::OutsideArchived if "gb".contains(letter) => RefusalCode::NotFound,
             Self::Outside | Self::OutsideArchived if cell.is_empty() => RefusalCode::NotMember,
+            _ if row == "hide_room" => RefusalCode::Forbidden,
             Self::Archived | Self::ArchivedCreated if cell.is_empty() => RefusalCode::RoomArchived,
             _ => RefusalCode::Forbidden,
         })

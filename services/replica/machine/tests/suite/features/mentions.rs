@@ -1,5 +1,7 @@
 //! Whom keywords and groups call.
 
+mod large;
+
 use std::collections::BTreeMap;
 
 use machine::{Role, UserId, limits};
@@ -89,16 +91,19 @@ fn notifies_only_online_members_in_a_large_team() {
 }
 
 #[test]
-fn calls_the_room_if_presence_is_unknown_or_beyond_a_limit() {
+fn notifies_all_members_only_if_presence_is_unknown() {
     let mut f = team();
-    assert_eq!(called(&mut f, "@here", None), [ROOM]);
+    assert_eq!(called(&mut f, "@here", None), [ANN, BOB, CY, DEE]);
     let too_many = vec![ANN; limits::ONLINE_USERS_MAX + 1];
-    assert_eq!(called(&mut f, "@here", Some(&too_many)), [ROOM]);
+    assert_eq!(
+        called(&mut f, "@here", Some(&too_many)),
+        [ANN, BOB, CY, DEE]
+    );
     f.add_crowd(limits::CALLED_MEMBERS_MAX);
     let most: Vec<u64> = (BOB..).take(limits::CALLED_MEMBERS_MAX).collect();
     f.group("crowd", &most);
     assert_eq!(called(&mut f, "@crowd @here", Some(&[BOB])), most);
-    assert_eq!(called(&mut f, "@crowd @here @Cy", Some(&[ANN])), [ROOM, CY]);
+    assert_eq!(called(&mut f, "@crowd @here @Cy", Some(&[ANN])), [CY]);
 }
 
 #[test]
@@ -110,7 +115,10 @@ fn keeps_those_whom_here_has_called_through_edits() {
     assert_eq!(edited(&mut f, OWNER, seq, "never mind", &[CY]), NOBODY);
     assert_eq!(edited(&mut f, OWNER, seq, "@here after all", &[CY]), [CY]);
     let (seq, _) = send(&mut f, OWNER, message("@here", None));
-    assert_eq!(edited(&mut f, OWNER, seq, "@here!", &[CY]), [ROOM]);
+    assert_eq!(
+        edited(&mut f, OWNER, seq, "@here!", &[CY]),
+        [ANN, BOB, CY, DEE]
+    );
 }
 
 #[test]

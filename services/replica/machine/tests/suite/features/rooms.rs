@@ -1,8 +1,11 @@
 //! Private and direct rooms, and commands that manage a room.
 
+mod blocks;
 mod controls;
 mod deletion;
 mod group_sync;
+mod hourly_limits;
+mod long_lists;
 mod room_settings;
 mod sections;
 

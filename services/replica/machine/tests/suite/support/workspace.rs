@@ -95,6 +95,8 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::DeleteRoom(_) => "delete_room",
         Body::TakeAwayMessage(_) => "remove_message",
         Body::SetRoomWishes(_) => "set_notification_settings",
+        Body::HideRoom(_) => "hide_room",
+        Body::BlockPerson(_) => "block_person",
         Body::ResetPassword(_) => "reset_password",
         Body::CreateFile(_) => "create_file",
         Body::AppendFile(_) => "append_file",
@@ -367,6 +369,7 @@ pub(crate) fn room_commands(
             favourite: true,
             muted_until_ms: 0,
         }),
+        Body::HideRoom(proto::v1::HideRoom { room, hidden: true }),
         Body::JoinRoom(JoinRoom { room }),
         Body::LeaveRoom(LeaveRoom { room }),
         Body::AddMember(AddMember {
@@ -496,6 +499,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         Body::EnableLinkPreviews(EnableLinkPreviews::default()),
         Body::StoreLinkPreviews(StoreLinkPreviews::default()),
         Body::SetSections(SetSections::default()),
+        Body::BlockPerson(proto::v1::BlockPerson::default()),
         Body::ChangeNotifications(ChangeNotifications::default()),
         Body::SetLanguage(proto::v1::SetLanguage {
             language: "fr".to_owned(),

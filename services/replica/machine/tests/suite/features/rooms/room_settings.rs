@@ -54,6 +54,7 @@ fn separates_settings_by_user() {
         level: NOTHING.into(),
         favourite: true,
         muted_until_ms: 0,
+        hidden: false,
     });
     let events = user_effects(&effects);
     assert_eq!((events.len(), events[0].user), (1, 1));

@@ -1,0 +1,54 @@
+//! Enforces the blocks that `features/rooms/blocks.rs` stores.
+//!
+//! A block closes the conversation of the two users, and stops new ones. It does not silence anyone in a group
+//! conversation that exists, because one member could then shut another out of it.
+
+use rusqlite::{Connection, params};
+
+use crate::model::error::CommandError;
+use crate::model::ids::{RoomId, UserId};
+use crate::model::refusal::CommandRefusal;
+use crate::model::room_kind;
+use crate::shared::context::Context;
+use crate::storage::sql::Sql as _;
+
+pub(crate) fn has_blocked(
+    connection: &Connection,
+    user: UserId,
+    other: UserId,
+) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM blocked_accounts WHERE user = ?1 AND blocked = ?2",
+        params![user, other],
+    )
+}
+
+impl Context<'_> {
+    pub(crate) fn require_not_blocked_by(
+        &self,
+        author: UserId,
+        other: UserId,
+    ) -> Result<(), CommandError> {
+        if has_blocked(self.connection, other, author)? {
+            return Err(CommandRefusal::BlockedByPerson.into());
+        }
+        Ok(())
+    }
+
+    /// Rejects a change in the conversation of two users if either has blocked the other.
+    pub(crate) fn require_no_block(
+        &mut self,
+        author: UserId,
+        room: RoomId,
+    ) -> Result<(), CommandError> {
+        let state = self.cache.known_room(self.connection, room)?;
+        let [first, second] = room_kind::people_of(state.kind, &state.key)?[..] else {
+            return Ok(());
+        };
+        let other = UserId(if first == author.0 { second } else { first });
+        if has_blocked(self.connection, author, other)? {
+            return Err(CommandRefusal::PersonBlocked.into());
+        }
+        self.require_not_blocked_by(author, other)
+    }
+}

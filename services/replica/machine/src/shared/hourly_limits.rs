@@ -1,0 +1,61 @@
+//! Limits how much one account can add to the state of its colleagues in an hour.
+//!
+//! The counts are in the state, so they hold across gateways and restarts, and only a command that has an effect
+//! uses them. An hour begins with the first use. Tests: tests/suite/features/rooms/hourly_limits.rs.
+
+use rusqlite::params;
+
+use crate::limits;
+use crate::model::error::CommandError;
+use crate::model::ids::{UserId, from_sql, to_sql};
+use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
+use crate::shared::context::Context;
+use crate::storage::sql::Sql as _;
+
+const HOUR_MS: u64 = 60 * 60 * 1000;
+
+/// The values of `hourly_counts.kind`.
+#[derive(Clone, Copy)]
+pub(crate) enum Counted {
+    Rooms = 1,
+    Members = 2,
+    /// The recipients of large mentions in replies. Each becomes a follower of the thread.
+    Followers = 3,
+}
+
+impl Context<'_> {
+    /// Writes the new count, so it must be the last check of a command.
+    pub(crate) fn count_hourly(
+        &mut self,
+        author: UserId,
+        counted: Counted,
+        amount: usize,
+    ) -> Result<(), CommandError> {
+        let (limit, refusal) = match counted {
+            Counted::Rooms => (self.hourly_limits.rooms, CommandRefusal::HourlyRooms),
+            Counted::Members => (self.hourly_limits.members, CommandRefusal::HourlyMembers),
+            Counted::Followers => (limits::FOLLOWERS_PER_HOUR, CommandRefusal::HourlyFollowers),
+        };
+        if limit == 0 || amount == 0 || !self.rules.has(Rule::HOURLY_LIMITS) {
+            return Ok(());
+        }
+        let stored = self.connection.find_row(
+            "SELECT since_ms, count FROM hourly_counts WHERE user = ?1 AND kind = ?2",
+            params![author, counted as i64],
+            |row| Ok((from_sql(row.get(0)?), from_sql(row.get(1)?))),
+        )?;
+        let now_ms = self.timestamp.0;
+        let (since_ms, used) = stored
+            .filter(|(since_ms, _)| now_ms.abs_diff(*since_ms) < HOUR_MS)
+            .unwrap_or((now_ms, 0));
+        let count = used + amount as u64;
+        if count > u64::from(limit) {
+            return Err(refusal.into());
+        }
+        Ok(self.connection.run(
+            "INSERT OR REPLACE INTO hourly_counts (user, kind, since_ms, count) VALUES (?1, ?2, ?3, ?4)",
+            params![author, counted as i64, to_sql(since_ms), to_sql(count)],
+        )?)
+    }
+}
