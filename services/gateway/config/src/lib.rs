@@ -37,6 +37,12 @@ ops::settings! {
         /// Maximum number of requests that a user can send in a burst.
         #[range(1..=1_000_000)]
         pub sends_burst: u32 = 20,
+        /// Maximum rooms that one account can create per hour, including group direct messages.
+        #[range(1..=1_000_000)]
+        pub rooms_per_hour: u32 = 200,
+        /// Maximum members that one account can add to rooms per hour.
+        #[range(1..=1_000_000)]
+        pub added_members_per_hour: u32 = 5_000,
         /// Sustained rate limit for sign-ups on this gateway, in accounts per second.
         #[range(1..=1_000_000)]
         pub sign_ups_per_second: u32 = 50,

@@ -68,7 +68,12 @@ impl App {
         let cluster = Cluster::start(&options, Arc::clone(&channels), Arc::clone(&connections));
         let replicas = Replicas {
             reads: Reads::new(cluster.clone(), Arc::clone(&channels), Arc::clone(&seen)),
-            router: Router::start(cluster.clone(), Arc::clone(&channels), Arc::clone(&seen)),
+            router: Router::start(
+                &options,
+                cluster.clone(),
+                Arc::clone(&channels),
+                Arc::clone(&seen),
+            ),
             cluster,
             channels,
         };

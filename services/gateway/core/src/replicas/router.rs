@@ -10,6 +10,7 @@
 mod actor;
 mod alerts;
 mod client_address;
+mod hourly_limits;
 mod link;
 mod pending;
 mod test_command;
@@ -17,7 +18,7 @@ mod test_command;
 use std::sync::Arc;
 
 use ops::traces::Live;
-use proto::v1::{Command, Outcome, command, outcome};
+use proto::v1::{Command, HourlyLimits, Outcome, command, outcome};
 use tokio::sync::{Notify, mpsc};
 use tokio::time::Instant;
 
@@ -33,6 +34,7 @@ use crate::telemetry::overload;
 use crate::telemetry::overload::Queue;
 use frames::SendState;
 use frames::ids::{Cid, Slot, UserId};
+use gateway_config::Options;
 
 pub use client_address::for_client;
 
@@ -80,11 +82,17 @@ pub struct Router {
     /// Every command passes them, and takes the waiting ones along.
     pub markers: Arc<Markers>,
     pub online: Online,
+    hourly_limits: HourlyLimits,
 }
 
 impl Router {
     /// Starts the router's task. It ends with the runtime.
-    pub fn start(cluster: Cluster, channels: Arc<Channels>, seen: Arc<SeenSlot>) -> Self {
+    pub fn start(
+        options: &Options,
+        cluster: Cluster,
+        channels: Arc<Channels>,
+        seen: Arc<SeenSlot>,
+    ) -> Self {
         let (submissions, inbox) = mpsc::channel(SUBMIT_QUEUE_MAX);
         let markers = Markers::new(submissions, cluster.clone());
         let timed_out = Arc::new(Notify::new());
@@ -93,6 +101,7 @@ impl Router {
         let router = Self {
             markers,
             online: Online::default(),
+            hourly_limits: hourly_limits::configured(options),
         };
         tokio::spawn(test_command::run(router.clone(), cluster, timed_out));
         router
@@ -101,6 +110,7 @@ impl Router {
     /// Submits a command. After an error there are no replies.
     pub fn submit(&self, mut submit: Submission) -> Result<(), Error> {
         self.online.add_to(&mut submit.command);
+        hourly_limits::add_to(&mut submit.command, self.hourly_limits);
         self.markers.submit_with(submit)
     }
 
