@@ -70,6 +70,10 @@ impl Draw<'_> {
             _ => Command {
                 cid: self.unique_bytes(CID_BYTES).into(),
                 address: self.word(&["", "192.0.2.1", "2001:db8::1"]),
+                hourly_limits: self.chance(100).then_some(proto::v1::HourlyLimits {
+                    rooms: 1,
+                    members: 1,
+                }),
                 ..Default::default()
             },
         };

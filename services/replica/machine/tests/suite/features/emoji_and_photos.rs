@@ -212,6 +212,13 @@ fn refuses_more_emoji_than_the_limit() {
     let mut w = Workspace::new();
     let mut added = 0;
     while added < limits::CUSTOM_EMOJI_MAX {
+        if added == limits::EMOJI_PER_PERSON_MAX {
+            let file = upload(&mut w, OTHER);
+            let refused = refusal(&mut w, OTHER, add_emoji("more", file));
+            assert_eq!(refused, RefusalCode::BadRequest, "a member has a share");
+            w.must(OTHER, Body::DeleteFile(DeleteFile { file }));
+            w.must(FIRST, set_role(OTHER, Role::Admin));
+        }
         // Empty files are complete at once.
         let count = limits::UPLOADS_MAX.min(limits::CUSTOM_EMOJI_MAX - added);
         let create = |_| {
