@@ -173,7 +173,9 @@ impl Context<'_> {
         let mut called_before = before.and_then(|before| before.here);
         let mut calls: Option<StoredCalls> = None;
         let (mut called, mut expanded) = (BTreeSet::new(), BTreeSet::new());
-        for mention in self.parse_mentions(text)? {
+        let mentions = self.parse_mentions(text)?;
+        let names_room = mentions.iter().any(|one| matches!(one, Mention::Room));
+        for mention in mentions {
             match mention {
                 Mention::Account(user) => {
                     if !members_only
@@ -189,7 +191,7 @@ impl Context<'_> {
                 Mention::Here => {
                     let here = match called_before.take() {
                         Some(here) => here,
-                        None => self.online_members(text)?,
+                        None => self.online_members(text, names_room)?,
                     };
                     expanded.extend(&here.ids);
                     calls.get_or_insert_default().here = Some(here);
@@ -223,14 +225,16 @@ impl Context<'_> {
         })
     }
 
-    fn online_members(&self, text: Text<'_>) -> rusqlite::Result<Ids> {
+    /// All members if presence is unknown. They are listed, because a mention of the whole room would move a
+    /// reply out of its thread. `names_room`: the text has such a mention anyway.
+    fn online_members(&self, text: Text<'_>, names_room: bool) -> rusqlite::Result<Ids> {
         let online = text.online.map(|online| &online.ids);
         let limit = match self.rules.has(Rule::HERE_IN_LARGE_TEAMS) {
             true => limits::ONLINE_USERS_MAX,
             false => RELEASED_ONLINE_USERS_MAX,
         };
         let Some(online) = online.filter(|ids| ids.len() <= limit) else {
-            let ids = match self.rules.has(Rule::EXACT_AUDIENCES) {
+            let ids = match self.rules.has(Rule::EXACT_AUDIENCES) && !names_room {
                 true => self.other_active_members(text)?,
                 false => vec![WHOLE_ROOM],
             };

@@ -5,7 +5,7 @@ use proto::v1::command::Body;
 use proto::v1::*;
 
 use super::{ANN, BOB, GENERAL, OWNER, ROOM, edited, message, send, team};
-use crate::support::{Fixture, as_replayed, delete, room_effects};
+use crate::support::{Fixture, delete, room_effects};
 
 /// In neither group, but in the same block of ids as members of one.
 const OUTSIDER: u64 = BOB;
@@ -63,14 +63,13 @@ fn keeps_a_reply_in_its_thread_and_notifies_only_the_groups() {
     let (mut f, thread) = announcement_room();
     let before = f.machine.applied().slot;
     let body = Body::PostMessage(reply(thread, "@east @west"));
-    let mut effects = f.attempt(ANN, body).unwrap().1;
+    let effects = f.attempt(ANN, body).unwrap().1;
     let event = room_effects(&effects)[0].clone();
     let Some(room_event::Kind::Message(posted)) = event.kind else {
         panic!("{event:?}");
     };
     assert!(posted.thread_only && posted.mentions.is_empty());
     assert_eq!(posted.audience, (6..606).collect::<Vec<_>>());
-    as_replayed(&mut effects);
     assert_eq!(f.replayed_after(before), effects);
     for user in [IN_EAST, IN_WEST] {
         assert_eq!(mentions_for(&f, user, event.seq), (0, 1, 1, true));
