@@ -13,7 +13,7 @@ use frames::ids::UserId;
 use gateway_core::app::App;
 use gateway_core::auth::{Credentials, Token};
 use gateway_core::errors::Error;
-use gateway_core::limits::quota;
+use gateway_core::limits::{quota, writes};
 use gateway_core::port::connection_limiter::{Client, Permit, Proxied};
 use gateway_core::proxies::{ClientAddress, peer};
 use gateway_core::telemetry::metrics::METRICS;
@@ -35,7 +35,8 @@ impl Tokens {
     }
 }
 
-/// Also adds the [`Client`] to the request, for the queue of its group.
+/// Also adds the [`Client`] to the request, for the queue of its group, and makes the request's
+/// commands succeed or fail together at the write limit.
 pub(super) async fn limit_rate(
     State(app): State<Arc<App>>,
     client: ClientAddress,
@@ -70,7 +71,7 @@ pub(super) async fn limit_rate(
             return error.into_response();
         }
         let _count = is_unverified.then(|| CountUnlessSignedIn(&app, &tokens, client));
-        next.run(request).await
+        writes::as_one_request(next.run(request)).await
     };
     quota::with_headers(answer).await
 }

@@ -50,7 +50,7 @@ pub struct Auth {
     pub sessions: Arc<SessionCache>,
     /// Access tokens whose use is not reported yet. Losing them makes a token look unused for longer.
     pub token_uses: Arc<TokenUses>,
-    /// Limits sockets and requests per user. Each socket holds a permit and returns it on drop.
+    /// Limits sockets per user. Each socket holds a permit and returns it on drop.
     pub user_limiter: Arc<UserLimiter>,
     /// Counts password attempts and HTTP requests per account and per address.
     pub rate_limiter: Arc<RateLimiter>,

@@ -1,4 +1,4 @@
-//! Limits per user: open sockets, and requests over all sockets of this gateway.
+//! Limits the open sockets, per user and in total, and the sign-ups on this gateway.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -13,19 +13,12 @@ use frames::ids::UserId;
 use gateway_config::Options;
 
 #[derive(Debug)]
-struct UserUsage {
-    sockets: u32,
-    bucket: TokenBucket,
-}
-
-/// The limits of all users with an open socket, or who had one a moment ago.
-#[derive(Debug)]
 pub struct UserLimiter {
-    rate: Rate,
     sockets_per_user: u32,
     sockets_max: u32,
     sockets: Arc<AtomicU32>,
-    users: Mutex<HashMap<UserId, UserUsage>>,
+    /// The number of open sockets of each user.
+    users: Mutex<HashMap<UserId, u32>>,
     sign_up_rate: Rate,
     sign_ups: Mutex<TokenBucket>,
 }
@@ -45,10 +38,6 @@ impl UserLimiter {
             per_second: f64::from(per_second),
         };
         Self {
-            rate: Rate {
-                burst: options.sends_burst,
-                per_second: f64::from(options.sends_per_second),
-            },
             sockets_per_user: options.sockets_per_user,
             sockets_max: options.sockets,
             sockets,
@@ -58,16 +47,16 @@ impl UserLimiter {
         }
     }
 
-    fn users(&self) -> MutexGuard<'_, HashMap<UserId, UserUsage>> {
+    fn users(&self) -> MutexGuard<'_, HashMap<UserId, u32>> {
         self.users.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Permission for another socket of the user, unless there are too many.
     pub fn open_socket(self: &Arc<Self>, user: UserId) -> Option<SocketPermit> {
-        let now = Instant::now();
         let mut users = self.users();
-        let usage = self.usage(&mut users, user, now);
-        if usage.sockets >= self.sockets_per_user {
+        super::prune(&mut users, |open| *open > 0);
+        let open = users.entry(user).or_default();
+        if *open >= self.sockets_per_user {
             limit_reached("sockets_per_user");
             return None;
         }
@@ -75,43 +64,12 @@ impl UserLimiter {
             limit_reached("sockets");
             return None;
         }
-        usage.sockets += 1;
+        *open += 1;
         self.sockets.fetch_add(1, Ordering::Relaxed);
         drop(users);
         Some(SocketPermit {
             limiter: Arc::clone(self),
             user,
-        })
-    }
-
-    /// Counts a request of a user, who need not have a socket.
-    pub fn count_request(&self, user: UserId) -> Result<(), Error> {
-        let now = Instant::now();
-        let mut users = self.users();
-        let usage = self.usage(&mut users, user, now);
-        usage.bucket.take_and_report(self.rate, now).map_err(|ms| {
-            limit_reached("sends_per_second");
-            let rate = self.rate;
-            let message = format!(
-                "too many requests: the limit is {} at once, then {} per second",
-                rate.burst, rate.per_second
-            );
-            Error::rate_limited(message, ms)
-        })
-    }
-
-    fn usage<'a>(
-        &self,
-        users: &'a mut HashMap<UserId, UserUsage>,
-        user: UserId,
-        now: Instant,
-    ) -> &'a mut UserUsage {
-        super::prune(users, |usage| {
-            usage.sockets > 0 || !usage.bucket.is_full(self.rate, now)
-        });
-        users.entry(user).or_insert_with(|| UserUsage {
-            sockets: 0,
-            bucket: TokenBucket::new(self.rate, now),
         })
     }
 
@@ -125,18 +83,11 @@ impl UserLimiter {
     }
 }
 
-impl SocketPermit {
-    /// Counts a request of the user.
-    pub fn count_request(&self) -> Result<(), Error> {
-        self.limiter.count_request(self.user)
-    }
-}
-
 impl Drop for SocketPermit {
     fn drop(&mut self) {
         self.limiter.sockets.fetch_sub(1, Ordering::Relaxed);
-        if let Some(usage) = self.limiter.users().get_mut(&self.user) {
-            usage.sockets = usage.sockets.saturating_sub(1);
+        if let Some(open) = self.limiter.users().get_mut(&self.user) {
+            *open = open.saturating_sub(1);
         }
     }
 }
@@ -144,37 +95,9 @@ impl Drop for SocketPermit {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frames::ErrorCode;
 
     fn limiter(options: &Options) -> Arc<UserLimiter> {
         Arc::new(UserLimiter::new(options, Arc::default()))
-    }
-
-    #[test]
-    fn limits_the_user_over_all_sockets() {
-        let options = Options {
-            sends_per_second: 1,
-            ..Options::default()
-        };
-        let limiter = limiter(&options);
-        let permit = limiter.open_socket(UserId(1)).unwrap();
-        for _ in 0..20 {
-            permit.count_request().unwrap();
-        }
-        drop(permit);
-        let permit = limiter.open_socket(UserId(1)).unwrap();
-        let error = permit.count_request().unwrap_err();
-        assert_eq!(
-            error.code,
-            ErrorCode::RateLimited,
-            "a new socket does not reset the limit"
-        );
-        assert!(error.retry_ms.is_some_and(|ms| ms > 0));
-        limiter
-            .open_socket(UserId(2))
-            .unwrap()
-            .count_request()
-            .unwrap();
     }
 
     #[test]

@@ -141,7 +141,7 @@ impl Markers {
     }
 
     /// Lets a marker wait for the next command. It gets exactly one final reply.
-    pub(crate) fn hold(self: &Arc<Self>, marker: Marker) {
+    pub(super) fn hold(self: &Arc<Self>, marker: Marker) {
         let mut state = self.lock();
         let batch = state.waiting.get_or_insert_with(|| {
             let markers = Arc::clone(self);

@@ -4,6 +4,7 @@
 //! In: [`Submission`]. Out: [`Reply`], exactly one final one per submission.
 //! Must hold: success is reported only with an `Outcome` of the state machine. A command whose fate
 //! is unknown is sent again with its `cid`, never as a new one: it may have been committed.
+//! Every command counts for the write limit once, however often it is sent.
 //! During an upgrade, a command that some voter is too old for fails at once, and delays no other.
 //! Tests: tests/faults/send.rs, tests/faults/upgrade.rs, tests/faults/quiet.rs
 
@@ -23,10 +24,11 @@ use tokio::sync::{Notify, mpsc};
 use tokio::time::Instant;
 
 use crate::errors::Error;
+use crate::limits::writes::WriteLimiter;
 use crate::limits::{COMMAND_RETRY_PAUSE, IN_FLIGHT_MAX, SUBMIT_QUEUE_MAX};
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::Cluster;
-use crate::replicas::markers::Markers;
+use crate::replicas::markers::{Marker, Markers};
 use crate::replicas::online::Online;
 use crate::replicas::seen::SeenSlot;
 use crate::replicas::with_retries;
@@ -82,6 +84,7 @@ pub struct Router {
     /// Every command passes them, and takes the waiting ones along.
     pub markers: Arc<Markers>,
     pub online: Online,
+    pub writes: Arc<WriteLimiter>,
     hourly_limits: HourlyLimits,
 }
 
@@ -101,6 +104,7 @@ impl Router {
         let router = Self {
             markers,
             online: Online::default(),
+            writes: Arc::new(WriteLimiter::new(options)),
             hourly_limits: hourly_limits::configured(options),
         };
         tokio::spawn(test_command::run(router.clone(), cluster, timed_out));
@@ -108,7 +112,21 @@ impl Router {
     }
 
     /// Submits a command. After an error there are no replies.
-    pub fn submit(&self, mut submit: Submission) -> Result<(), Error> {
+    pub fn submit(&self, submit: Submission) -> Result<(), Error> {
+        if let Some(body) = &submit.command.body {
+            self.writes.count(submit.key.0, body)?;
+        }
+        self.submit_counted(submit)
+    }
+
+    /// Lets a read marker wait for the next command. After an error there are no replies.
+    pub(crate) fn submit_marker(&self, marker: Marker) -> Result<(), Error> {
+        self.writes.count(marker.user, &marker.body)?;
+        self.markers.hold(marker);
+        Ok(())
+    }
+
+    fn submit_counted(&self, mut submit: Submission) -> Result<(), Error> {
         self.online.add_to(&mut submit.command);
         hourly_limits::add_to(&mut submit.command, self.hourly_limits);
         self.markers.submit_with(submit)
@@ -121,8 +139,18 @@ impl Router {
         cid: Cid,
         body: command::Body,
     ) -> Result<Outcome, Error> {
+        self.writes.count(author, &body)?;
+        self.execute_counted(author, cid, body).await
+    }
+
+    async fn execute_counted(
+        &self,
+        author: UserId,
+        cid: Cid,
+        body: command::Body,
+    ) -> Result<Outcome, Error> {
         let (replies, mut inbox) = mpsc::channel(IN_FLIGHT_MAX);
-        self.submit(Submission {
+        self.submit_counted(Submission {
             key: (author, cid),
             command: command(author, cid, body),
             progress: false,
@@ -138,6 +166,7 @@ impl Router {
     }
 
     /// The same through outages: repeats the command with its `cid` until it has an outcome.
+    /// It also waits for the write limit.
     pub async fn execute_until(
         &self,
         author: UserId,
@@ -145,7 +174,8 @@ impl Router {
         body: command::Body,
         until: Instant,
     ) -> Result<Outcome, Error> {
-        let attempt = || self.execute(author, cid, body.clone());
+        self.writes.count_by(author, &body, until).await?;
+        let attempt = || self.execute_counted(author, cid, body.clone());
         with_retries(until, COMMAND_RETRY_PAUSE, attempt).await
     }
 }

@@ -9,7 +9,6 @@ use serde::Deserialize;
 use crate::Chat;
 use frames::ids::{Slot, number};
 use frames::{FollowThread, MarkThreadRead, MentionsAnswer, ThreadsAnswer};
-use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::answers;
@@ -81,7 +80,6 @@ async fn threads(
 
 async fn mark_read(
     State(replicas): State<Replicas>,
-    State(auth): State<Auth>,
     _: TrustedOrigin,
     Caller(caller): Caller<WRITE>,
     Path((room, thread)): Path<(String, String)>,
@@ -93,14 +91,12 @@ async fn mark_read(
         seq: request.seq.0,
         unread: request.unread,
     });
-    auth.user_limiter.count_request(caller.user.id)?;
     replicas.submit(caller.user.id, request.cid, body).await?;
     Ok(NoContent)
 }
 
 async fn follow(
     State(replicas): State<Replicas>,
-    State(auth): State<Auth>,
     _: TrustedOrigin,
     Caller(caller): Caller<WRITE>,
     Path((room, thread)): Path<(String, String)>,
@@ -111,7 +107,6 @@ async fn follow(
         thread: path_id(&thread, "message")?,
         following: request.on,
     });
-    auth.user_limiter.count_request(caller.user.id)?;
     replicas.submit(caller.user.id, request.cid, body).await?;
     Ok(NoContent)
 }

@@ -30,14 +30,12 @@ pub(crate) fn routes() -> Routes<Chat> {
 
 async fn change(
     State(replicas): State<Replicas>,
-    State(auth): State<Auth>,
     _: TrustedOrigin,
     Caller(caller): Caller,
     Path(room): Path<String>,
     JsonBody(request): JsonBody<ChangeRoomControls>,
 ) -> Result<NoContent, Error> {
     let room = room_id(&room)?.0;
-    auth.user_limiter.count_request(caller.user.id)?;
     let body = Body::ChangeRoomControls(v1::ChangeRoomControls {
         room,
         announcement: request.announcement,

@@ -23,7 +23,7 @@ use frames::ErrorCode::TooLarge;
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
 use gateway_core::state::{Config, SharedState};
-use gateway_shared::api::extract::{Caller, READ, TrustedOrigin, WRITE};
+use gateway_shared::api::extract::{Caller, READ, TrustedOrigin, Uncounted, WRITE};
 use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::files::metadata::{format_metadata, parse_metadata};
 use gateway_shared::files::records::{create, delete, find, received};
@@ -258,7 +258,7 @@ async fn resume(
     State(files): State<Files>,
     _: Resumable,
     _: TrustedOrigin,
-    Caller(caller): Caller<WRITE>,
+    Uncounted(Caller(caller)): Uncounted<Caller<WRITE>>,
     Path(id): Path<String>,
     request: Request<Body>,
 ) -> Result<Response, Invalid> {

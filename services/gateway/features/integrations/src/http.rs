@@ -3,8 +3,6 @@
 mod commands;
 mod outgoing;
 
-use std::time::Duration;
-
 use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
@@ -15,7 +13,7 @@ use proto::v1::{self, DeleteHook, GetHookRequest, ListHooksRequest, PostMessage,
 use serde_json::Value;
 use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use uuid::Uuid;
 
 use crate::Integrations;
@@ -173,18 +171,6 @@ async fn receive(
         .map_err(unavailable)?;
     let until = Instant::now() + HOOK_WAIT_MAX;
     for post in message.posts(&hook.name, RoomId(hook.room), hook.calls_room) {
-        // A flood waits a little: some senders come back only after minutes.
-        while integrations
-            .auth
-            .user_limiter
-            .count_request(UserId(hook.hook))
-            .is_err()
-        {
-            if Instant::now() >= until {
-                return Err(Refused(StatusCode::TOO_MANY_REQUESTS, "rate_limited"));
-            }
-            sleep(Duration::from_millis(100)).await;
-        }
         send(&integrations.replicas, UserId(hook.hook), post, until).await?;
     }
     Ok(())
@@ -212,7 +198,8 @@ async fn read_body<T: Send + 'static>(
     found.map_err(|word| Refused(StatusCode::BAD_REQUEST, word))
 }
 
-/// Posts when a majority has the message.
+/// Posts when a majority has the message. A flood waits for the write limit until the deadline, because
+/// some senders retry only after minutes.
 async fn send(
     replicas: &Replicas,
     hook: UserId,
@@ -233,6 +220,7 @@ impl Refused {
     fn from_error(error: &Error) -> Self {
         match error.code {
             ErrorCode::RoomArchived => Self(StatusCode::GONE, "channel_is_archived"),
+            ErrorCode::RateLimited => Self(StatusCode::TOO_MANY_REQUESTS, "rate_limited"),
             ErrorCode::Forbidden => Self(StatusCode::FORBIDDEN, "action_prohibited"),
             ErrorCode::NotMember | ErrorCode::NotFound => {
                 Self(StatusCode::NOT_FOUND, "channel_not_found")

@@ -12,10 +12,9 @@ pub mod programs;
 
 use std::sync::Arc;
 
-use tokio::sync::Semaphore;
-
-use crate::limits::SLASH_COMMANDS_RUNNING_MAX;
+use crate::limits::{SLASH_COMMANDS_PER_USER_MAX, SLASH_COMMANDS_RUNNING_MAX};
 use gateway_core::auth::Auth;
+use gateway_core::limits::shares::Shares;
 use gateway_core::replicas::Replicas;
 use gateway_core::state::{Config, SharedState};
 use gateway_shared::api::routes::Routes;
@@ -31,7 +30,7 @@ pub struct Integrations {
     /// `None`: this machine has no certificates for TLS.
     outgoing: Option<Outgoing>,
     /// One permit per slash command that waits for its program.
-    slash_commands: Arc<Semaphore>,
+    slash_commands: Arc<Shares>,
     /// Reaches the bots that have slash commands.
     bots: Arc<dyn BotCommands>,
 }
@@ -55,7 +54,10 @@ impl Integrations {
             auth: auth.clone(),
             outgoing,
             bots,
-            slash_commands: Arc::new(Semaphore::new(SLASH_COMMANDS_RUNNING_MAX)),
+            slash_commands: Arc::new(Shares::new(
+                SLASH_COMMANDS_RUNNING_MAX,
+                SLASH_COMMANDS_PER_USER_MAX,
+            )),
         }
     }
 }

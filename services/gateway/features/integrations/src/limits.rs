@@ -14,6 +14,8 @@ pub(crate) const HOOK_PARSERS_MAX: usize = 4;
 pub(crate) const PROGRAM_ANSWER_BYTES_MAX: usize = 64 * 1024;
 /// Slash commands that wait for their programs: a part of `HTTP_CONCURRENT_MAX`.
 pub(crate) const SLASH_COMMANDS_RUNNING_MAX: usize = 64;
+/// The share of one user.
+pub(crate) const SLASH_COMMANDS_PER_USER_MAX: usize = 16;
 
 pub(crate) const DELIVERY_PACE: Pace = Pace {
     find_pause: Duration::from_millis(100),

@@ -18,7 +18,7 @@ use gateway_core::limits::COMMAND_RETRY_PAUSE;
 use gateway_core::replicas::router::accepted;
 use gateway_core::replicas::{Replicas, with_retries};
 use gateway_core::state::SharedState;
-use gateway_shared::api::extract::{Caller, READ};
+use gateway_shared::api::extract::{Caller, READ, Uncounted};
 
 /// A program with an access token, for the time of one request.
 pub(super) struct Assistant {
@@ -39,8 +39,9 @@ impl<S: SharedState> FromRequestParts<S> for Assistant {
         check_origin(&parts.headers, &Credentials::None, public_origins)?;
         // The session of a device has no scope, so it would give a model all rights of the account.
         parts.headers.remove(header::COOKIE);
-        let user = match Caller::<READ>::from_request_parts(parts, state).await {
-            Ok(Caller(caller)) if caller.user.scope.is_some() => caller.user,
+        // Reads are POST requests, too.
+        let user = match Uncounted::<Caller<READ>>::from_request_parts(parts, state).await {
+            Ok(Uncounted(Caller(caller))) if caller.user.scope.is_some() => caller.user,
             Err(error) if error.code != ErrorCode::Unauthenticated => return Err(error),
             _ => {
                 let message = "Authorization: must be Bearer followed by a valid access \
@@ -69,9 +70,8 @@ impl Assistant {
         with_retries(self.arrived + RETRIES_FOR, COMMAND_RETRY_PAUSE, read).await
     }
 
-    /// Counts the command against the user's rate, and waits for it through a change of leader.
+    /// Waits for a command, also through a change of leader.
     pub(super) async fn submit(&self, body: command::Body) -> Result<outcome::Result, Error> {
-        self.auth.user_limiter.count_request(self.user)?;
         let (cid, until) = (Cid(Uuid::now_v7()), self.arrived + RETRIES_FOR);
         let router = &self.replicas().router;
         accepted(router.execute_until(self.user, cid, body, until).await?)

@@ -19,6 +19,7 @@ use frames::ids::UserId;
 use frames::limits::LINK_SITE_CHARS_MAX;
 use gateway_config::Options;
 use gateway_core::errors::Error;
+use gateway_core::limits::writes::{Exemption, exempt};
 use gateway_core::replicas::Replicas;
 use gateway_images::conversion::{Picture, Purpose};
 use gateway_shared::fetch::{Content, Failure, fetch};
@@ -125,7 +126,8 @@ impl LinkPreviewJob {
         preview: &mut LinkPreview,
     ) -> Result<(), Error> {
         let size = (picture.width, picture.height);
-        preview.picture = self.files.store_picture(author, picture).await?.0;
+        let store = self.files.store_picture(author, picture);
+        preview.picture = exempt(Exemption::LinkPreview, store).await?.0;
         (preview.width, preview.height) = size;
         Ok(())
     }

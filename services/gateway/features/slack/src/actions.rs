@@ -57,7 +57,6 @@ async fn act(
     JsonBody(request): JsonBody<BlockAction>,
 ) -> Result<Json<BlockActionAnswer>, Error> {
     let user = Actor::new(&slack, &caller.user);
-    slack.auth.user_limiter.count_request(user.id)?;
     let room = writable(&slack.replicas, user.id, room_id(&room)?).await?;
     let target = Target::find(&user, room.id, request.seq, request.proof.as_deref()).await?;
     let control = inputs::control(&target.controls, &request.id)?;
@@ -94,7 +93,6 @@ async fn find_options(
     JsonBody(request): JsonBody<FindBlockOptions>,
 ) -> Result<Json<BlockOptionsAnswer>, Error> {
     let user = Actor::new(&slack, &caller.user);
-    slack.auth.user_limiter.count_request(user.id)?;
     let room = writable(&slack.replicas, user.id, room_id(&room)?).await?;
     let target = Target::find(&user, room.id, request.seq, request.proof.as_deref()).await?;
     let control = inputs::control(&target.controls, &request.id)?;

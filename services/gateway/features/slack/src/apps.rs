@@ -112,7 +112,6 @@ async fn open_home(
     Path(id): Path<String>,
 ) -> Result<Json<ViewsAnswer>, Error> {
     let user = Actor::new(&slack, &caller.user);
-    slack.auth.user_limiter.count_request(user.id)?;
     let (bot, state) = find(&user, &id).await?;
     if !state.home {
         return Err(Error::no_such("Home tab"));
@@ -141,7 +140,6 @@ async fn run_shortcut(
     JsonBody(request): JsonBody<RunShortcut>,
 ) -> Result<Json<BlockActionAnswer>, Error> {
     let user = Actor::new(&slack, &caller.user);
-    slack.auth.user_limiter.count_request(user.id)?;
     let (bot, state) = find(&user, &id).await?;
     let shortcut = state
         .shortcuts

@@ -16,6 +16,9 @@ pub(crate) const READ_RETRY_PAUSE: Duration = Duration::from_millis(250);
 pub(crate) const WAITING_CALLS_MAX: usize = 16;
 /// How long they wait.
 pub(crate) const TURN_WAIT_MAX: Duration = Duration::from_secs(4);
+/// How long `conversations.invite` waits for turns: enough for 100 users at the default rate, and well
+/// below [`REQUEST_TIMEOUT`].
+pub(crate) const INVITE_PACED_FOR: Duration = Duration::from_secs(12);
 
 /// A trouble, or the same unknown method, is written to the log once in this time.
 pub(crate) const REPORT_INTERVAL: Duration = Duration::from_secs(10 * 60);

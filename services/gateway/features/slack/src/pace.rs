@@ -62,14 +62,14 @@ impl Actor {
     /// Waits until the account may write. A burst waits, because one SDK loses a call that is refused.
     pub(super) async fn take_turn(&self) -> Result<(), Failure> {
         // Concurrent calls within the limit must not fill the line while they wait for its lock.
-        let limiter = &self.slack.auth.user_limiter;
-        if !self.slack.pace.has_line(self.id) && limiter.count_request(self.id).is_ok() {
+        let limiter = &self.slack.replicas.router.writes;
+        if !self.slack.pace.has_line(self.id) && limiter.admit(self.id).is_ok() {
             return Ok(());
         }
         if let Some(line) = self.slack.pace.join(self.id) {
             let turn = async {
                 let _first = line.lock().await;
-                while let Err(error) = limiter.count_request(self.id) {
+                while let Err(error) = limiter.admit(self.id) {
                     let wait_ms = error.retry_ms.unwrap_or(HTTP_RETRY_MS).max(1);
                     sleep(Duration::from_millis(wait_ms.into())).await;
                 }

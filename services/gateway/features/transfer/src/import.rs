@@ -22,6 +22,7 @@ use frames::ErrorCode::TooLarge;
 use frames::FindingReason::{DeletedHere, FileNotIncluded};
 use frames::{ImportFailure, ImportFinding, ImportProgress, ImportReport, ImportUpdate};
 use gateway_core::errors::Error;
+use gateway_core::limits::writes::Exemption;
 use gateway_core::proxies::ClientAddress;
 use gateway_shared::api::extract::{Admin, Params, TrustedOrigin};
 use gateway_shared::api::routes::{Routes, api_routes};
@@ -101,7 +102,8 @@ async fn receive(
     Params(params): Params<ImportParams>,
     body: Body,
 ) -> Result<Response, Error> {
-    let link = Link::open(&transfers, &owner, client, OWNERS).await?;
+    let mut link = Link::open(&transfers, &owner, client, OWNERS).await?;
+    link.exemption = Some(Exemption::Import);
     transfers.auth.require_confirmed(&owner).await?;
     let permit = transfers.import.clone().try_acquire_owned();
     let permit = permit.map_err(|_| {

@@ -19,6 +19,7 @@ use frames::ids::{Cid, FileId, RoomId, Seq, Slot, UserId};
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
 use gateway_core::limits::COMMAND_RETRY_PAUSE;
+use gateway_core::limits::writes::{Exemption, exempt};
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::reads::Page;
 use gateway_core::replicas::router::for_client;
@@ -40,6 +41,8 @@ pub(super) struct Link {
     right: Right,
     /// A room that the caller must remain a member of.
     pub(super) room: Option<RoomId>,
+    /// Why the commands do not count for the caller's write limit.
+    pub(super) exemption: Option<Exemption>,
     checked: Cell<Instant>,
     /// The last check included this slot.
     checked_slot: Cell<Slot>,
@@ -63,6 +66,7 @@ impl Link {
             client,
             right,
             room: None,
+            exemption: None,
             checked: Cell::new(Instant::now()),
             checked_slot: Cell::new(Slot(0)),
         })
@@ -147,15 +151,15 @@ impl transfer::Cluster for Link {
     fn submit(&self, body: Body) -> Result<outcome::Result, transfer::Error> {
         self.require_right()?;
         let (user, cid) = (self.user, Cid(Uuid::now_v7()));
+        let exemption = self.exemption;
         let outcome = self.wait(move |transfers| {
             let body = body.clone();
             async move {
-                transfers
-                    .auth
-                    .replicas
-                    .router
-                    .execute(user, cid, body)
-                    .await
+                let execute = transfers.auth.replicas.router.execute(user, cid, body);
+                match exemption {
+                    Some(why) => exempt(why, execute).await,
+                    None => execute.await,
+                }
             }
         })?;
         transfer::accepted(outcome)

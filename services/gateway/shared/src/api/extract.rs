@@ -35,6 +35,8 @@ pub const ENROLLING: bool = true;
 
 /// The authenticated caller. An access token must have at least the scope `NEEDED`: [`READ`] is for
 /// reading the chat, and [`WRITE`] for messages, files and reminders.
+///
+/// A request with an unsafe method, such as POST, counts for the caller's write limit here.
 pub struct Caller<const NEEDED: usize = ALL, const MAY_ENROL: bool = false>(pub Identity);
 
 impl<S: SharedState, const NEEDED: usize, const MAY_ENROL: bool> FromRequestParts<S>
@@ -56,13 +58,16 @@ impl<S: SharedState, const NEEDED: usize, const MAY_ENROL: bool> FromRequestPart
                 .note_activity(&caller.user, caller.token_hash);
         }
         let scope = caller.user.scope.unwrap_or(TokenScope::All);
-        match SCOPES[NEEDED..].contains(&scope) {
-            true => Ok(Self(caller)),
-            false => Err(Error::new(
+        if !SCOPES[NEEDED..].contains(&scope) {
+            return Err(Error::new(
                 ErrorCode::Forbidden,
                 "the access token's scope does not allow this request",
-            )),
+            ));
         }
+        if !parts.method.is_safe() && parts.extensions.get::<Uncounted<()>>().is_none() {
+            state.auth().replicas.router.writes.admit(caller.user.id)?;
+        }
+        Ok(Self(caller))
     }
 }
 
@@ -80,6 +85,27 @@ impl<const NEEDED: usize, const MAY_ENROL: bool> OperationInput for Caller<NEEDE
         if !MAY_ENROL {
             operation.fails(&[ErrorCode::SecondFactorMissing]);
         }
+    }
+}
+
+/// A caller whose request does not count for the write limit by itself. The router still counts its
+/// commands. tests/api/features/team/write-limit.test.mjs lists the routes that may use it.
+#[derive(Clone)]
+pub struct Uncounted<C>(pub C);
+
+impl<S: SharedState, C: FromRequestParts<S>> FromRequestParts<S> for Uncounted<C> {
+    type Rejection = C::Rejection;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, C::Rejection> {
+        parts.extensions.insert(Uncounted(()));
+        C::from_request_parts(parts, state).await.map(Self)
+    }
+}
+
+#[cfg(feature = "openapi")]
+impl<C: OperationInput> OperationInput for Uncounted<C> {
+    fn operation_input(context: &mut GenContext, operation: &mut Operation) {
+        C::operation_input(context, operation);
     }
 }
 

@@ -191,11 +191,20 @@ async fn append_all(
             media_type: batch[0].1.to_owned(),
             chunks: batch.drain(..).map(|(chunk, _)| chunk).collect(),
         };
-        offset += append
+        let bytes: u64 = append
             .chunks
             .iter()
             .map(|chunk| u64::from(chunk.size))
-            .sum::<u64>();
+            .sum();
+        offset += bytes;
+        // Chunks are exempt from the write limit, but an upload in tiny parts must not flood the log.
+        if bytes < FILE_CHUNK_BYTES as u64 && offset < position.size {
+            let (writes, until) = (
+                &files.replicas.router.writes,
+                Instant::now() + UPLOAD_WAIT_TIMEOUT,
+            );
+            writes.admit_by(position.user, until).await?;
+        }
         let until = Instant::now() + FILE_STORE_TIMEOUT;
         let body = || command::Body::AppendFile(append.clone());
         let attempt = || files.replicas.submit_once(position.user, body());

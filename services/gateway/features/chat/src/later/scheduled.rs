@@ -7,7 +7,6 @@ use proto::v1::{self, command, outcome};
 use crate::Chat;
 use frames::ids::{Cid, MsgNo, Seq, Slot};
 use frames::{ChangeScheduled, Posted, ScheduleMessage, SendScheduledNow};
-use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::router::accepted;
@@ -60,12 +59,10 @@ fn validate_body(body: &str) -> Result<(), Error> {
 
 async fn schedule(
     State(replicas): State<Replicas>,
-    State(auth): State<Auth>,
     _: TrustedOrigin,
     Caller(caller): Caller<WRITE>,
     JsonBody(request): JsonBody<ScheduleMessage>,
 ) -> Result<NoContent, Error> {
-    auth.user_limiter.count_request(caller.user.id)?;
     validate_body(&request.body)?;
     validate::also_in_room(request.also_in_room, request.reply_to)?;
     let body = command::Body::ScheduleMessage(v1::ScheduleMessage {
@@ -86,13 +83,11 @@ async fn schedule(
 
 async fn change(
     State(replicas): State<Replicas>,
-    State(auth): State<Auth>,
     _: TrustedOrigin,
     Caller(caller): Caller<WRITE>,
     Path(id): Path<String>,
     JsonBody(request): JsonBody<ChangeScheduled>,
 ) -> Result<NoContent, Error> {
-    auth.user_limiter.count_request(caller.user.id)?;
     validate_body(request.body.as_deref().unwrap_or_default())?;
     let body = command::Body::ChangeScheduled(v1::ChangeScheduled {
         id: require_new_cid(&id, request.cid)?,
@@ -129,14 +124,12 @@ async fn delete(
 
 async fn send_now(
     State(replicas): State<Replicas>,
-    State(auth): State<Auth>,
     _: TrustedOrigin,
     Caller(caller): Caller<WRITE>,
     Path(id): Path<String>,
     JsonBody(request): JsonBody<SendScheduledNow>,
 ) -> Result<Created<Posted>, Error> {
     let (user, cid) = (caller.user.id, request.cid);
-    auth.user_limiter.count_request(user)?;
     let id = require_new_cid(&id, cid)?;
     let body = command::Body::SendScheduledNow(v1::SendScheduledNow { id, online: None });
     let outcome = replicas.router.execute(user, cid, body).await?;

@@ -1,7 +1,5 @@
 //! Slash commands of other programs, as members use them, and their later answers.
 
-use std::sync::Arc;
-
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::{Path, State};
@@ -17,6 +15,7 @@ use frames::ids::UserId;
 use frames::{CommandAnswer, CommandEntry, CommandsAnswer, ErrorCode, RunCommand};
 use gateway_core::errors::Error;
 use gateway_core::limits::MESSAGE_BYTES_MAX;
+use gateway_core::limits::writes::in_current_request;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE};
 use gateway_shared::api::routes::{Routes, api_routes};
@@ -59,10 +58,6 @@ async fn run(
     JsonBody(RunCommand { text, tab }): JsonBody<RunCommand>,
 ) -> Result<Json<CommandAnswer>, Error> {
     let room = room_id(&room)?;
-    integrations
-        .auth
-        .user_limiter
-        .count_request(caller.user.id)?;
     if text.len() > MESSAGE_BYTES_MAX {
         return Err(Error::new(ErrorCode::TooLarge, "text: is too long"));
     }
@@ -81,7 +76,7 @@ async fn run(
         ));
     }
     // Programs that do not answer must not take the place of other requests.
-    let Ok(permit) = Arc::clone(&integrations.slash_commands).try_acquire_owned() else {
+    let Some(permit) = integrations.slash_commands.try_acquire(caller.user.id) else {
         return Err(Error::overloaded(
             "too many slash commands are in progress",
             3000,
@@ -89,7 +84,7 @@ async fn run(
     };
     let text = text.trim().to_owned();
     // The room gets its answer even if the caller closes the page.
-    let running = tokio::spawn(async move {
+    let running = tokio::spawn(in_current_request(async move {
         let _permit = permit;
         match program {
             Program::Hook(hook) => {
@@ -100,7 +95,7 @@ async fn run(
                 bots.run(bot, user, &room, &name, text, tab).await
             }
         }
-    });
+    }));
     let answer = running
         .await
         .map_err(|_| Error::internal("the command failed"))?;

@@ -124,6 +124,12 @@ pub(crate) async fn receive(
         return Ok(false);
     };
     let until = Instant::now() + HOOK_WAIT_MAX;
+    // The program also pays for the command in the user's name, or it could use up that user's limit.
+    replicas
+        .router
+        .writes
+        .admit_by(UserId(hook.hook), until)
+        .await?;
     let (room, slot) = place(replicas, hook, one, answer.is_for_room, until).await?;
     answer.message.resolve_mentions(replicas, room).await?;
     let parts = answer.message.posts(&hook.name, room, false);

@@ -46,7 +46,6 @@ async fn submit(
     Path(id): Path<String>,
     JsonBody(request): JsonBody<SubmitView>,
 ) -> Result<Json<ViewsAnswer>, Error> {
-    slack.auth.user_limiter.count_request(caller.user.id)?;
     let open = OpenView::find(&slack, &caller.user, &id).await?;
     open.submit(&caller.user, &request).await.map(Json)
 }
@@ -82,7 +81,6 @@ async fn act(
     Path(id): Path<String>,
     JsonBody(request): JsonBody<ViewAction>,
 ) -> Result<Json<BlockActionAnswer>, Error> {
-    slack.auth.user_limiter.count_request(caller.user.id)?;
     let open = OpenView::find(&slack, &caller.user, &id).await?;
     let control = inputs::control(&open.layout.controls, &request.id)?;
     let state = inputs::state(
@@ -106,7 +104,6 @@ async fn options(
     Path(id): Path<String>,
     JsonBody(request): JsonBody<LoadViewOptions>,
 ) -> Result<Json<BlockOptionsAnswer>, Error> {
-    slack.auth.user_limiter.count_request(caller.user.id)?;
     let open = OpenView::find(&slack, &caller.user, &id).await?;
     let control = inputs::control(&open.layout.controls, &request.id)?;
     let payload = open.with_view(inputs::suggestion(control, &request.query)?);
