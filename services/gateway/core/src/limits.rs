@@ -7,6 +7,7 @@ pub mod overload;
 pub mod quota;
 pub mod shares;
 pub mod token_bucket;
+pub mod writes;
 
 use std::collections::HashMap;
 use std::hash::Hash;

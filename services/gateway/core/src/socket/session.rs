@@ -64,7 +64,8 @@ pub(super) struct Session {
     pub(super) app: Arc<App>,
     pub(super) user: Me,
     pub(super) connection: Arc<Connection>,
-    permit: SocketPermit,
+    /// Counts the socket as open until the session is dropped.
+    _permit: SocketPermit,
     events: mpsc::Receiver<SessionEvent>,
     replies: mpsc::Receiver<Reply>,
     reply_sender: mpsc::Sender<Reply>,
@@ -128,7 +129,7 @@ pub(super) async fn run(
     let token_end = token_end.and_then(|left| Instant::now().checked_add(left));
     let mut session = Session {
         connection: Arc::clone(&connection),
-        permit,
+        _permit: permit,
         events,
         replies,
         reply_sender,
@@ -409,22 +410,20 @@ impl Session {
 
     fn request(&mut self, request: requests::Request) -> Result<(), Error> {
         if let Some(position) = self.waiting_position(&request) {
-            self.permit.count_request()?;
-            self.markers.push(request.cid);
-            self.app.replicas.router.markers.hold(Marker {
+            self.app.replicas.router.submit_marker(Marker {
                 user: self.user.id,
                 cid: request.cid,
                 position,
                 body: request.body,
                 replies: self.reply_sender.clone(),
-            });
+            })?;
+            self.markers.push(request.cid);
             return Ok(());
         }
         if self.in_flight >= IN_FLIGHT_MAX {
             let message = format!("too many requests in flight (limit {IN_FLIGHT_MAX})");
             return Err(Error::rate_limited(message, 100));
         }
-        self.permit.count_request()?;
         let author = self.user.id;
         self.app.replicas.router.submit(Submission {
             key: (author, request.cid),

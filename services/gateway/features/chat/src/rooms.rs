@@ -15,7 +15,7 @@ use frames::ids::{MsgNo, RoomId, Seq, Slot};
 use frames::{
     EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomsAnswer, UnreadAnswer,
 };
-use gateway_core::auth::{Auth, Identity};
+use gateway_core::auth::Identity;
 use gateway_core::convert;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
@@ -179,14 +179,12 @@ async fn files(
 /// What the frame `send` does, with one request.
 async fn post(
     State(replicas): State<Replicas>,
-    State(auth): State<Auth>,
     _: TrustedOrigin,
     Caller(caller): Caller<WRITE>,
     Path(room): Path<String>,
     JsonBody(message): JsonBody<NewMessage>,
 ) -> Result<Created<Posted>, Error> {
     let room = room_id(&room)?;
-    auth.user_limiter.count_request(caller.user.id)?;
     let cid = message.cid;
     let body = post_command(
         room,

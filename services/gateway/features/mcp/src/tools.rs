@@ -102,6 +102,9 @@ impl Entry {
 
 fn run<T: Tool>(assistant: &Assistant, arguments: Value) -> BoxFuture<'_, Result<Value, Error>> {
     Box::pin(async move {
+        if T::EFFECT != Effect::Reads {
+            assistant.replicas().router.writes.admit(assistant.user)?;
+        }
         let tool: T = serde_path_to_error::deserialize(arguments)
             .map_err(|error| Error::bad_request(error.to_string()))?;
         Ok(json!(tool.run(assistant).await?))

@@ -30,7 +30,9 @@ use gateway_core::auth::cookies::{WithCookies, with_cookies};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
 use gateway_core::auth::{Auth, Identity, Token};
 use gateway_core::errors::Error;
-use gateway_shared::api::extract::{ALL, Caller, ENROLLING, JsonBody, READ, TrustedOrigin};
+use gateway_shared::api::extract::{
+    ALL, Caller, ENROLLING, JsonBody, READ, TrustedOrigin, Uncounted,
+};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::api::validate;
 use gateway_shared::credentials::tokens::require_no_end;
@@ -177,7 +179,7 @@ async fn sign_out(
     State(auth): State<Auth>,
     _: TrustedOrigin,
     headers: HeaderMap,
-    Caller(caller): Caller<ALL, ENROLLING>,
+    Uncounted(Caller(caller)): Uncounted<Caller<ALL, ENROLLING>>,
 ) -> Result<WithCookies<NoContent>, Error> {
     end_session(&auth, &caller, &caller.token_hash).await?;
     let cookies = auth.cookies().signed_out(&headers, &caller.token_hash);
@@ -290,12 +292,19 @@ async fn sessions(
 async fn revoke_session(
     State(auth): State<Auth>,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    Uncounted(Caller(caller)): Uncounted<Caller>,
     Path(id): Path<String>,
 ) -> Result<NoContent, Error> {
     let token_hash = HEXLOWER_PERMISSIVE.decode(id.as_bytes()).ok();
-    let token_hash = token_hash.filter(|hash| hash.len() == caller.token_hash.len());
+    let token_hash = token_hash.and_then(|hash| <[u8; 32]>::try_from(hash).ok());
     let token_hash = token_hash.ok_or_else(|| Error::no_such("session"))?;
+    // The token to revoke may be the one that has used up the account's write limit.
+    if let Err(limited) = auth.replicas.router.writes.admit(caller.user.id) {
+        let owner = auth.find_session(token_hash, Slot(0)).await?;
+        if owner.is_none_or(|owner| owner.id != caller.user.id) {
+            return Err(limited);
+        }
+    }
     end_session(&auth, &caller, &token_hash).await?;
     Ok(NoContent)
 }

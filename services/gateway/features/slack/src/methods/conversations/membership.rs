@@ -6,10 +6,12 @@ use proto::limits::PEOPLE_REQUESTED_MAX;
 use proto::v1::command::Body;
 use proto::v1::{AddMember, JoinRoom, LeaveRoom, RemoveMember};
 use serde_json::{Value, json};
+use tokio::time::Instant;
 
 use super::{about, changed, managed_room, named_room, submit_as_manager};
 use crate::failure::{Failure, NO_CHANNEL};
 use crate::ids;
+use crate::limits::INVITE_PACED_FOR;
 use crate::methods::{Answer, Call};
 use crate::scopes::MISSING_SCOPE;
 use frames::{BotPermission, RoomSummary};
@@ -51,14 +53,15 @@ pub(crate) async fn leave(call: &Call) -> Answer {
 
 pub(crate) async fn invite(call: &Call) -> Answer {
     let room = managed_room(call).await?.id.0;
-    let mut added = 0;
+    let (mut added, mut is_paced, began) = (0, true, Instant::now());
     for user in invitees(call).await? {
         if call.actor.is_member(user, room).await? {
             continue;
         }
-        // Each command counts for the rate limit, and the call has paid for the first.
-        if added > 0 {
-            call.actor.take_turn().await?;
+        // Waiting between the commands lets the account's other calls through. The call must not fail
+        // half way, so without a turn the remaining commands put the account into debt.
+        if added > 0 && is_paced {
+            is_paced = began.elapsed() < INVITE_PACED_FOR && call.actor.take_turn().await.is_ok();
         }
         call.actor
             .submit(Body::AddMember(AddMember { room, user }))
