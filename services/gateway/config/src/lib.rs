@@ -31,10 +31,10 @@ ops::settings! {
         /// `https://chat.example.org` or `https://*.example.org`. Needed only if the proxy forwards
         /// neither Host nor X-Forwarded-Host.
         pub public_origins: Vec<String> = Vec::new(),
-        /// Sustained rate limit for each user, in requests per second.
+        /// Sustained rate limit for each account, in messages and other writes per second.
         #[range(1..=1_000_000)]
         pub sends_per_second: u32 = 10,
-        /// Maximum number of requests that a user can send in a burst.
+        /// Maximum number of writes that an account can send in a burst.
         #[range(1..=1_000_000)]
         pub sends_burst: u32 = 20,
         /// Maximum rooms that one account can create per hour, including group direct messages.

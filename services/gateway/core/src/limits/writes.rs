@@ -48,6 +48,8 @@ pub enum Exemption {
     Import,
     /// A job stores the images of link previews as files of the message's author.
     LinkPreview,
+    /// The gateway shows the chunks of a streamed message with a delay. Each chunk has counted.
+    StreamUpdate,
 }
 
 /// Commands that do not count, although they have a user as their author.

@@ -15,6 +15,7 @@ use frames::{ErrorCode, FileAnswer};
 use gateway_core::auth::{Auth, Identity};
 use gateway_core::convert;
 use gateway_core::errors::Error;
+use gateway_core::limits::writes::in_current_request;
 use gateway_core::replicas::with_retries;
 use gateway_shared::api::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
@@ -133,7 +134,9 @@ async fn upload(
         return Ok((StatusCode::LENGTH_REQUIRED, error).into_response());
     };
     // hyper drops this handler with its connection, and the task has to clean up after that.
-    let task = tokio::spawn(upload_whole(files, caller, name, size, body));
+    let task = tokio::spawn(in_current_request(upload_whole(
+        files, caller, name, size, body,
+    )));
     let found = task
         .await
         .map_err(|_| Error::internal("the upload failed"))??;

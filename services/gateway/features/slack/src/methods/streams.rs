@@ -24,6 +24,7 @@ use crate::ids::{Channel, Ts};
 use crate::limits::{STREAM_EDIT_INTERVAL, WAITING_CALLS_MAX};
 use crate::objects;
 use gateway_core::errors::Error;
+use gateway_core::limits::writes::{Exemption, exempt};
 use gateway_core::replicas::router::accepted;
 
 const NOT_STREAMING: &str = "message_not_in_streaming_state";
@@ -84,7 +85,8 @@ pub(super) async fn append(call: &Call) -> Answer {
     )
     .await?;
     if !is_shown && call.actor.slack.streams.all().insert((channel.room, seq)) {
-        tokio::spawn(show_later(call.actor.clone(), channel.room, seq));
+        let show = show_later(call.actor.clone(), channel.room, seq);
+        tokio::spawn(exempt(Exemption::StreamUpdate, show));
     }
     Ok(json!({"channel": channel.id(), "ts": ts.to_string()}))
 }
