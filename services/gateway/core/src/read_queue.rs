@@ -1,21 +1,20 @@
 //! Bounds the API reads that wait, and holds back new web apps while many do.
 
+mod places;
+
 use std::sync::Arc;
 
 use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 use tokio::time::sleep;
 
 use super::task_group::TaskGroup;
-use crate::limits::overload::{
-    PACED_STARTS_MAX, READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX, START_PAUSE_MAX,
-    START_PAUSE_PER_WAITING_READ,
-};
-use crate::limits::shares::Shares;
+use crate::limits::overload::{PACED_STARTS_MAX, START_PAUSE_MAX, START_PAUSE_PER_WAITING_READ};
 use crate::port::connection_limiter::Client;
+use places::Places;
 
 #[derive(Debug)]
 pub struct ReadQueue {
-    places: Shares<Option<Client>>,
+    places: Places,
     http: TaskGroup,
     /// Makes the pauses of new web apps add up.
     start: Mutex<()>,
@@ -25,23 +24,31 @@ pub struct ReadQueue {
 impl ReadQueue {
     pub fn new(http: TaskGroup) -> Arc<Self> {
         Arc::new(Self {
-            places: Shares::new(READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX),
+            places: Places::default(),
             http,
             start: Mutex::default(),
             paced_starts: Semaphore::new(PACED_STARTS_MAX),
         })
     }
 
-    /// Waits for `permit`, and then for CPU time. `None`: the queue or the client's share of it is full.
+    /// Waits for `permit`, and then for CPU time. `None`: the read got no place, or has lost it to
+    /// a client with a shorter backlog.
     pub async fn wait_for<P>(
         &self,
         client: Option<Client>,
         permit: impl Future<Output = P>,
     ) -> Option<P> {
-        let _place = self.places.try_acquire(client)?;
-        let permit = permit.await;
-        self.http.pace().await;
-        Some(permit)
+        let mut place = self.places.take(client)?;
+        let turn = async {
+            let permit = permit.await;
+            self.http.pace().await;
+            permit
+        };
+        tokio::select! {
+            biased;
+            permit = turn => Some(permit),
+            () = place.displaced() => None,
+        }
     }
 
     /// A web app that has just been opened sends about ten reads after `ready`. Without this pause, a
@@ -52,7 +59,7 @@ impl ReadQueue {
         let permit = self.paced_starts.acquire().await.ok();
         let _turn = self.start.lock().await;
         // Requests that are not parsed yet wait in the task group.
-        let waiting = READS_WAITING_MAX - self.places.available() + self.http.waiting();
+        let waiting = self.places.taken() + self.http.waiting();
         if waiting > 0 {
             sleep(
                 START_PAUSE_PER_WAITING_READ
@@ -73,6 +80,32 @@ mod tests {
     use futures_util::FutureExt as _;
 
     use super::*;
+    use crate::limits::overload::{READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX};
+
+    #[test]
+    fn shares_a_full_queue_equally_among_the_accounts_that_flood_it() {
+        const ACCOUNTS: usize = 32;
+        let queue = ReadQueue::new(TaskGroup::new(1));
+        let account = |user: usize| Some(Client::Account(UserId(user as u64)));
+        let mut waiting = Vec::new();
+        for user in 0..ACCOUNTS {
+            for _ in 0..READS_WAITING_PER_CLIENT_MAX {
+                let mut read = Box::pin(queue.wait_for(account(user), pending::<()>()));
+                if read.as_mut().now_or_never().is_none() {
+                    waiting.push((user, read));
+                }
+            }
+        }
+        waiting.retain_mut(|(_, read)| read.now_or_never().is_none());
+        for user in 0..ACCOUNTS {
+            let own = waiting.iter().filter(|(one, _)| *one == user).count();
+            assert_eq!(own, READS_WAITING_MAX / ACCOUNTS, "account {user}");
+        }
+        let colleague = queue.wait_for(account(ACCOUNTS), ready(1));
+        assert_eq!(colleague.now_or_never(), Some(Some(1)));
+        drop(waiting);
+        assert_eq!(queue.places.taken(), 0);
+    }
 
     #[tokio::test]
     async fn rejects_reads_and_delays_starts_only_while_others_wait() {

@@ -23,6 +23,8 @@ pub const REQUEST_WAIT: Duration = Duration::from_secs(10);
 /// Each waiting API read occupies a connection, and WebSockets need those too.
 pub const READS_WAITING_MAX: usize = 4096;
 pub const READS_WAITING_PER_CLIENT_MAX: usize = 512;
+/// A full queue displaces no read of a client that has at most this many. A web app starts with about ten.
+pub(crate) const READS_KEPT_PER_CLIENT: usize = 12;
 /// Between the starts of two newly opened web apps.
 pub(crate) const START_PAUSE_PER_WAITING_READ: Duration = Duration::from_micros(10);
 pub(crate) const START_PAUSE_MAX: Duration = Duration::from_millis(40);

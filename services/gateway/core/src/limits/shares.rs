@@ -61,11 +61,6 @@ impl<U: Eq + Hash> Shares<U> {
         })
     }
 
-    /// The number of free places.
-    pub(crate) fn available(&self) -> usize {
-        self.all.available_permits()
-    }
-
     fn share_of(&self, user: U) -> Arc<Semaphore> {
         let mut users = self.users.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(share) = users.get(&user).and_then(Weak::upgrade) {
