@@ -24,7 +24,7 @@ use tokio::sync::Notify;
 use tokio_util::task::TaskTracker;
 
 use crate::limits::JOB_UNEXAMINED_EVENTS_MAX;
-use frames::ids::Slot;
+use frames::ids::{Slot, UserId};
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::reads::Reads;
@@ -68,6 +68,11 @@ pub trait Kind: Subscriber {
     /// Does the next job of a key. It reads rights and settings again, because the job may have
     /// waited for hours. An error: the replicas cannot answer at present, and the runner retries.
     fn attempt(&self, key: &Self::Key) -> impl Future<Output = Result<Attempt, Error>> + Send;
+
+    /// The account of a key, if one account can have many keys with work. Accounts take turns then.
+    fn account_of(&self, _: &Self::Key) -> Option<UserId> {
+        None
+    }
 
     /// Drops the work that was found so far, because another gateway may have done it.
     fn forget(&self) {}

@@ -101,6 +101,8 @@ pub(crate) const JOB_ERROR_CHARS_MAX: usize = 500;
 /// Keys of one kind that have a task, of about 5 KB each. Above `PUSH_WAITING_MAX`, because the
 /// browsers in the outbox are found only once.
 pub(crate) const JOB_KEYS_MAX: usize = 2 * PUSH_WAITING_MAX;
+/// Concurrent attempts of one kind for one account: more than the devices that a user has in use.
+pub(crate) const JOB_ATTEMPTS_PER_ACCOUNT_MAX: usize = 8;
 /// Before the runner asks replicas again that did not answer, doubled each time.
 pub(crate) const JOB_OUTAGE_PAUSE_MIN: Duration = Duration::from_millis(100);
 pub(crate) const JOB_OUTAGE_PAUSE_MAX: Duration = Duration::from_secs(3);

@@ -3,7 +3,7 @@
 //! The state machine says whom a message notifies (services/replica/machine/src/features/notifications).
 //! Pauses, quiet hours and the presence of users are applied here.
 //! Must hold: a push service that is slow or refuses delays no other browser. So each browser is a
-//! key, with at most one request in flight.
+//! key, with at most one request in flight, and the browsers of one user take only a share of the attempts.
 
 use std::collections::HashSet;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -227,6 +227,10 @@ impl Kind for PushJob {
             }
             self.outbox().finish(browser);
         }
+    }
+
+    fn account_of(&self, browser: &BrowserId) -> Option<UserId> {
+        self.outbox().user_of(browser)
     }
 
     fn forget(&self) {

@@ -174,6 +174,13 @@ impl Outbox {
         true
     }
 
+    /// `None`: nothing waits for the browser.
+    pub(super) fn user_of(&self, browser: &BrowserId) -> Option<UserId> {
+        let queue = self.browsers.get(browser)?;
+        let item = queue.current.as_ref().or(queue.waiting.front())?;
+        Some(item.user)
+    }
+
     /// A copy of the notification to send next. It stays current until it is finished or deferred.
     pub(super) fn begin(&mut self, browser: &BrowserId) -> Option<Item> {
         let queue = self.browsers.get_mut(browser)?;

@@ -179,8 +179,11 @@ impl Transfers {
     }
 
     async fn place(&self, caller: &Identity) -> Result<Permit, Error> {
-        let place = self
-            .exports
+        let places = match ADMINS(caller.user.role) {
+            true => &self.admin_exports,
+            false => &self.exports,
+        };
+        let place = places
             .acquire_within(caller.user.id, EXPORT_WAIT_TIMEOUT)
             .await;
         place.ok_or_else(|| {

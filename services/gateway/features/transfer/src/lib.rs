@@ -36,6 +36,8 @@ pub struct Transfers {
     /// One import at a time bounds the scratch directory.
     import: Arc<Semaphore>,
     exports: Arc<Shares>,
+    /// Owners and admins have their own places, because slow downloads of members can occupy the others for hours.
+    admin_exports: Arc<Shares>,
 }
 
 impl SharedState for Transfers {
@@ -52,6 +54,7 @@ impl Transfers {
             files: files.clone(),
             import: Arc::new(Semaphore::new(1)),
             exports: Arc::new(Shares::new(EXPORTS_MAX, EXPORTS_PER_USER_MAX)),
+            admin_exports: Arc::new(Shares::new(EXPORTS_MAX, EXPORTS_PER_USER_MAX)),
         }
     }
 }

@@ -10,9 +10,11 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
 use crate::limits::{
-    JOB_KEYS_MAX, JOB_LOG_INTERVAL, JOB_OUTAGE_PAUSE_MAX, JOB_OUTAGE_PAUSE_MIN, JOB_STOP_TIMEOUT,
+    JOB_ATTEMPTS_PER_ACCOUNT_MAX, JOB_KEYS_MAX, JOB_LOG_INTERVAL, JOB_OUTAGE_PAUSE_MAX,
+    JOB_OUTAGE_PAUSE_MIN, JOB_STOP_TIMEOUT,
 };
 use gateway_core::errors::Error;
+use gateway_core::limits::shares::Shares;
 use gateway_core::telemetry::metrics::{METRICS, job_name};
 
 use super::lease::Lease;
@@ -24,6 +26,8 @@ struct Shared<K> {
     kind: Arc<K>,
     lease: Arc<Lease>,
     permits: Semaphore,
+    /// Bounds how many of the permits one account holds or waits for.
+    accounts: Shares,
     /// Signals that a job was done or given up.
     advanced: Notify,
     /// The last failure in the log, and its time.
@@ -51,6 +55,7 @@ pub(super) async fn run<K: Kind>(kind: Arc<K>, lease: Arc<Lease>, announced: Arc
         kind,
         lease,
         permits: Semaphore::new(K::PACE.parallel_max),
+        accounts: Shares::new(K::PACE.parallel_max, JOB_ATTEMPTS_PER_ACCOUNT_MAX),
         advanced: Notify::new(),
         logged: Mutex::default(),
     });
@@ -172,6 +177,10 @@ impl<K: Kind> Shared<K> {
         let (pace, mut states) = (K::PACE, self.lease.watch());
         let (mut failures, mut outages) = (0, 0);
         loop {
+            let share = match self.kind.account_of(key) {
+                Some(account) => Some(self.accounts.acquire(account).await),
+                None => None,
+            };
             // The permit comes first, because the lease may run out during the wait for one.
             let permit = self.permits.acquire().await;
             let term = *found_in.borrow_and_update();
@@ -182,7 +191,7 @@ impl<K: Kind> Shared<K> {
             let retry = backoff(failures, pace.retry_pause_min, pace.retry_pause_max);
             let retry = Timer::after(retry);
             let attempt = self.attempt(key).await;
-            drop(permit);
+            drop((permit, share));
             if attempt.is_ok() {
                 outages = 0;
             }

@@ -25,7 +25,8 @@ impl ReminderJob {
         Self { replicas }
     }
 
-    /// The commands for the first reminders of all users that are due, in the order of their times.
+    /// The commands for the next due reminders, in the order of their times. The replica takes them
+    /// from the users in turn.
     async fn due_reminders(&self) -> Result<Vec<Body>, Error> {
         let request = ListRemindersRequest {
             until_ms: now_ms(),

@@ -2,15 +2,16 @@
 //! are due. Tests: tests/suite/features/later.rs.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use prost::Message as _;
 use proto::v1::{GetLaterResponse, MessageReference, Reminder, SendScheduled, WaitingReminder};
-use rusqlite::{Connection, params};
+use rusqlite::{Connection, Row, params};
 
 use crate::features::messages::message_states::add_current_state;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
 use crate::permissions::{Read, reader_role};
 use crate::shared::authorization::joined_head;
 use crate::shared::reader::{Caller, Reader, View};
@@ -53,56 +54,72 @@ impl Reader {
         })
     }
 
-    /// The first scheduled messages of all users that are due at this time, in order.
+    /// The next scheduled messages to send at this time, in order: see [`in_turn`].
     pub fn due_messages(&mut self, now_ms: u64) -> Result<View<Vec<SendScheduled>>, Error> {
         self.read(|connection| {
             let due = connection.rows(
-                "SELECT user, cid FROM scheduled_messages WHERE due_ms <= ?1
-                 ORDER BY due_ms, place LIMIT ?2",
-                [to_sql_saturating(now_ms), limits::SCHEDULED_PER_PERSON_MAX],
+                "SELECT user, cid FROM scheduled_messages WHERE due_ms <= ?1 ORDER BY due_ms, place",
+                [to_sql_saturating(now_ms)],
                 |row| {
                     let (user, id) = (from_sql(row.get(0)?), row.get(1)?);
-                    Ok(SendScheduled {
-                        user,
-                        id,
-                        online: None,
-                    })
+                    let online = None;
+                    Ok((user, SendScheduled { user, id, online }))
                 },
             )?;
-            Ok(due)
+            Ok(in_turn(due))
         })
     }
 
     /// The reminders of a user, the next one first.
     pub fn reminders_of(&mut self, user: UserId) -> Result<View<Vec<Reminder>>, Error> {
-        self.reminders(
-            "SELECT id, at_ms, text FROM reminders WHERE user = ?1 ORDER BY at_ms LIMIT ?2",
-            to_sql(user.0),
-        )
-    }
-
-    /// The reminders of all users that are due at this time. Before batch version 12, a time of 2^63
-    /// or more was stored as a negative number; such a reminder is never due.
-    pub fn due_reminders(&mut self, now_ms: u64) -> Result<View<Vec<Reminder>>, Error> {
-        self.reminders(
-            "SELECT id, at_ms, text FROM reminders WHERE at_ms BETWEEN 0 AND ?1
-             ORDER BY at_ms LIMIT ?2",
-            to_sql_saturating(now_ms),
-        )
-    }
-
-    fn reminders(&mut self, query: &str, of: i64) -> Result<View<Vec<Reminder>>, Error> {
         self.read(|connection| {
-            let found = connection.rows(query, [of, limits::REMINDERS_PER_PERSON_MAX], |row| {
-                Ok(Reminder {
-                    reminder: from_sql(row.get(0)?),
-                    at_ms: from_sql(row.get(1)?),
-                    text: row.get(2)?,
-                })
-            })?;
-            Ok(found)
+            let query = "SELECT id, at_ms, text FROM reminders WHERE user = ?1 ORDER BY at_ms";
+            Ok(connection.rows(query, [user], reminder)?)
         })
     }
+
+    /// The next reminders to send at this time, in order: see [`in_turn`]. Before batch version 12, a
+    /// time of 2^63 or more was stored as a negative number; such a reminder is never due.
+    pub fn due_reminders(&mut self, now_ms: u64) -> Result<View<Vec<Reminder>>, Error> {
+        self.read(|connection| {
+            let due: Vec<(u64, i64)> = connection.rows(
+                "SELECT user, id FROM reminders WHERE at_ms BETWEEN 0 AND ?1 ORDER BY at_ms",
+                [to_sql_saturating(now_ms)],
+                |row| Ok((from_sql(row.get(0)?), row.get(1)?)),
+            )?;
+            let query = "SELECT id, at_ms, text FROM reminders WHERE id = ?1";
+            let chosen = in_turn(due).into_iter();
+            let found = chosen.map(|id| connection.row(query, [id], reminder));
+            Ok(found.collect::<rusqlite::Result<_>>()?)
+        })
+    }
+}
+
+fn reminder(row: &Row<'_>) -> rusqlite::Result<Reminder> {
+    Ok(Reminder {
+        reminder: from_sql(row.get(0)?),
+        at_ms: from_sql(row.get(1)?),
+        text: row.get(2)?,
+    })
+}
+
+/// Chooses the next batch from the due items, which come with their users and oldest first. Every
+/// user's first item is chosen before any user's second one, so that one user's backlog does not delay
+/// the others. The batch keeps the order of the items.
+fn in_turn<T>(due: Vec<(u64, T)>) -> Vec<T> {
+    let mut counts: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut chosen = Vec::new();
+    for (position, (user, item)) in due.into_iter().enumerate() {
+        let round = counts.entry(user).or_default();
+        *round += 1;
+        if *round <= limits::DUE_BATCH_PER_PERSON_MAX {
+            chosen.push((*round, position, item));
+        }
+    }
+    chosen.sort_unstable_by_key(|(round, position, _)| (*round, *position));
+    chosen.truncate(limits::DUE_BATCH_MAX);
+    chosen.sort_unstable_by_key(|(_, position, _)| *position);
+    chosen.into_iter().map(|(.., item)| item).collect()
 }
 
 /// Looks up messages with the present rights of a user.

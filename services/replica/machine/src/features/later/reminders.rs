@@ -34,7 +34,12 @@ impl Context<'_> {
         command: &AddReminder,
     ) -> Result<Answer, CommandError> {
         require_text(&command.text)?;
-        self.insert_reminder(author, command.at_ms, &command.text)?;
+        // A time long ago would put the reminder before those of all other users.
+        let at_ms = match self.rules.has(Rule::PAST_REMINDERS) {
+            true => command.at_ms.max(self.timestamp.0),
+            false => command.at_ms,
+        };
+        self.insert_reminder(author, at_ms, &command.text)?;
         Ok(Answer::done())
     }
 

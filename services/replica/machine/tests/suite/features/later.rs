@@ -130,6 +130,18 @@ fn messages(effects: &[Effect]) -> Vec<(u64, u64, MessageEvent)> {
     effects.iter().filter_map(message).collect()
 }
 
+#[test]
+fn sends_a_scheduled_message_before_the_backlog_of_another_user_ends() {
+    let mut lab = Lab::new();
+    for _ in 0..100 {
+        lab.schedule(lab.draft());
+    }
+    lab.run(ANN, Body::ScheduleMessage(lab.draft()));
+    let sent = messages(&lab.wait(2 * HOUR_MS));
+    let authors = Vec::from_iter(sent.iter().map(|(_, author, _)| *author));
+    assert_eq!(authors, [[BEN; 10].as_slice(), &[ANN]].concat());
+}
+
 /// The users whose devices are notified of a change.
 fn notified(effects: &[Effect]) -> Vec<u64> {
     let user = |one: &Effect| match &one.kind {

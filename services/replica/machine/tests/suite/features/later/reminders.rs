@@ -68,6 +68,42 @@ fn sends_each_reminder_once() {
     assert_eq!(send(&mut fixture, again).unwrap().0, room);
 }
 
+#[test]
+fn takes_a_past_time_as_now() {
+    let mut fixture = Fixture::new();
+    let batch = Batch {
+        version: 13,
+        commands: vec![sign_up(1, "Ann", 1), add(ANN, 1, "old")(2)],
+    };
+    let payload = batch.encode_to_vec().into();
+    let released = fixture.log.push(EntryKind::Batch, payload);
+    fixture.machine.apply(&[released]).unwrap();
+    fixture.one(add(ANN, 1, "new")(3));
+    let now_ms = fixture.log.entries.last().unwrap().timestamp.0;
+    let mut reader = fixture.machine.reader().unwrap();
+    let due = reader.due_reminders(now_ms).unwrap().value;
+    assert_eq!(Vec::from_iter(due.iter().map(|one| one.at_ms)), [1, now_ms]);
+}
+
+#[test]
+fn takes_due_reminders_from_users_in_turn() {
+    let names: Vec<String> = (1..=13).map(|user| format!("user{user}")).collect();
+    let mut fixture = Fixture::with_people(&Vec::from_iter(names.iter().map(String::as_str)));
+    let texts = |fixture: &Fixture| {
+        let mut reader = fixture.machine.reader().unwrap();
+        let due = reader.due_reminders(NEVER).unwrap().value;
+        Vec::from_iter(due.into_iter().map(|one| one.text))
+    };
+    for user in 1..=12 {
+        let cids: Vec<u64> = (0..100).map(|_| fixture.fresh_cid()).collect();
+        let backlog = cids.into_iter().map(|cid| add(user, 1, "backlog")(cid));
+        fixture.apply(backlog.collect());
+        assert_eq!(texts(&fixture).len() as u64, (10 * user).min(100));
+    }
+    fixture.fresh(add(13, 1, "tea"));
+    assert_eq!(texts(&fixture).last().unwrap(), "tea");
+}
+
 /// Ann, Ben, the user who took the name "reminders", and then the bot.
 const BOT: u64 = 4;
 
@@ -175,7 +211,8 @@ fn limits_reminders_and_skips_deactivated_accounts() {
     fixture.fresh(|cid| command(cid, ANN, Body::SetActive(SetActive { user, active })));
     let first = due(&fixture)[0];
     assert_eq!(send(&mut fixture, first), None);
-    assert_eq!(due(&fixture).len(), 99);
+    let mut reader = fixture.machine.reader().unwrap();
+    assert_eq!(reader.reminders_of(UserId(BEN)).unwrap().value.len(), 99);
 }
 
 #[test]
