@@ -294,6 +294,10 @@ pub const TOKENS_PER_PERSON_MAX: i64 = 50;
 
 /// Reminders of a user that are not sent yet.
 pub const REMINDERS_PER_PERSON_MAX: i64 = 100;
+/// The due reminders, or scheduled messages, that the job sends before it reads again.
+pub const DUE_BATCH_MAX: usize = 100;
+/// One user's share of them. Whatever becomes due meanwhile waits for the batch to end.
+pub const DUE_BATCH_PER_PERSON_MAX: usize = 10;
 /// Saved messages of a user. Their list is read at once.
 pub const SAVED_PER_PERSON_MAX: usize = 500;
 /// [`SCHEDULED_AHEAD_DAYS_MAX`] in milliseconds.

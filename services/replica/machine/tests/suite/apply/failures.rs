@@ -155,7 +155,7 @@ fn reports_an_error_while_it_names_the_bot_of_reminders() {
     let add = Body::AddReminder(AddReminder { at_ms, text });
     fixture.one(command(2, ANN, add));
     let mut reader = fixture.machine.reader().unwrap();
-    let reminder = reader.due_reminders(1).unwrap().value[0].reminder;
+    let reminder = reader.due_reminders(u64::MAX).unwrap().value[0].reminder;
     change(&fixture, "ALTER TABLE accounts RENAME name_folded TO gone");
     let send = command(3, 0, Body::SendReminder(SendReminder { reminder }));
     let entry = fixture.log.batch(vec![send]);

@@ -27,7 +27,13 @@ fn moved_aside(user: u64) -> (TempDir, PathBuf, Slot) {
     let mut log = Log::of(vec![vec![sign_up(1, "Ann", 1), add(2, ANN)]]);
     let mut machine = Machine::open(&path).unwrap();
     machine.apply(&log.entries).unwrap();
-    let reminder = machine.reader().unwrap().due_reminders(1).unwrap().value[0].reminder;
+    let reminder = machine
+        .reader()
+        .unwrap()
+        .due_reminders(u64::MAX)
+        .unwrap()
+        .value[0]
+        .reminder;
     let send = command(3, 0, Body::SendReminder(SendReminder { reminder }));
     let last = log.batch(vec![send, add(4, user)]);
     let slot = last.slot;

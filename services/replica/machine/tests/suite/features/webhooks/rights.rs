@@ -82,7 +82,7 @@ impl Team {
         let (at_ms, text) = (0, "tea".to_owned());
         self.must(ADMIN, Body::AddReminder(AddReminder { at_ms, text }));
         let mut reader = self.fixture.machine.reader().unwrap();
-        let reminder = reader.due_reminders(1).unwrap().value[0].reminder;
+        let reminder = reader.due_reminders(u64::MAX).unwrap().value[0].reminder;
         let sent = self.must(0, Body::SendReminder(SendReminder { reminder }));
         let is_posted = matches!(sent, outcome::Result::MessagePosted(_));
         assert!(is_posted, "{sent:?}");
