@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 use super::actor::Actor;
 use super::draft::Draft;
 use super::failure::Failure;
-use super::ids::Ts;
+use super::ids::{self, Ts};
 use crate::limits::{EPHEMERAL_VALIDITY, RELAYED_BYTES_MAX};
 use frames::ids::{RoomId, Seq, UserId};
-use frames::{Ephemeral, ServerFrame};
+use frames::{AccountRole, Ephemeral, RoomSummary, ServerFrame};
 use gateway_blocks::{Control, Layout};
 use gateway_core::convert;
 use gateway_shared::sealed::Content;
@@ -52,6 +52,23 @@ impl Place {
     }
 }
 
+/// Enforces an announcement room for what is shown there without a command, which the state machine
+/// would check.
+pub(super) fn require_may_post(
+    room: &RoomSummary,
+    user: UserId,
+    role: AccountRole,
+    is_in_thread: bool,
+) -> Result<(), Failure> {
+    let is_allowed = room.about.controls.as_ref().is_none_or(|controls| {
+        controls.allows_posting(user, role) || (controls.allow_replies && is_in_thread)
+    });
+    let remedy = "this is an announcement room: ask a moderator for permission to post";
+    is_allowed
+        .then_some(())
+        .ok_or_else(|| Failure::new("restricted_action", remedy))
+}
+
 impl Actor {
     /// An empty draft removes the message at that place.
     pub(super) async fn ephemeral(&self, place: Place, draft: Draft) -> Result<Ephemeral, Failure> {
@@ -78,7 +95,7 @@ impl Actor {
         Ok(message)
     }
 
-    /// Shows it on the open pages of the user, if both are in the room.
+    /// Shows it on the open pages of the user, if both are in the room and the bot may post there.
     pub(super) async fn show(&self, place: Place, draft: Draft) -> Result<(), Failure> {
         let (user, room) = (place.user, place.room);
         if !self.is_member(self.id.0, room).await? {
@@ -92,6 +109,11 @@ impl Actor {
                 "user_not_in_channel",
                 "the user must be in the channel",
             ));
+        }
+        let is_removal = draft.body.is_empty() && draft.blocks.is_empty();
+        if !is_removal {
+            let room = self.room(&ids::room(room)).await?;
+            require_may_post(&room, self.id, AccountRole::Bot, place.thread > 0)?;
         }
         let message = self.ephemeral(place, draft).await?;
         let frame = convert::serialise(&ServerFrame::Ephemeral { message });

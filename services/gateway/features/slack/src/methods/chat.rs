@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{Answer, Call};
 use crate::draft::{Content, Draft};
-use crate::ephemeral::Place;
+use crate::ephemeral::{Place, require_may_post};
 use crate::failure::{Failure, NO_CHANNEL};
 use crate::ids;
 use crate::ids::{Channel, Ts};
@@ -158,6 +158,8 @@ pub(super) async fn set_status(call: &Call) -> Answer {
         return Err(Failure::new("not_in_channel", "join the channel first"));
     }
     if !arguments.text("status").is_empty() {
+        // The status belongs to a thread, in which the bot may be about to reply.
+        require_may_post(&room, actor.id, call.caller.user.role, true)?;
         let person = convert::person(actor.id.0, actor.name.clone());
         actor.slack.presence.send_typing(room.id, person);
     }
