@@ -186,11 +186,28 @@ export const confirmation: { ask?: (refused: RequestInit) => Promise<RequestInit
 /** Rejects with `RequestFailed`, or with `RequestCancelled` if the user declines a confirmation. */
 export async function request<Answer>(path: string, init: RequestInit): Promise<Answer> {
   try {
-    return await send(path, init);
+    return await sendInTurn(path, init);
   } catch (error) {
     if ((error as RequestFailed).code !== "confirmation_needed" || !confirmation.ask) throw error;
     // In place, so that a caller who repeats the request after a lost answer repeats the confirmed one.
-    return send(path, Object.assign(init, await confirmation.ask(init)));
+    return sendInTurn(path, Object.assign(init, await confirmation.ask(init)));
+  }
+}
+
+/** The write limit asks for short pauses. Other limits ask for longer ones, which the user must be told about. */
+const TURN_PAUSE_MS_MAX = 500;
+const TURN_ATTEMPTS_MAX = 10;
+
+/** Waits out the write limit, which the outbox can use up for a moment. A rejected write has had no effect. */
+async function sendInTurn<Answer>(path: string, init: RequestInit): Promise<Answer> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await send(path, init);
+    } catch (error) {
+      const pauseMs = (error as RequestFailed).code === "rate_limited" ? retryMsOf(error) : undefined;
+      if (pauseMs === undefined || pauseMs > TURN_PAUSE_MS_MAX || attempt === TURN_ATTEMPTS_MAX) throw error;
+      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    }
   }
 }
 
