@@ -21,11 +21,19 @@ export const CHATTERBOX = path.join(root, "target", profile, "chatterbox");
 /** Settings of the gateway as environment variables. @param {Record<string, string | number>} settings */
 export const gatewayEnv = (settings) =>
   Object.fromEntries(
-    Object.entries(settings).map(([name, value]) => [`CHATTERBOX_GATEWAY_${name.toUpperCase()}`, String(value)]),
+    Object.entries(settings).map(([name, value]) => [
+      `CHATTERBOX_GATEWAY_${name.toUpperCase()}`,
+      String(value),
+    ]),
   );
 
 /** Tests and load generators fill rooms faster than people do. */
-const NO_SEND_LIMIT = gatewayEnv({ sends_per_second: 1_000_000, sends_burst: 1_000_000 });
+const NO_SEND_LIMIT = gatewayEnv({
+  sends_per_second: 1_000_000,
+  sends_burst: 1_000_000,
+  rooms_per_hour: 1_000_000,
+  added_members_per_hour: 1_000_000,
+});
 /** In a debug build a normal password hash takes a second. */
 const TEST_SETTINGS = { ...NO_SEND_LIMIT, ...gatewayEnv({ argon2_memory_kib: 8, argon2_passes: 1 }) };
 

@@ -14,7 +14,7 @@ const team = await startTeam({
   env: {
     CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE_ADDRESS: "10",
     CHATTERBOX_GATEWAY_SENDS_PER_SECOND: "1",
-    CHATTERBOX_GATEWAY_SENDS_BURST: "3",
+    CHATTERBOX_GATEWAY_SENDS_BURST: "4",
   },
 });
 // The tests use different accounts, because the send rate is per user.
