@@ -59,3 +59,7 @@ pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
 pub(crate) const MAIL_MESSAGES_MAX: usize = 5;
 /// How long the links in emails work.
 pub(crate) const MAIL_LINK_VALIDITY: Duration = Duration::from_secs(30 * 24 * 60 * 60);
+/// Rooms whose messages one email lists. It counts the others, which a colleague can create by the thousand.
+pub(crate) const MAIL_ROOMS_MAX: usize = 20;
+/// Rooms that are read for one email even if their last event is older than the previous email.
+pub(crate) const MAIL_ROOMS_EXAMINED: usize = 100;

@@ -115,10 +115,15 @@ impl MailJob {
         let (user, through_ms) = (to.user, unread.newest_ms);
         let cluster = self.replicas.cluster.view().cluster_id.clone();
         let subject = language.text("unread.subject", &[("count", &count.to_string())]);
-        let summary = match preferences.hide_text {
+        let mut summary = match preferences.hide_text {
             true => format!("{subject}\n\n"),
             false => text::list(language, &unread.rooms, page),
         };
+        if unread.more_rooms > 0 {
+            let count = unread.more_rooms.to_string();
+            summary += &language.text("unread.more_rooms", &[("count", &count)]);
+            summary += "\n\n";
+        }
         let footer = language.text("unread.footer", &[("link", page), ("unsubscribe", &stop)]);
         let mail = Mail {
             to: &to.address,

@@ -20,7 +20,9 @@ const AUTHORS: usize = 16;
 
 /// The settings that protect a gateway, and would only slow down the generator. All clients share the
 /// address of this machine.
-const LIMITS: [&str; 10] = [
+const LIMITS: [&str; 12] = [
+    "CHATTERBOX_GATEWAY_ROOMS_PER_HOUR",
+    "CHATTERBOX_GATEWAY_ADDED_MEMBERS_PER_HOUR",
     "CHATTERBOX_GATEWAY_SENDS_PER_SECOND",
     "CHATTERBOX_GATEWAY_SENDS_BURST",
     "CHATTERBOX_GATEWAY_SIGN_UPS_PER_SECOND",

@@ -22,7 +22,7 @@ impl Reads {
 
     /// Everything but the rooms is that of the first page. Later pages may be newer, so they may already
     /// include a user event that follows `user_seq`. Applying that event again changes nothing.
-    pub(crate) async fn whole_user_state(
+    pub async fn whole_user_state(
         &self,
         mut request: GetUserStateRequest,
         min_slot: Slot,

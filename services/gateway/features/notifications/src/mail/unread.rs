@@ -1,9 +1,13 @@
 //! Reads the unread mentions and direct messages that a mail is about.
 
-use proto::v1::list_messages_request::Which;
-use proto::v1::{ListMentionsRequest, ListMessagesRequest, SearchHit};
+use std::cmp::Reverse;
 
-use crate::limits::{MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX};
+use proto::v1::list_messages_request::Which;
+use proto::v1::{GetUserStateRequest, ListMentionsRequest, ListMessagesRequest, SearchHit};
+
+use crate::limits::{
+    MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, MAIL_ROOMS_EXAMINED, MAIL_ROOMS_MAX,
+};
 use frames::ids::{Seq, Slot, UserId};
 use frames::{Event, EventKind, Joined, NotificationLevel, RoomKind};
 use gateway_core::errors::Error;
@@ -15,7 +19,10 @@ use super::text::{UnreadMessage, UnreadRoom};
 
 /// Times are milliseconds since 1970.
 pub(super) struct Unread {
+    /// The most recently active one first.
     pub(super) rooms: Vec<UnreadRoom>,
+    /// Further rooms with unread mentions or direct messages, which were not read.
+    pub(super) more_rooms: usize,
     /// The time of the oldest message; `u64::MAX` if there is none.
     pub(super) oldest_ms: u64,
     pub(super) newest_ms: u64,
@@ -30,11 +37,18 @@ pub(super) async fn read(
     since_ms: u64,
     now_ms: u64,
 ) -> Result<Unread, Error> {
-    let state = reads.user_state(user, Slot(0)).await?;
+    let request = GetUserStateRequest {
+        user: user.0,
+        with_last_ms: true,
+        ..Default::default()
+    };
+    let mut state = reads.whole_user_state(request, Slot(0)).await?;
+    state.rooms.sort_by_key(|room| Reverse(room.last_ms));
     // A lagging replica could omit one room's message, and another room's would move the progress past it.
     reads.require(state.applied);
     let mut unread = Unread {
         rooms: Vec::new(),
+        more_rooms: 0,
         oldest_ms: u64::MAX,
         newest_ms: 0,
         muted_until_ms: u64::MAX,
@@ -45,6 +59,7 @@ pub(super) async fn read(
         ..Default::default()
     };
     let latest_mentions = reads.query(request).await?.hits;
+    let mut examined = 0;
     for room in state.rooms {
         let has_mentions = room.mentions > 0 || room.threads.iter().any(|one| one.mentions > 0);
         if !has_mentions || room.level == NotificationLevel::Nothing || room.system {
@@ -54,6 +69,17 @@ pub(super) async fn read(
             unread.muted_until_ms = unread.muted_until_ms.min(room.muted_until_ms);
             continue;
         }
+        // An import can give a room's last event an old time, so that time only decides for users with many rooms.
+        let is_old = examined >= MAIL_ROOMS_EXAMINED && room.last_ms <= since_ms;
+        if is_old || unread.rooms.len() == MAIL_ROOMS_MAX {
+            unread.more_rooms += 1;
+            if !is_old {
+                // Otherwise new messages in the listed rooms could postpone the email for ever.
+                unread.oldest_ms = since_ms;
+            }
+            continue;
+        }
+        examined += 1;
         let is_direct = room.about.kind == RoomKind::Direct;
         // All rooms end where `state` saw them. A newer message of one room would move the progress
         // past an unseen message of another.
