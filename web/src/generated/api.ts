@@ -1585,6 +1585,7 @@ export interface components {
             /** @description Which messages notify the user. */
             level?: components["schemas"]["NotificationLevel"];
             members: number;
+            hidden?: boolean;
             /** @description The number of unread messages that mention the user or the whole room. Capped at 100. */
             mentions?: number;
             /** @description The room is muted until this time, in Unix milliseconds. */
@@ -2021,6 +2022,7 @@ export interface components {
         /** @description A user's settings for a room. */
         NotificationSettings: {
             favourite: boolean;
+            hidden?: boolean;
             level: components["schemas"]["NotificationLevel"];
             /** @description The room is muted until this time, in Unix milliseconds. */
             muted_until_ms?: number;
