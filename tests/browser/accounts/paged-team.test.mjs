@@ -155,7 +155,16 @@ test("starts without an error although each request is rejected twice", async (t
   await device.page.goto(cluster.url);
   await device.enter("hall");
   await device.message("Thanks").getByTestId("mention").waitFor();
-  for (const list of ["groups", "emoji", "team", "settings", "later", "me/notifications", "me/sections"])
+  for (const list of [
+    "groups",
+    "emoji",
+    "team",
+    "settings",
+    "later",
+    "me/notifications",
+    "me/sections",
+    "me/blocked",
+  ])
     await expect.poll(() => attempts.get(`/api/v1/${list}`), list).toBeGreaterThan(2);
   await device.page.unrouteAll({ behavior: "wait" });
   assert.deepEqual(shown.filter(Boolean), []);

@@ -3,12 +3,13 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
+import { gatewayEnv } from "../../support/cluster.mjs";
 import { request } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const ROOMS = 2_000;
 
-const { users } = await setUp({ users: ["alice"] });
+const { users } = await setUp({ cluster: { env: gatewayEnv({ rooms_per_hour: 1_000_000 }) }, users: ["alice"] });
 const [alice] = users;
 
 before(async () => {

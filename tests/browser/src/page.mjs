@@ -43,6 +43,7 @@ export { PASSWORD };
 export const IN_MENU = {
   account: "open-account-menu",
   "open-security": "account",
+  "open-blocked": "account",
   "open-tokens": "account",
   "open-sign-in": "account",
   "open-data": "account",
@@ -180,7 +181,7 @@ export class Person {
     // The old page's requests must not count, and one that the reload aborts would never finish.
     let isReloading = false;
     const reloading = this.page.waitForRequest((request) => request.isNavigationRequest()).then(() => (isReloading = true));
-    const loaded = ["people", "groups", "emoji", "settings", "later", "me/notifications", "me/sections"].map((list) =>
+    const loaded = ["people", "groups", "emoji", "settings", "later", "me/notifications", "me/sections", "me/blocked"].map((list) =>
       this.page.waitForEvent("requestfinished", (request) => isReloading && request.url().includes(`/api/v1/${list}`)),
     );
     await Promise.all([this.page.reload(), reloading, ...loaded]);

@@ -5,6 +5,7 @@ import { effect } from "@preact/signals";
 import { saveFirstZone } from "../features/time/first-zone.ts";
 import { registerServiceWorker } from "./service-worker/register.ts";
 import { restoreForms } from "../features/apps/stored-forms.ts";
+import { followBlocked } from "../features/blocking/requests.ts";
 import { watchPaste } from "../features/composer/watch-paste.ts";
 import { followEmoji } from "../features/emoji/follow-emoji.ts";
 import { session } from "../core/store/session.ts";
@@ -33,6 +34,7 @@ export function afterStart(): void {
   warnBeforeLoss();
   noticeProxySignIn();
   followTeam();
+  followBlocked();
   followKeyboard();
   followEmoji();
   saveFirstZone();

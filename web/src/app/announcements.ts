@@ -4,6 +4,7 @@ import type { UserId } from "../generated/api.ts";
 import { words } from "../core/i18n/language.ts";
 import { summaryOf } from "../features/message-view/summary.ts";
 import { openRoom } from "../ui/navigation/route.ts";
+import { isSilenced } from "../core/store/blocked.ts";
 import { newEvents, session } from "../core/store/session.ts";
 import type { Workspace } from "../core/store/workspace.ts";
 import type { RoomEvent } from "../core/protocol/event.ts";
@@ -20,7 +21,7 @@ export function announceEvents(): void {
     if (current.kind !== "signed-in") return;
     const { workspace } = current;
     if (room.id === openRoom.value) announceEvent(room, event, workspace.user.id);
-    else announceCall(workspace, room, event);
+    else if (!isSilenced(workspace.blocked.peek(), room, event)) announceCall(workspace, room, event);
   };
 }
 

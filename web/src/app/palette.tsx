@@ -1,6 +1,6 @@
 // The command palette (Ctrl+K): finds rooms, people and commands by a part of their name.
 
-import { useComputed, useSignal } from "@preact/signals";
+import { batch, useComputed, useSignal } from "@preact/signals";
 import { useEffect, useId } from "preact/hooks";
 
 import { bestMatches } from "../core/text/rank.ts";
@@ -10,12 +10,14 @@ import { language, LANGUAGES, words } from "../core/i18n/language.ts";
 import { allWords } from "../core/i18n/on-demand/words.ts";
 import { settingsWords } from "../core/i18n/settings/words.ts";
 import { unreadRooms } from "../core/store/overview.ts";
+import { isUnread } from "../core/sync/unread.ts";
 import { showRoom } from "../ui/navigation/route.ts";
 import { openDialog, panel } from "../ui/navigation/view-state.ts";
 import type { Workspace } from "../core/store/workspace.ts";
 import { CLUSTER_PANEL_ID } from "../features/cluster/cluster-chip.tsx";
 import { changeLanguage, languageLabel } from "../ui/language-switch.tsx";
 import { teamSettings } from "../core/store/team.ts";
+import { blockingWords } from "../features/blocking/texts/words.ts";
 import { publicRoomWords } from "../features/public-rooms/texts/words.ts";
 import { attempt } from "../ui/attempt.ts";
 import { rememberSearch } from "../features/search/search-memory.ts";
@@ -23,6 +25,7 @@ import { roomSymbol } from "../features/rooms/room-item.tsx";
 import { isShortcut } from "../core/text/shortcut.ts";
 import { usePeopleSearch, useSearch } from "../ui/use-search.ts";
 import { useWorkspace } from "../ui/use-workspace.ts";
+import { HiddenCount } from "../ui/find.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 
 interface Entry {
@@ -43,20 +46,14 @@ export function Palette({ close }: { close(): void }) {
   const selected = useSignal(0);
   const list_id = useId();
   // Without a connection only the user's own rooms are found.
-  const public_rooms = useSearch(typed.value, api.findRooms).items;
+  const publicRooms = useSearch(typed.value, api.findRooms);
   usePeopleSearch(typed.value);
   useEffect(() => void workspace.loadPeople(), []);
   // Not built again for each letter that is typed: there may be thousands of rooms.
-  const all = useComputed(() => [
-    ...rooms(workspace),
-    ...commands(workspace),
-    ...people(workspace),
-    ...joinableRooms(workspace, public_rooms.value),
-  ]).value;
-  const shown = [
-    ...bestMatches(typed.value, all, (entry) => entry.name, SHOWN_MAX),
-    ...messageSearch(workspace, typed.value.trim()),
-  ];
+  const own = useComputed(() => [...rooms(workspace), ...commands(workspace), ...people(workspace)]).value;
+  const all = [...own, ...joinableRooms(workspace, publicRooms.items.value)];
+  const found = bestMatches(typed.value, all, (entry) => entry.name, SHOWN_MAX + 1);
+  const shown = [...found.slice(0, SHOWN_MAX), ...messageSearch(workspace, typed.value.trim())];
   const selected_index = Math.min(selected.value, shown.length - 1);
 
   const run = (entry: Entry | undefined) => {
@@ -120,6 +117,7 @@ export function Palette({ close }: { close(): void }) {
             </li>
           ))}
         </ul>
+        {typed.value !== "" && found.length > SHOWN_MAX && <HiddenCount count={Infinity} />}
       </div>
     </Dialog>
   );
@@ -142,7 +140,7 @@ function rooms(workspace: Workspace): Entry[] {
     key: `room-${room.id}`,
     symbol: roomSymbol(room),
     name: workspace.nameOf(room),
-    note: unread.has(room) ? text.rooms.unread : text.palette.room,
+    note: room.hidden ? blockingWords.value.hiddenNote : unread.has(room) ? text.rooms.unread : text.palette.room,
     run: () => showRoom(room.id),
   }));
 }
@@ -150,9 +148,8 @@ function rooms(workspace: Workspace): Entry[] {
 /** Public rooms that the user is not in. */
 function joinableRooms(workspace: Workspace, rooms: readonly RoomSummary[]): Entry[] {
   const canPreview = teamSettings.value?.public_rooms_readable;
-  const own = new Set(workspace.rooms.value.map(({ id }) => id));
   return rooms
-    .filter(({ id, kind }) => kind !== "direct" && !own.has(id))
+    .filter(({ id, kind }) => kind !== "direct" && workspace.room(id) === undefined)
     .map(({ id, name }) => ({
       key: `join-${id}`,
       symbol: "#",
@@ -183,6 +180,14 @@ function openDirect(workspace: Workspace, user: number): void {
   void attempt(workspace.untilJoined(workspace.engine.openDirect([user])).then((room) => showRoom(room)));
 }
 
+/** Includes muted rooms. Each marker is a request, so rooms without unread messages are skipped. */
+function markAllRead(workspace: Workspace): void {
+  batch(() => {
+    for (const room of workspace.rooms.value) if (isUnread(workspace.engine.reads.unread(room))) workspace.markRead(room);
+    workspace.threads.value?.markAllRead();
+  });
+}
+
 function commands(workspace: Workspace): Entry[] {
   const text = allWords.value;
   const command = (key: string, name: string, run: () => void, note = text.palette.command) => ({
@@ -202,10 +207,7 @@ function commands(workspace: Workspace): Entry[] {
     command("search", text.panel.search, () => {
       panel.value = { kind: "search" };
     }),
-    command("mark-all-read", text.palette.markAllRead, () => {
-      workspace.rooms.value.forEach((room) => workspace.markRead(room));
-      workspace.threads.value?.markAllRead();
-    }),
+    command("mark-all-read", text.palette.markAllRead, () => markAllRead(workspace)),
     command(
       "cluster",
       text.cluster.open,

@@ -11,7 +11,7 @@ import { openList } from "../ui/navigation/open-list.ts";
 import { inSidebar } from "../core/store/overview.ts";
 import { openRoom, showRoom } from "../ui/navigation/route.ts";
 import { team } from "../core/store/session.ts";
-import { closeDialog, dialog, homeRoom, inspecting, openDialog, panel, shown_image } from "../ui/navigation/view-state.ts";
+import { blocking, closeDialog, dialog, homeRoom, inspecting, openDialog, panel, shown_image } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
 import { ClusterPanel } from "../features/cluster/cluster-panel.tsx";
 import { summary } from "../features/cluster/summary.ts";
@@ -43,6 +43,7 @@ const Administration = onDemand(
   () => import("../features/administration/administration.tsx"),
   "Administration",
 );
+const ConfirmBlock = onDemand(() => import("../features/blocking/controls.tsx"), "ConfirmBlock");
 const BrowseRooms = onDemand(() => import("../features/rooms/browse-rooms.tsx"), "BrowseRooms");
 const CustomEmoji = onDemand(() => import("../features/emoji/custom-emoji.tsx"), "CustomEmoji");
 const ImageViewer = onDemand(() => import("../features/files/image-viewer.tsx"), "ImageViewer");
@@ -94,14 +95,14 @@ export function Shell() {
   const has_panel = shown?.kind === "search" || panel_room !== undefined;
 
   // Suspense keeps its fallback after a loading child is removed. A new key discards the fallback.
-  const dialogsKey = (dialog.value ?? inspecting.value ?? shown_image.value) === undefined ? "closed" : "open";
+  const dialogsKey = (dialog.value ?? inspecting.value ?? shown_image.value ?? blocking.value) === undefined ? "closed" : "open";
   const panelKey = has_panel ? "open" : "closed";
   const closePanel = () => {
     panel.value = undefined;
   };
   const closeAll = () => {
     closeDialog();
-    inspecting.value = shown_image.value = undefined;
+    inspecting.value = shown_image.value = blocking.value = undefined;
   };
 
   const isLoaded = workspace.is_loaded.value;
@@ -167,6 +168,7 @@ export function Shell() {
           />
         )}
         {shown_image.value !== undefined && <ImageViewer />}
+        {blocking.value !== undefined && <ConfirmBlock person={blocking.value} close={closeAll} />}
         {dialog.value === "help" && <Help close={closeDialog} />}
         {dialog.value === "install" && <Install close={closeDialog} />}
         {dialog.value === "share" && <Share close={closeDialog} />}
@@ -230,8 +232,8 @@ function useDefaultRoom(): void {
   const workspace = useWorkspace();
   const { lastRoom } = workspace.storage;
   const has_place = (openList.value ?? openRoom.value) !== undefined;
-  const rooms = inSidebar(workspace.overview.value);
-  const wanted = has_place ? undefined : (rooms.find(({ id }) => id === lastRoom) ?? rooms[0])?.id;
+  const rooms = has_place ? [] : inSidebar(workspace.overview.value);
+  const wanted = (rooms.find(({ id }) => id === lastRoom) ?? rooms[0])?.id;
   useLayoutEffect(() => {
     if (wanted === undefined) return;
     if (lastRoom === undefined || !isPhone.peek()) showRoom(wanted, "replace");

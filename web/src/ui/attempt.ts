@@ -1,7 +1,7 @@
 // Reports a failed request to the user.
 
 import { words } from "../core/i18n/language.ts";
-import { RequestFailed } from "../core/protocol/history.ts";
+import { causeOf, RequestFailed } from "../core/protocol/history.ts";
 import { RequestCancelled } from "../core/sync/requests.ts";
 import { tell } from "./toast.tsx";
 
@@ -17,5 +17,5 @@ export async function attempt(request: Promise<unknown>): Promise<boolean> {
 }
 
 export function reasonOf(error: unknown): string {
-  return error instanceof RequestFailed ? words.value.errors[error.code] : String(error);
+  return error instanceof RequestFailed ? words.value.errors[causeOf(error)] : String(error);
 }

@@ -4,10 +4,10 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
 import type { ErrorCode } from "../generated/api.ts";
-import { words } from "../core/i18n/language.ts";
 import { RequestFailed } from "../core/protocol/history.ts";
 import { RequestCancelled } from "../core/sync/requests.ts";
 import { announce } from "./announcer.tsx";
+import { reasonOf } from "./attempt.ts";
 
 /** `texts`: replace the general message of an error, to name what the dialog expects. */
 export function useRequest(texts: Partial<Record<ErrorCode, string>> = {}) {
@@ -34,11 +34,7 @@ export function useRequest(texts: Partial<Record<ErrorCode, string>> = {}) {
       if (is_open.current) then(result);
     } catch (error) {
       if (error instanceof RequestCancelled) return;
-      refuse(
-        error instanceof RequestFailed
-          ? (texts[error.code] ?? words.value.errors[error.code])
-          : String(error),
-      );
+      refuse((error instanceof RequestFailed ? texts[error.code] : undefined) ?? reasonOf(error));
     } finally {
       busy.value = false;
     }

@@ -30,6 +30,7 @@ export class FakeGateway {
   silent = false;
   /** 0: a gateway of an older release. */
   minor = 0;
+  maxFrame = 65_536;
   mangle: (frame: ServerFrame) => Arrival[];
   readonly received: ClientFrame[] = [];
   connections = 0;
@@ -112,7 +113,7 @@ class Session {
         epoch: cluster.restore_generation,
         gateway: "test",
         heartbeat_ms: 10_000,
-        max_frame: 65_536,
+        max_frame: this.gateway.maxFrame,
         max_message: 16_384,
         max_inflight: 16,
         head_slot: cluster.slot,

@@ -89,6 +89,14 @@ export async function findRooms(query: ListQuery): Promise<ListPage<RoomSummary>
   return { items: answer.rooms, hasMore: answer.has_more === true };
 }
 
+/** Those of these rooms that the user can see. */
+export async function roomsWithIds(ids: readonly RoomId[]): Promise<RoomSummary[]> {
+  const missing = [...new Set(ids)];
+  const found: RoomSummary[] = [];
+  while (missing.length > 0) found.push(...(await findRooms({ ids: missing.splice(0, IDS_MAX) })).items);
+  return found;
+}
+
 export async function people(min_slot: number, query: ListQuery): Promise<ListPage<PersonEntry>> {
   const answer = await list<PeopleAnswer>("api/v1/people", min_slot, query);
   return { items: answer.people, hasMore: answer.has_more === true };
@@ -140,9 +148,9 @@ export function replies(
   return get(`api/v1/rooms/${room}/messages/${of}/replies?${query}`);
 }
 
-/** The original message and its edits. */
-export function versions(room: RoomId, of: Seq, min_slot: number): Promise<MessagesAnswer> {
-  return get(`api/v1/rooms/${room}/messages/${of}/versions?limit=200&min_slot=${min_slot}`);
+/** The original message and its edits that follow `after`, ascending. */
+export function versions(room: RoomId, of: Seq, after: Seq, min_slot: number): Promise<MessagesAnswer> {
+  return get(`api/v1/rooms/${room}/messages/${of}/versions?after=${after}&limit=200&min_slot=${min_slot}`);
 }
 
 /** The pinned messages, latest pin first. */

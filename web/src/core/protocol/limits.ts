@@ -24,6 +24,15 @@ export const ROOM_EVENTS_KEPT = 1_500;
 /** The minimum time between two `read` requests of a room: docs/protocol.md 2.2. */
 export const READ_INTERVAL_MS = 1_000;
 
+/** Unanswered `read` requests. Half of a socket's limit, so that "Mark all as read" leaves room for messages. */
+export const READS_IN_FLIGHT_MAX = 8;
+
+/** Unanswered requests of threads, above which further markers wait for the next interval. */
+export const THREAD_REQUESTS_MAX = 64;
+
+/** After `lag`, each room with missing events costs an HTTP request. For more rooms, a reconnect is cheaper. */
+export const LAG_REPAIRS_MAX = 100;
+
 /** Events that are loaded before and after the target of a jump. */
 export const JUMP_EVENTS_AROUND = 50;
 

@@ -25,6 +25,12 @@ export const HANDSHAKE_MS_MAX = 15_000;
 /** How long the old socket may take to answer a ping after a wake-up. */
 export const PROBE_MS_MAX = 4_000;
 
+/** A slow link: 400 kbit/s. At 20,000 rooms, `ready` has several megabytes. */
+const SLOW_BYTES_PER_SECOND = 50_000;
+
+/** Upper limit for `Connection.readyGraceMs`. */
+const READY_GRACE_MS_MAX = 300_000;
+
 /** Hidden pages and sleeping machines run their timers later than this. */
 const TIMER_LATE_MS = 2_000;
 
@@ -68,6 +74,11 @@ export class Connection {
   private heartbeat_ms = HEARTBEAT_MS;
   /** The last frame, or when a late timer began to wait for one again. */
   private silent_since_ms = 0;
+  /**
+   * Extra time for `ready`. Browsers report nothing while a large frame arrives, and pongs queue up behind it.
+   * The time follows the size of the last `ready`, and grows with each one that did not arrive in time.
+   */
+  private readyGraceMs = 0;
   private frames_received = 0;
   private ping_number = 0;
   /** After a `bye`: when the gateway wants the client to reconnect. */
@@ -114,10 +125,10 @@ export class Connection {
     }
   }
 
-  /** Closes the socket of an offline device: it would buffer frames and deliver them much later. */
-  interrupt(): void {
+  /** Closes the socket and connects again. That of an offline device would deliver its frames much later. */
+  interrupt(reason: "offline" | "lag"): void {
     if (this.transport === undefined) return;
-    this.close(CLOSE_IDLE, "offline");
+    this.close(CLOSE_IDLE, reason);
     this.retry();
   }
 
@@ -154,9 +165,13 @@ export class Connection {
   private expectReady(): void {
     this.cancelDeadline?.();
     this.cancelDeadline = this.options.clock.after(HANDSHAKE_MS_MAX - PROBE_MS_MAX, () => {
-      this.setDeadline(PROBE_MS_MAX, () => true);
+      this.setDeadline(PROBE_MS_MAX + this.graceMs, () => true);
       if (this.isGreeted) this.ping();
     });
+  }
+
+  private get graceMs(): number {
+    return this.isGreeted ? Math.min(this.readyGraceMs, READY_GRACE_MS_MAX) : 0;
   }
 
   private receive(text: string): void {
@@ -180,6 +195,7 @@ export class Connection {
     if (frame.t === "bye") this.reconnectAfter(frame.after_ms);
     if (frame.t === "ready") {
       this.attempt = 0;
+      this.readyGraceMs = Math.floor(text.length / SLOW_BYTES_PER_SECOND) * 1_000;
       this.isGreeted = false;
       this.cancelDeadline?.();
       this.options.received(frame);
@@ -204,7 +220,7 @@ export class Connection {
 
   private scheduleHeartbeat(): void {
     const { clock } = this.options;
-    const until_dead_ms = Math.max(0, this.silent_since_ms + SILENCE_MS_MAX - clock.now());
+    const until_dead_ms = Math.max(0, this.silent_since_ms + SILENCE_MS_MAX + this.graceMs - clock.now());
     const delay_ms = Math.min(this.heartbeat_ms, until_dead_ms);
     const due_ms = clock.now() + delay_ms;
     this.cancelHeartbeat?.();
@@ -214,9 +230,8 @@ export class Connection {
         // the connection open, but browsers do not report them: ask before hanging up.
         this.silent_since_ms = clock.now();
         this.probe();
-      } else if (clock.now() - this.silent_since_ms >= SILENCE_MS_MAX) {
-        this.close(CLOSE_IDLE, "silence");
-        this.retry();
+      } else if (clock.now() - this.silent_since_ms >= SILENCE_MS_MAX + this.graceMs) {
+        this.timedOut("silence");
         return;
       } else {
         this.ping();
@@ -250,10 +265,14 @@ export class Connection {
   private setDeadline(delay_ms: number, isDead: () => boolean): void {
     this.cancelDeadline?.();
     this.cancelDeadline = this.options.clock.after(delay_ms, () => {
-      if (!isDead()) return;
-      this.close(CLOSE_IDLE, "no answer");
-      this.retry();
+      if (isDead()) this.timedOut("no answer");
     });
+  }
+
+  private timedOut(reason: string): void {
+    if (this.isGreeted) this.readyGraceMs = 2 * this.graceMs + HANDSHAKE_MS_MAX;
+    this.close(CLOSE_IDLE, reason);
+    this.retry();
   }
 
   private transportClosed(code: number, reason: string): void {

@@ -12,7 +12,7 @@ export const groups = signal<readonly GroupEntry[] | undefined>(undefined);
 
 export const names = computed<Names>(() => ({
   people: peopleIndex.value,
-  rooms: indexRooms(rooms.value),
+  rooms: roomIndex.value,
   groups: indexNames(groups.value ?? []),
 }));
 
@@ -27,6 +27,6 @@ const peopleIndex = computed(() => {
   return indexNames([...earlier, ...(current?.values() ?? [])]);
 });
 
-const rooms = computed(() =>
-  session.value.kind === "signed-in" ? session.value.workspace.rooms.value : [],
+const roomIndex = computed(() =>
+  indexRooms(session.value.kind === "signed-in" ? session.value.workspace.rooms.value : []),
 );

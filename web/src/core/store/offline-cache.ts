@@ -3,9 +3,18 @@
 
 import type { Joined, Me } from "../../generated/api.ts";
 import type { RoomId } from "../protocol/event.ts";
+import type { RoomSync } from "../sync/room-sync.ts";
 import { accountName, storedName } from "./stored-name.ts";
 
 const USER = storedName("last-user");
+
+/** Browsers allow about 5 MB of localStorage, and drafts need it more. */
+export const CACHED_ROOMS_MAX = 1_000;
+
+export type CachedRoom = Pick<
+  RoomSync,
+  "id" | "name" | "members" | "is_system" | "kind" | "topic" | "archived" | "people" | "favourite" | "hidden"
+>;
 
 export function cachedUser(): Me | undefined {
   return read<Me>(USER);
@@ -27,18 +36,24 @@ export function cachedRooms(user: Me): Joined[] {
   }));
 }
 
-export function cacheRooms(user: Me, rooms: readonly Joined[]): void {
+/** Keeps the favourites and the rooms with the `latest` activity. */
+export function cacheRooms(user: Me, rooms: readonly CachedRoom[], latest: ReadonlyMap<RoomId, number>): void {
+  const ranked = rooms
+    .map((room) => ({ room, rank: room.favourite ? Number.MAX_SAFE_INTEGER : (latest.get(room.id) ?? 0) }))
+    .sort((a, b) => b.rank - a.rank);
+  const kept = ranked.slice(0, CACHED_ROOMS_MAX).map(({ room }) => room);
   write(
     roomsKey(user),
-    rooms.map(({ id, name, members, system, kind, topic, archived, people }) => ({
+    kept.map(({ id, name, members, is_system: system, kind, topic, archived, people, hidden }) => ({
       id,
       name,
       members,
       kind,
-      ...(system === true && { system }),
+      ...(system && { system }),
       ...(topic !== "" && { topic }),
-      ...(archived === true && { archived }),
-      ...(people !== undefined && people.length > 0 && { people }),
+      ...(archived && { archived }),
+      ...(hidden && { hidden }),
+      ...(people.length > 0 && { people }),
     })),
   );
 }
@@ -49,7 +64,7 @@ export function cachedActivity(user: Me): Map<RoomId, number> {
 }
 
 export function cacheActivity(user: Me, latest: ReadonlyMap<RoomId, number>): void {
-  write(activityKey(user), [...latest]);
+  write(activityKey(user), [...latest].sort(([, a], [, b]) => b - a).slice(0, CACHED_ROOMS_MAX));
 }
 
 function activityKey(user: Me): string {

@@ -9,6 +9,8 @@ import type { Workspace } from "./workspace.ts";
 
 export interface Entry extends SectionRoom {
   room: RoomSync;
+  /** For sorting. */
+  name: string;
 }
 
 export interface Overview {
@@ -31,15 +33,15 @@ export interface Overview {
 /** Reads the rooms untracked: with thousands of them, one subscription each would be too slow. */
 export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
   const names = new Intl.Collator();
+  // As a text, so that the progress of other messages does not go through all rooms.
+  const failedRooms = computed(() =>
+    workspace.outbox.value.flatMap(({ progress, stored }) => (progress === "failed" ? [stored.room] : [])).join(),
+  );
   return computed(() => {
     workspace.changes.value;
     workspace.people.value;
     const rooms = workspace.rooms.value;
-    const failed = new Set(
-      workspace.outbox.value
-        .filter((entry) => entry.progress === "failed")
-        .map((entry) => entry.stored.room),
-    );
+    const failed = new Set(failedRooms.value.split(",").filter(Boolean).map(Number));
     const sections = workspace.sections.value;
     const drafts = workspace.storage.drafts.rooms.value;
     const threads = workspace.threads.value?.unread.value ?? [];
@@ -60,9 +62,12 @@ export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
       for (const room of rooms) {
         // The cluster room is behind the status of the servers.
         if (room.is_system) continue;
+        // The user must not overlook a message that was not sent.
+        if (room.hidden && !failed.has(room.id)) continue;
         const unread = workspace.unread(room);
         const entry = {
           room,
+          name: workspace.nameOf(room, false),
           is_unread: isUnread(unread),
           needs_attention: failed.has(room.id) || drafts.has(room.id),
           latest_ms: workspace.latestIn(room),
@@ -77,7 +82,7 @@ export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
         (room.favourite ? favourites : section).push(entry);
       }
       for (const entries of [direct, ...own.map(({ shown }) => shown)])
-        entries.sort((a, b) => names.compare(workspace.nameOf(a.room), workspace.nameOf(b.room)));
+        entries.sort((a, b) => names.compare(a.name, b.name));
       const now_ms = Date.now();
       return {
         favourites: { shown: favourites, quiet: [] },

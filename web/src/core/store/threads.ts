@@ -1,7 +1,7 @@
 // The threads of the signed-in user for the view: a component that reads them is rendered again when
 // they change. Loaded after the first screen.
 
-import { computed, signal, untracked } from "@preact/signals";
+import { batch, computed, signal, untracked } from "@preact/signals";
 
 import { browserClock } from "../clock/clock.ts";
 import { unread } from "../http/api.ts";
@@ -23,13 +23,13 @@ export class Threads {
   private readonly workspace: Workspace;
   private readonly revision = signal(0);
 
-  /** The threads with unread replies, except in muted rooms. */
+  /** The threads with unread replies, except in muted and hidden rooms. */
   readonly unread = computed<readonly UnreadThread[]>(() => {
     this.subscribe();
     const rooms = this.workspace.rooms.value;
     return untracked(() =>
       rooms.flatMap((room) =>
-        room.level === "nothing"
+        room.level === "nothing" || room.hidden
           ? []
           : [...this.markers.in(room.id)].flatMap(([root, thread]) =>
               thread.unread > 0 ? [{ ...thread, room, root }] : [],
@@ -40,17 +40,21 @@ export class Threads {
 
   constructor(workspace: Workspace, engine: Engine, until: AbortSignal) {
     this.workspace = workspace;
+    const update = workspace.throttle(() => {
+      this.revision.value = this.revision.peek() + 1;
+    });
     this.markers = new ThreadMarkers({
       clock: browserClock,
       random: Math.random,
       ownId: workspace.user.id,
       engine,
       loadCounts: () => unread(engine.seen_slot),
-      changed: () => {
-        this.revision.value = this.revision.peek() + 1;
-      },
+      changed: () => update.request(),
     });
-    until.addEventListener("abort", () => this.markers.close());
+    until.addEventListener("abort", () => {
+      update.cancel();
+      this.markers.close();
+    });
   }
 
   of(room: RoomId, root: Seq): ThreadUnread {
@@ -59,8 +63,10 @@ export class Threads {
   }
 
   markAllRead(): void {
-    for (const room of new Set(this.unread.peek().map(({ room }) => room)))
-      this.markers.markAllRead(room.id, room.head);
+    batch(() => {
+      for (const room of new Set(this.unread.peek().map(({ room }) => room)))
+        this.markers.markAllRead(room.id, room.head);
+    });
   }
 
   private subscribe(): void {

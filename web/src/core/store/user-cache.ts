@@ -60,7 +60,7 @@ export class UserCache {
   private pageVersion = 0;
   private readonly wanted = new Set<UserId>();
   private readonly postponed = new Set<UserId>();
-  private expected: UserId[] = [];
+  private readonly expected = new Set<UserId>();
   private readonly outdated = new Set<string>();
   private cancelReload: Cancel | undefined;
 
@@ -133,7 +133,7 @@ export class UserCache {
   expect(users: readonly UserId[]): void {
     if (this.isPartial.peek()) return;
     const unknown = users.filter((id) => !this.byId.peek().has(id));
-    this.expected.push(...unknown);
+    for (const id of unknown) this.expected.add(id);
     if (unknown.length > 0) this.reloadSoon([]);
   }
 
@@ -191,11 +191,11 @@ export class UserCache {
     for (const kind of kinds) this.outdated.add(kind);
     const delay = this.isPartial.peek() ? LARGE_RELOAD_MS_MAX * random() : RELOAD_DELAY_MS * (1 + random());
     this.cancelReload ??= clock.after(delay, () => {
-      if (this.expected.some((id) => !this.byId.peek().has(id))) this.outdated.add("people");
+      if ([...this.expected].some((id) => !this.byId.peek().has(id))) this.outdated.add("people");
       const outdated = [...this.outdated];
       this.cancelReload = undefined;
       this.outdated.clear();
-      this.expected = [];
+      this.expected.clear();
       if (outdated.length > 0) this.reload(outdated);
     });
   }

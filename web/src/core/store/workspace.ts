@@ -1,8 +1,9 @@
 // The engine of the signed-in user as signals for the view.
 
-import { batch, type ReadonlySignal, signal, type Signal } from "@preact/signals";
+import { batch, computed, type ReadonlySignal, signal, type Signal } from "@preact/signals";
 
-import { browserClock, type Cancel } from "../clock/clock.ts";
+import { browserClock } from "../clock/clock.ts";
+import { Throttle } from "../clock/throttle.ts";
 import type { Cluster, ErrorCode, Me, Person, SidebarSection, UserId, UserStatus } from "../../generated/api.ts";
 import { history, me, people, unread } from "../http/api.ts";
 import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
@@ -34,11 +35,11 @@ import { showEphemeral } from "./private-notes.ts";
 import { accountName } from "./stored-name.ts";
 import type { Threads } from "./threads.ts";
 
-/**
- * What depends on all rooms is updated this long after a change, once for all changes until then.
- * Longer with many rooms: after connecting, each of them replays its events.
- */
-const changesDelay = (rooms: number) => 16 + rooms / 10;
+/** `changes` follows a change after this time, once for all changes until then. */
+const CHANGES_DELAY_MS = 16;
+
+/** With up to this many rooms, an update of what depends on all of them is cheap enough for every change. */
+const FEW_ROOMS_MAX = 200;
 
 /** While an import or retention sends thousands of events, views hear of a room only this often. */
 const BULK_DELAY_MS = 250;
@@ -80,7 +81,7 @@ export class Workspace {
     ...this.retries,
     fetch: (query) => people(this.engine.seen_slot, query),
     // Every account is a member of the cluster room.
-    size: () => (this.me.peek().role === "guest" ? undefined : this.rooms.peek().find((room) => room.is_system)?.members),
+    size: () => (this.me.peek().role === "guest" ? undefined : this.rooms.peek().findLast((room) => room.is_system)?.members),
   });
   /** Follows the changes on the server. Empty until it is loaded, and only a part of a large team. */
   readonly people = this.userCache.people;
@@ -106,6 +107,8 @@ export class Workspace {
   readonly changes = signal(0);
   /** The user's own sidebar sections. */
   readonly sections = signal<readonly SidebarSection[]>([]);
+  /** The people whose direct messages the user has blocked; loaded after the first screen. */
+  readonly blocked = signal<ReadonlySet<UserId>>(new Set());
   readonly overview: ReadonlySignal<Overview>;
   /** Unread and followed threads; loaded after the first screen. */
   readonly threads = signal<Threads | undefined>(undefined);
@@ -126,7 +129,11 @@ export class Workspace {
   /** The rooms and their sizes when the list of rooms last changed. */
   private memberships = "";
   private was_ready = false;
-  private cancelChanges: Cancel | undefined;
+  private readonly roomsById = computed(() => new Map(this.rooms.value.map((room) => [room.id, room])));
+  private readonly roomsUpdate: Throttle;
+  private readonly changesUpdate = this.throttle(() => {
+    this.changes.value = this.changes.peek() + 1;
+  });
   /** Ends all listeners when the workspace stops. */
   private readonly lifetime = new AbortController();
   readonly stopped = this.lifetime.signal;
@@ -141,6 +148,7 @@ export class Workspace {
     this.latest = cachedActivity(user);
     this.sections.value = this.storage.sections;
     this.overview = overviewOf(this);
+    this.roomsUpdate = this.throttle(() => this.roomsChanged([...engine.rooms.values()]));
     const { status, lacks_quorum, outbox } = this;
     this.report = new ConnectionReport({
       clock: browserClock,
@@ -187,7 +195,11 @@ export class Workspace {
       reached: (cid, step) => this.storage.steps.record(cid, step, browserClock.now()),
       events: {
         connection: (status) => this.connectionChanged(status, events),
-        rooms: () => this.roomsChanged([...engine.rooms.values()]),
+        rooms: () => {
+          this.roomsUpdate.request();
+          // After a restore from a backup, no view may keep a room of the old history.
+          if (engine.rooms.size === 0) this.roomsUpdate.flush();
+        },
         room: (room) => this.delayed.has(room) || this.roomChanged(room),
         outbox: () => {
           this.outbox.value = [...this.engine.outbox.entries].map((entry) => ({ ...entry }));
@@ -272,12 +284,18 @@ export class Workspace {
 
   stop(): void {
     this.lifetime.abort();
-    this.cancelChanges?.();
+    this.roomsUpdate.cancel();
+    this.changesUpdate.cancel();
     this.report.stop();
     this.userCache.stop();
     this.profileLoader.stop();
     this.engine.stop();
     this.files.close();
+  }
+
+  /** For an update that goes through all rooms: the more rooms the user has, the less often it runs. */
+  throttle(update: () => void): Throttle {
+    return new Throttle(browserClock, () => Math.max(0, this.rooms.peek().length - FEW_ROOMS_MAX) / 20, update);
   }
 
   loadProfile(): Promise<void> {
@@ -296,15 +314,16 @@ export class Workspace {
 
   /** Undefined if the user is not in the room. */
   room(id: RoomId | undefined): RoomSync | undefined {
-    return this.rooms.value.find((room) => room.id === id);
+    return id === undefined ? undefined : this.roomsById.value.get(id);
   }
 
-  /** The name of a direct room consists of the current names of its other members. */
-  nameOf(room: RoomSync): string {
+  /** The name of a direct room consists of the current names of its other members, which it `loads` if necessary. */
+  nameOf(room: RoomSync, loads = true): string {
     if (room.kind !== "direct") return room.name;
     const others = room.people.filter((id) => id !== this.user.id);
     if (others.length === 0) return this.me.value.name;
-    const names = others.map((id) => this.userCache.get(id)?.name);
+    const { userCache } = this;
+    const names = others.map((id) => (loads ? userCache.get(id) : userCache.byId.value.get(id))?.name);
     if (names.every((name) => name !== undefined)) return names.join(", ");
     // Until they are loaded: the names that they had when the room was created.
     return room.name.split(", ").filter((name) => name !== this.user.name).join(", ");
@@ -420,6 +439,7 @@ export class Workspace {
       this.status.value = status;
       this.report.statusChanged(status);
       if (status.kind === "ready") {
+        this.roomsUpdate.flush();
         this.was_ready = true;
         this.is_loaded.value = true;
         // The list of rooms arrives before the connection counts as ready.
@@ -447,10 +467,8 @@ export class Workspace {
   }
 
   private roomsChanged(rooms: RoomSync[]): void {
-    batch(() => {
-      for (const room of rooms) this.roomChanged(room);
-      this.rooms.value = rooms.sort(inOrder).map((room) => this.observe(room).room);
-    });
+    this.rooms.value = rooms.sort(inOrder).map((room) => this.observe(room).room);
+    this.changesUpdate.request(CHANGES_DELAY_MS);
     this.cacheRooms();
     // A guest sees only the people of these rooms.
     const memberships = rooms.map(({ id, members }) => `${id}/${members}`).join();
@@ -475,23 +493,7 @@ export class Workspace {
 
   /** For the next start without a network. Until the first connection, the list is that of the cache. */
   private cacheRooms(): void {
-    if (!this.was_ready) return;
-    cacheRooms(
-      this.user,
-      this.rooms.peek().map((room) => ({
-        id: room.id,
-        name: room.name,
-        head: room.head,
-        members: room.members,
-        system: room.is_system,
-        kind: room.kind,
-        topic: room.topic,
-        archived: room.archived,
-        people: [...room.people],
-        level: room.level,
-        favourite: room.favourite,
-      })),
-    );
+    if (this.was_ready) cacheRooms(this.user, this.rooms.peek(), this.latest);
   }
 
   private delayChanges(room: RoomSync): void {
@@ -505,10 +507,7 @@ export class Workspace {
 
   private roomChanged(room: RoomSync): void {
     this.observe(room).changed();
-    this.cancelChanges ??= browserClock.after(changesDelay(this.rooms.peek().length), () => {
-      this.cancelChanges = undefined;
-      this.changes.value += 1;
-    });
+    this.changesUpdate.request(CHANGES_DELAY_MS);
   }
 
   /** `room` is a room of the engine, or the proxy that views have of it. */

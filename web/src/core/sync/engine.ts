@@ -11,7 +11,6 @@ import type {
   ErrorCode,
   Joined,
   Me,
-  RoomSeqs,
   ServerFrame,
 } from "../../generated/api.ts";
 import { makeCid, type RandomBytes } from "../outbox/cid.ts";
@@ -25,11 +24,13 @@ import type { OpenTransport } from "../socket/transport.ts";
 import { CatchUp } from "./catch-up.ts";
 import type { BestEffortFrame, RoomEvent, RoomId, Seq } from "../protocol/event.ts";
 import type { History, RequestFailed } from "../protocol/history.ts";
+import { LAG_REPAIRS_MAX } from "../protocol/limits.ts";
 import { Latency } from "./latency.ts";
 import type { PresenceFrame } from "./presence.ts";
 import { ReadMarkers } from "./read-markers.ts";
 import { type RequestFrame, Requests, type StoredRequest } from "./requests.ts";
 import { type RoomRequest, RoomRequests } from "./room-requests.ts";
+import { roomSeqs } from "./room-seqs.ts";
 import { RoomSync } from "./room-sync.ts";
 import { traceparent } from "./traceparent.ts";
 import type { TypingFrame } from "./typing.ts";
@@ -243,7 +244,7 @@ export class Engine extends RoomRequests {
 
   /** The device went offline. */
   interrupt(): void {
-    this.connection.interrupt();
+    this.connection.interrupt("offline");
   }
 
   /** The result is false if the device could not store the message: see `Outbox.enqueue`. */
@@ -337,17 +338,15 @@ export class Engine extends RoomRequests {
       t: "start",
       useq: needsAllRooms ? 0 : user_seq,
       min_slot,
-      rooms: this.lastSeqs(),
+      rooms: this.lastSeqs().seqs,
       changes: true,
       ...(this.isIncremental && { lazy: true, changes_since: this.changesSlot }),
       ...(focus !== undefined && { focus }),
     };
   }
 
-  /** Leaves out rooms without events, so that the gateway does not replay them from their beginning. */
-  private lastSeqs(): RoomSeqs {
-    const known = [...this.rooms.values()].filter((room) => room.log.last > 0);
-    return Object.fromEntries(known.map((room) => [room.id, room.log.last]));
+  private lastSeqs() {
+    return roomSeqs(this.rooms.values(), this.focus, this.max_frame);
   }
 
   private received(frame: ServerFrame): void {
@@ -406,7 +405,10 @@ export class Engine extends RoomRequests {
 
   /** Erasing an account renames its direct rooms without an event. */
   private outdateDirectRooms({ people = [], reload = [] }: Extract<ServerFrame, { t: "changed" }>): void {
-    const mayBeErased = (user: number) => reload.includes("people") || people.some(({ id, active }) => id === user && !active);
+    const deactivated = new Set(people.filter(({ active }) => !active).map(({ id }) => id));
+    const isAnyone = reload.includes("people");
+    if (!isAnyone && deactivated.size === 0) return;
+    const mayBeErased = (user: number) => isAnyone || deactivated.has(user);
     for (const room of this.rooms.values()) room.hasSkippedDetails ||= room.people.some(mayBeErased);
   }
 
@@ -429,7 +431,6 @@ export class Engine extends RoomRequests {
     this.catch_up = this.was_ready ? new CatchUp(ids) : undefined;
     this.was_ready = true;
     for (const id of this.rooms.keys()) if (!ids.has(id)) this.removeRoom(id);
-    this.reads.keepOnly(ids);
     for (const room of joined) this.addOrUpdate(room);
     this.options.events.rooms();
     this.reportCatchUp(this.catch_up?.result);
@@ -508,13 +509,12 @@ export class Engine extends RoomRequests {
       this.rooms.get(frame.wishes.room)?.notificationsChanged(frame.wishes);
     if (frame.joined !== undefined) this.addOrUpdate(frame.joined);
     if (frame.left !== undefined) this.leftRoom(frame.left);
-    this.options.events.rooms();
+    if ((frame.wishes ?? frame.joined ?? frame.left) !== undefined) this.options.events.rooms();
   }
 
   /** The room's missing events and its `live` frame will not arrive, so nothing may wait for them. */
   private leftRoom(id: RoomId): void {
     this.removeRoom(id);
-    this.reads.keepOnly(new Set(this.rooms.keys()));
     this.live.delete(id);
     this.reportCatchUp(this.catch_up?.live(id));
     this.resumeIfRepaired();
@@ -523,6 +523,7 @@ export class Engine extends RoomRequests {
   private removeRoom(id: RoomId): void {
     this.rooms.get(id)?.cancelRepair();
     this.rooms.delete(id);
+    this.reads.remove(id);
     this.outbox.advancedTo(id, Infinity);
   }
 
@@ -548,6 +549,8 @@ export class Engine extends RoomRequests {
   }
 
   private lagged(heads: Readonly<Record<string, number>>): void {
+    const behind = Object.entries(heads).filter(([key, head]) => head > (this.rooms.get(Number(key))?.log.last ?? head));
+    if (behind.length > LAG_REPAIRS_MAX) return this.connection.interrupt("lag");
     for (const [key, head] of Object.entries(heads)) {
       const room = this.rooms.get(Number(key));
       if (room === undefined) continue;
@@ -570,7 +573,10 @@ export class Engine extends RoomRequests {
   private resumeIfRepaired(): void {
     if (!this.lagging?.every((id) => this.rooms.get(id)?.isComplete ?? true)) return;
     this.lagging = undefined;
-    this.transmit({ t: "resume", rooms: this.lastSeqs() });
+    const { seqs, isComplete } = this.lastSeqs();
+    // Unlike a lazy start, `resume` replays the newest events of every room that it does not list.
+    if (isComplete) this.transmit({ t: "resume", rooms: seqs });
+    else this.connection.interrupt("lag");
   }
 
   private clusterChanged(cluster: Cluster): void {
@@ -621,8 +627,8 @@ export class Engine extends RoomRequests {
    * 40 of a room, its next message is a new event 41, and not the one that this client has loaded.
    */
   private reset(): void {
+    for (const id of this.rooms.keys()) this.reads.remove(id);
     this.rooms.clear();
-    this.reads.keepOnly(new Set());
     this.min_slot = 0;
     this.user_seq = 0;
     this.changesSlot = 0;

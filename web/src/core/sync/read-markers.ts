@@ -11,7 +11,7 @@ import { backoffMs } from "../socket/backoff.ts";
 import { isBulk } from "./current-message.ts";
 import type { RoomId, Seq } from "../protocol/event.ts";
 import { retryMsOf } from "../protocol/history.ts";
-import { READ_INTERVAL_MS } from "../protocol/limits.ts";
+import { READ_INTERVAL_MS, READS_IN_FLIGHT_MAX } from "../protocol/limits.ts";
 import type { RoomSync } from "./room-sync.ts";
 import { computeUnread, type GatewayCount, recountDelayMs, type Unread } from "./unread.ts";
 
@@ -47,6 +47,8 @@ export interface ReadMarkersOptions {
 export class ReadMarkers {
   private readonly options: ReadMarkersOptions;
   private readonly markers = new Map<RoomId, Marker>();
+  /** The markers that the user has moved and the cluster may not have yet, in the order of sending. */
+  private readonly moved = new Map<RoomId, Marker>();
   private cancelSend: Cancel | undefined;
   private cancelLoad: Cancel | undefined;
   /** Whether a marker was set back since the counts were requested, whose markers may then be too high. */
@@ -77,7 +79,6 @@ export class ReadMarkers {
       setCommitted(known, committed);
     }
     this.counted(joined);
-    // Checks all markers, so not for each of thousands of rooms after connecting.
     if (known !== undefined && known.read !== known.committed) this.pump();
   }
 
@@ -97,6 +98,7 @@ export class ReadMarkers {
     if (known === undefined || seq >= known.read) return;
     known.read = seq;
     known.change = "unread";
+    this.moved.set(room, known);
     known.not_before_ms = 0;
     if (known.in_flight) this.options.hurry();
     this.options.changed(room);
@@ -109,13 +111,14 @@ export class ReadMarkers {
     if (known === undefined || seq <= known.read) return;
     known.read = seq;
     known.change = "read";
+    this.moved.set(room, known);
     this.options.changed(room);
     this.pump();
   }
 
-  /** Drops the markers of all other rooms. */
-  keepOnly(rooms: ReadonlySet<RoomId>): void {
-    for (const room of this.markers.keys()) if (!rooms.has(room)) this.markers.delete(room);
+  remove(room: RoomId): void {
+    this.markers.delete(room);
+    this.moved.delete(room);
   }
 
   /** The unread count. While it is unknown, the latest known one is returned with `more`. */
@@ -136,9 +139,9 @@ export class ReadMarkers {
     return { count: gateway_count?.count ?? 0, more, mentions: gateway_count?.mentions ?? 0 };
   }
 
-  /** Sends all markers at once, because the page is being closed. */
+  /** Sends the next markers at once, because the page is being closed. */
   flush(): void {
-    for (const marker of this.markers.values()) {
+    for (const marker of this.moved.values()) {
       marker.not_before_ms = 0;
       // The answer to the marker before can take seconds.
       if (marker.change === "read") marker.in_flight = false;
@@ -157,8 +160,14 @@ export class ReadMarkers {
     this.cancelSend = undefined;
     const now_ms = clock.now();
     let next_ms = Infinity;
-    for (const [room, marker] of this.markers) {
-      if (marker.read === marker.committed || marker.in_flight) continue;
+    let active = 0;
+    for (const [room, marker] of this.moved) {
+      if (marker.read === marker.committed && !marker.in_flight) {
+        if (marker.change === undefined) this.moved.delete(room);
+        continue;
+      }
+      if (++active > READS_IN_FLIGHT_MAX) break;
+      if (marker.in_flight) continue;
       if (marker.not_before_ms > now_ms) next_ms = Math.min(next_ms, marker.not_before_ms);
       else this.send(room, marker);
     }

@@ -32,6 +32,8 @@ export interface RoomSyncOptions {
   repaired(room: RoomSync): void;
 }
 
+type OwnSettings = Pick<Joined, "level" | "favourite" | "muted_until_ms" | "hidden">;
+
 export class RoomSync {
   readonly id: RoomId;
   name: string;
@@ -47,6 +49,8 @@ export class RoomSync {
   level: NotificationLevel = "mentions";
   favourite = false;
   muted_until_ms = 0;
+  /** A direct conversation that the user has removed from the sidebar. */
+  hidden = false;
   /** The highest `seq` known to exist. */
   head: Seq;
   readonly log = new RoomLog();
@@ -99,20 +103,17 @@ export class RoomSync {
     this.options.changed(this);
   }
 
-  /** The user changed the notification settings, on this device or another one. */
-  notificationsChanged(settings: Pick<Joined, "level" | "favourite" | "muted_until_ms">): void {
+  /** The user's settings for the room changed, on this device or another one. */
+  notificationsChanged(settings: OwnSettings): void {
     this.setNotifications(settings);
     this.options.changed(this);
   }
 
-  private setNotifications({
-    level,
-    favourite,
-    muted_until_ms,
-  }: Pick<Joined, "level" | "favourite" | "muted_until_ms">): void {
+  private setNotifications({ level, favourite, muted_until_ms, hidden }: OwnSettings): void {
     this.level = level ?? "mentions";
     this.favourite = favourite ?? false;
     this.muted_until_ms = muted_until_ms ?? 0;
+    this.hidden = hidden ?? false;
   }
 
   event(event: RoomEvent): void {

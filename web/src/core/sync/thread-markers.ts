@@ -11,7 +11,7 @@ import { changesOf } from "./current-message.ts";
 import type { Engine, UserFrame } from "./engine.ts";
 import type { RoomId, Seq } from "../protocol/event.ts";
 import { retryMsOf } from "../protocol/history.ts";
-import { READ_INTERVAL_MS } from "../protocol/limits.ts";
+import { READ_INTERVAL_MS, THREAD_REQUESTS_MAX } from "../protocol/limits.ts";
 import type { RequestFrame } from "./requests.ts";
 import type { RoomRequest } from "./room-requests.ts";
 import { countThreads, type ThreadCounts, type ThreadUnread } from "./thread-unread.ts";
@@ -117,7 +117,7 @@ export class ThreadMarkers {
   markUnread(room: RoomId, thread: Seq, seq: Seq): Promise<unknown> {
     const known = this.rooms.get(room);
     if (known !== undefined) known.readAllTo = undefined;
-    this.flush();
+    this.sendMarker(`${room}/${thread}`);
     return this.request({ t: "read_thread", room, thread, seq, unread: true });
   }
 
@@ -130,8 +130,10 @@ export class ThreadMarkers {
     this.cancelInterval?.();
     this.cancelInterval = undefined;
     if (this.unsent.size === 0) return;
-    for (const send of this.unsent.values()) send();
-    this.unsent.clear();
+    for (const key of this.unsent.keys()) {
+      if (this.unanswered.size >= THREAD_REQUESTS_MAX) break;
+      this.sendMarker(key);
+    }
     this.cancelInterval = this.options.clock.after(READ_INTERVAL_MS, () => this.flush());
   }
 
@@ -141,6 +143,11 @@ export class ThreadMarkers {
     this.cancelLoad?.();
     this.rooms.clear();
     this.needsLoad = false;
+  }
+
+  private sendMarker(key: string): void {
+    this.unsent.get(key)?.();
+    this.unsent.delete(key);
   }
 
   /**

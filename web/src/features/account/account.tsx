@@ -6,6 +6,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { settingsWords } from "../../core/i18n/settings/words.ts";
 import { AppearanceSwitch } from "../../ui/appearance-switch.tsx";
 import { LanguageSwitch } from "../../ui/language-switch.tsx";
+import { BlockedPeople } from "../blocking/blocked-people.tsx";
 import { SignInSettings } from "../sign-in/account/section.tsx";
 import "../../ui/styles/settings.css";
 import { OwnData } from "../import-export/own-data.tsx";
@@ -20,6 +21,7 @@ import { UnsavedForms } from "../../ui/unsaved.ts";
 const SECTIONS = {
   profile: Profile,
   notifications: NotificationSettings,
+  blocked: BlockedPeople,
   appearance: Appearance,
   "sign-in": SignInSettings,
   security: Security,

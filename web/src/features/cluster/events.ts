@@ -9,7 +9,7 @@ type NoticeEvent = Extract<RoomEvent, { kind: "notice" }>;
 
 /** The room in which the cluster reports what happens to it. */
 export function clusterRoom(workspace: Workspace): RoomSync | undefined {
-  return workspace.rooms.value.find((room) => room.is_system);
+  return workspace.rooms.value.findLast((room) => room.is_system);
 }
 
 export function useClusterEvents(workspace: Workspace): NoticeEvent[] {

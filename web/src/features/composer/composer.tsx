@@ -24,6 +24,7 @@ import { MessageField, useField } from "./message-field.tsx";
 const TypingLine = onDemand(() => import("./typing-line.tsx"), "TypingLine");
 const FieldNotes = onDemand(() => import("./field-notes.tsx"), "FieldNotes");
 const PrivateNotes = onDemand(() => import("./private-notes.tsx"), "PrivateNotes");
+const BlockedNote = onDemand(() => import("../blocking/controls.tsx"), "BlockedNote");
 const sendLater = () => import("./send-later.tsx");
 const SendLater = onDemand(sendLater, "SendLater");
 const SendLaterButton = onDemand(sendLater, "SendLaterButton");
@@ -91,6 +92,13 @@ export function Composer({ room, thread, toLatest, alsoInRoom }: ComposerProps) 
     undecided.current--;
   };
 
+  const partner = workspace.partnerIn(room);
+  if (partner !== undefined && workspace.blocked.value.has(partner))
+    return (
+      <Suspense fallback={null}>
+        <BlockedNote person={{ id: partner, name: workspace.nameOf(room) }} />
+      </Suspense>
+    );
   // What was typed before the room was archived or restricted stays visible.
   if ((room.archived || !mayPost(workspace.me.value, room, is_thread)) && draft.text.value === "")
     return (

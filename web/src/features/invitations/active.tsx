@@ -33,7 +33,7 @@ export function ActiveInvitations({ link, mailings }: ActiveInvitationsProps) {
     const load = async () => {
       const invitations = await accounts.invitations();
       // Another admin's link may lead to a room that this user is not in.
-      if (invitations.some(({ room }) => room !== undefined)) rooms.value = await api.rooms();
+      rooms.value = await api.roomsWithIds(invitations.flatMap(({ room }) => room ?? []));
       if (isCurrent) found.value = invitations;
     };
     load().catch((error: unknown) => refuse(reasonOf(error)));

@@ -115,10 +115,8 @@ export class Later {
 }
 
 function withoutDeleted(workspace: Workspace, all: readonly MessageReference[]): MessageReference[] {
-  if (all.length === 0) return [];
-  const rooms = new Map(workspace.rooms.value.map((room) => [room.id, room]));
   return all.filter(({ room, seq }) => {
-    const pieces = rooms.get(room)?.log.pieces;
+    const pieces = workspace.room(room)?.log.pieces;
     if (pieces === undefined) return false;
     const changes = changesOf(pieces);
     return !isExpired({ seq }, changes) && changes.get(seq)?.some(({ kind }) => kind === "deleted") !== true;

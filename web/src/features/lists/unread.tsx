@@ -1,7 +1,7 @@
 // The list "Unread": a card with the new messages of each room and followed thread. Showing a card reads
 // nothing, because it may leave messages out. Tests: tests/browser/messages/threads.test.mjs
 
-import { batch, useSignal } from "@preact/signals";
+import { batch, untracked, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
@@ -88,11 +88,15 @@ export function Unread() {
 
 /** Direct messages, then mentions, then followed threads, then the other rooms. */
 function byUrgency(workspace: Workspace): Conversation[] {
-  const rooms = unreadRooms(workspace.overview.value).map((room) => ({
-    key: `${room.id}`,
-    room,
-    mentions: workspace.engine.reads.unread(room).mentions,
-  }));
+  const overview = workspace.overview.value;
+  // Untracked, because each frame of one of thousands of rooms would otherwise go through all of them.
+  const rooms = untracked(() =>
+    unreadRooms(overview).map((room) => ({
+      key: `${room.id}`,
+      room,
+      mentions: workspace.engine.reads.unread(room).mentions,
+    })),
+  );
   const threads = (workspace.threads.value?.unread.value ?? []).map((thread) => ({
     key: `${thread.room.id}/${thread.root}`,
     room: thread.room,
@@ -104,7 +108,7 @@ function byUrgency(workspace: Workspace): Conversation[] {
     if (mentions > 0) return 1;
     return thread === undefined ? 3 : 2;
   };
-  return [...rooms, ...threads].sort((a, b) => rank(a) - rank(b));
+  return untracked(() => [...rooms, ...threads].sort((a, b) => rank(a) - rank(b)));
 }
 
 function MoreCards({ count, show }: { count: number; show(): void }) {

@@ -1,6 +1,6 @@
 // Tells a list of messages from all rooms when the gateway may have other rows for it.
 
-import { untracked, useSignal } from "@preact/signals";
+import { untracked, useComputed, useSignal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 
 import type { MessageEvent, RoomEvent } from "../../core/protocol/event.ts";
@@ -35,7 +35,10 @@ export function useListVersion(isListed: (message: MessageEvent) => boolean): st
       ),
     );
   });
-  void workspace.changes.value;
-  const rooms = workspace.rooms.value;
-  return `${userFrames.value} ${untracked(() => rooms.map(({ log }) => lastIn(log.pieces)))}`;
+  const lastEvents = useComputed(() => {
+    void workspace.changes.value;
+    const rooms = workspace.rooms.value;
+    return untracked(() => rooms.map(({ log }) => lastIn(log.pieces)).join());
+  });
+  return `${userFrames.value} ${lastEvents.value}`;
 }

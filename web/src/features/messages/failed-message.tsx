@@ -3,6 +3,7 @@
 import { words } from "../../core/i18n/language.ts";
 import type { Outbox } from "../../core/outbox/outbox.ts";
 import type { StoredMessage } from "../../core/outbox/storage.ts";
+import { causeOf } from "../../core/protocol/history.ts";
 import { copy } from "../../ui/clipboard.ts";
 
 export function FailedMessage({ outbox, message }: { outbox: Outbox; message: StoredMessage }) {
@@ -12,7 +13,7 @@ export function FailedMessage({ outbox, message }: { outbox: Outbox; message: St
     <p class="message-failure">
       <span>
         {states.failed}
-        {failure !== undefined && `: ${errors[failure.code]}`}
+        {failure !== undefined && `: ${errors[causeOf(failure)]}`}
       </span>
       <span class="message-failure-actions">
         <button

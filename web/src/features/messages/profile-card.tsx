@@ -9,6 +9,7 @@ import { showRoom } from "../../ui/navigation/route.ts";
 import { homeRoom, profile } from "../../ui/navigation/view-state.ts";
 import { composerField } from "../../ui/composer-field.ts";
 import { HomeButton } from "../apps/home-button.tsx";
+import { BlockButton } from "../blocking/controls.tsx";
 import { Avatar } from "../../ui/avatar.tsx";
 import { UserStatus } from "../../ui/user-status.tsx";
 import { useLayer } from "../../ui/use-layer.ts";
@@ -141,6 +142,7 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
             </button>
           )}
           {person?.role === "bot" && <HomeButton bot={id} open={() => void openDirect("home")} />}
+          <BlockButton person={{ id, name }} close={close} />
         </div>
       )}
     </div>

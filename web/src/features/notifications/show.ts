@@ -6,6 +6,7 @@ import { effect } from "@preact/signals";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { summaryOf } from "../message-view/summary.ts";
 import { openRoom, showMessage } from "../../ui/navigation/route.ts";
+import { isSilenced } from "../../core/store/blocked.ts";
 import { newEvents } from "../../core/store/session.ts";
 import { teamSettings } from "../../core/store/team.ts";
 import { isThreadOpen } from "../../ui/navigation/view-state.ts";
@@ -45,6 +46,7 @@ export function showNotifications(workspace: Workspace): () => void {
   followPreferences(workspace, until.signal);
   if (ability() === "granted" && workspace.storage.notifications === "on") void subscribe().catch(() => {});
   newEvents.notify = async (room, event) => {
+    if (isSilenced(workspace.blocked.peek(), room, event)) return;
     const preferences = await currentPreferences();
     if (!notifies(room, event, workspace.user.id, preferences, new Date())) return;
     const link = ringingCall(room, event, teamSettings.peek()?.call_url, new Date());
@@ -147,7 +149,7 @@ async function update(workspace: Workspace): Promise<void> {
   const registration = await worker();
   for (const notification of await shownNotifications()) {
     const data: Shown = notification.data ?? {};
-    const room = workspace.rooms.peek().find((one) => one.id === data.room);
+    const room = workspace.room(data.room);
     if (room === undefined) {
       // The user has lost the room. Without a connection it may be one that the page does not know yet.
       if (data.room !== undefined && workspace.status.peek().kind === "ready") notification.close();

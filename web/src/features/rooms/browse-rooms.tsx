@@ -48,7 +48,7 @@ function RoomList({ close }: RoomsProps) {
       () => workspace.untilJoined(workspace.engine.joinRoom(room.id)),
       () => open(room),
     );
-  const own = new Set(workspace.rooms.value.map(({ id }) => id));
+  const isMember = ({ id }: RoomSummary) => workspace.room(id) !== undefined;
 
   return (
     <>
@@ -75,7 +75,7 @@ function RoomList({ close }: RoomsProps) {
                 {room.topic !== undefined && room.topic !== "" && ` · ${room.topic}`}
               </span>
             </span>
-            {!own.has(room.id) && teamSettings.value?.public_rooms_readable && (
+            {!isMember(room) && teamSettings.value?.public_rooms_readable && (
               <button
                 type="button"
                 class="button button-small"
@@ -85,7 +85,7 @@ function RoomList({ close }: RoomsProps) {
                 {publicRoomWords.value.preview}
               </button>
             )}
-            {own.has(room.id) ? (
+            {isMember(room) ? (
               <button
                 type="button"
                 class="button button-small"

@@ -11,6 +11,7 @@ import { FileIcon, LinkIcon, SettingsIcon } from "../../ui/on-demand-icons.ts";
 import { copy } from "../../ui/clipboard.ts";
 import { download } from "../../ui/download.ts";
 import { Menu, MenuItem } from "../../ui/menu.tsx";
+import { ConversationActions } from "../blocking/controls.tsx";
 import { StarIcon, useFavourite } from "./favourite.tsx";
 
 export function RoomMenu({ room }: { room: RoomSync }) {
@@ -65,6 +66,7 @@ export function RoomMenu({ room }: { room: RoomSync }) {
       <MenuItem icon={SettingsIcon} testid="room-settings" run={() => openDialog("room-settings")}>
         {text.header.settings}
       </MenuItem>
+      {room.kind === "direct" && <ConversationActions room={room} />}
     </Menu>
   );
 }

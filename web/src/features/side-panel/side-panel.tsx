@@ -18,6 +18,7 @@ import { RoomFiles } from "./room-files.tsx";
 import { SearchPanel } from "../search/search-panel.tsx";
 import { Thread } from "../threads/thread.tsx";
 import { ThreadHeading } from "../threads/thread-heading.tsx";
+import { Pages } from "../../ui/pages.tsx";
 import { useEvents } from "../../ui/use-events.ts";
 import "./side-panel.css";
 
@@ -110,24 +111,26 @@ function Versions({ room, seq }: { room: RoomSync; seq: Seq }) {
   const workspace = useWorkspace();
   const { engine } = workspace;
   const edits = (changesOf(room.log.pieces).get(seq) ?? []).length;
-  const { events, has_failed } = useEvents(
-    async () => (await api.versions(room.id, seq, engine.seen_slot)).events,
-    edits,
-  );
   return (
     <div class="panel-list" tabIndex={0} data-testid="versions">
-      {has_failed && <p class="panel-note">{words.value.errors.internal}</p>}
-      {events?.map(
-        (event) =>
+      <Pages
+        load={async (after = 0) => {
+          const { events, more } = await api.versions(room.id, seq, after, engine.seen_slot);
+          return { items: events, next: more ? events.at(-1)?.seq : undefined };
+        }}
+        version={`${edits}`}
+        empty={words.value.actions.deleted}
+        row={(event) =>
           "body" in event && (
-            <section key={event.seq} class="panel-version">
+            <li key={event.seq} class="panel-version">
               <time dateTime={new Date(event.ts).toISOString()}>{fullDate(event.ts)}</time>
               <div class="message-body">
                 {event.body === "" ? words.value.actions.deleted : <Body text={event.body} />}
               </div>
-            </section>
-          ),
-      )}
+            </li>
+          )
+        }
+      />
     </div>
   );
 }

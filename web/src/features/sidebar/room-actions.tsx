@@ -15,6 +15,7 @@ import { roomLink } from "../../ui/navigation/open-list.ts";
 import { LeaveIcon, LinkIcon } from "../../ui/on-demand-icons.ts";
 import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import { ConversationActions } from "../blocking/controls.tsx";
 import { StarIcon, useFavourite } from "../rooms/favourite.tsx";
 import { leave, leaveWarning } from "../rooms/leave.ts";
 import { moveRoom, ROOMS_MAX, SECTIONS_MAX } from "./section-changes.ts";
@@ -66,13 +67,13 @@ export function RoomActions({ room, showDialog }: RoomActionsProps) {
       </MenuItem>
       <hr />
       <MoveActions room={room} showDialog={showDialog} />
-      {room.kind !== "direct" && (
-        <>
-          <hr />
-          <MenuItem icon={LeaveIcon} testid="context-leave" run={confirmLeaving}>
-            {text.rooms.leave}
-          </MenuItem>
-        </>
+      <hr />
+      {room.kind === "direct" ? (
+        <ConversationActions room={room} />
+      ) : (
+        <MenuItem icon={LeaveIcon} testid="context-leave" run={confirmLeaving}>
+          {text.rooms.leave}
+        </MenuItem>
       )}
     </>
   );

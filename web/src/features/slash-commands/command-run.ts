@@ -8,7 +8,7 @@ import type { RefObject } from "preact";
 import type { Draft } from "../../core/store/drafts.ts";
 import type { ErrorCode } from "../../generated/api.ts";
 import { commandWords } from "../../core/i18n/commands/words.ts";
-import { words } from "../../core/i18n/language.ts";
+import { reasonOf } from "../../ui/attempt.ts";
 import type { SentFile } from "../../core/outbox/storage.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { Seq } from "../../core/protocol/event.ts";
@@ -64,8 +64,7 @@ export async function perform(run: Run, work: () => Promise<void> | void): Promi
   } catch (error) {
     if (error instanceof RequestCancelled) run.restore(run.typed);
     else if (error instanceof Refused) askBack(run, error.question);
-    else
-      askBack(run, { text: error instanceof RequestFailed ? words.value.errors[error.code] : String(error) });
+    else askBack(run, { text: reasonOf(error) });
   }
 }
 

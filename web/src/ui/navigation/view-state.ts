@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals";
 
-import type { FileId, UserId } from "../../generated/api.ts";
+import type { FileId, Person, UserId } from "../../generated/api.ts";
 import type { MessageEvent, RoomId, Seq } from "../../core/protocol/event.ts";
 
 export type DialogName =
@@ -70,6 +70,9 @@ export const deleting = signal<{ room: RoomId; seq: Seq } | undefined>(undefined
 
 /** The person whose profile is open, and where it was opened. */
 export const profile = signal<{ id: UserId; at: DOMRect } | undefined>(undefined);
+
+/** The person whom the user is about to block. */
+export const blocking = signal<Person | undefined>(undefined);
 
 /** The picture that is shown at full size. */
 export const shown_image = signal<{ id: FileId; name: string } | undefined>(undefined);

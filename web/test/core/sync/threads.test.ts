@@ -7,6 +7,7 @@ import test from "node:test";
 import fc from "fast-check";
 
 import type { MessageEvent } from "../../../src/core/protocol/event.ts";
+import { THREAD_REQUESTS_MAX } from "../../../src/core/protocol/limits.ts";
 import { ThreadMarkers } from "../../../src/core/sync/thread-markers.ts";
 import { FakeClock, seededRandom } from "../../fakes/clock.ts";
 import { Device, ME, OTHER } from "../../fakes/device.ts";
@@ -267,6 +268,20 @@ test("marks all threads as read, also those that the gateway left out, but no la
     page.model.unread(ROOM).map(({ thread, unread }) => [thread, unread]),
     [[1, 1]],
   );
+});
+
+test("marks hundreds of threads as read with a bounded number of requests at a time", async () => {
+  const page = new Page();
+  page.model.listedMax = Infinity;
+  page.device.otherWrites(ROOM, 3 * THREAD_REQUESTS_MAX);
+  const roots = page.device.cluster.events(ROOM).map(({ seq }) => seq);
+  const last = Math.max(...roots.map((root) => page.reply(root, { mentions: [ME.id] })));
+  await page.load(100);
+  page.markers.markAllRead(ROOM, last);
+  await page.clock.advance(1_900);
+  assert.equal(page.model.unread(ROOM).length, roots.length - 1 - THREAD_REQUESTS_MAX);
+  await page.watch(5);
+  assert.deepEqual(page.model.unread(ROOM), []);
 });
 
 test("follows a thread again after an own reply, for which the cluster sends no state", async () => {
