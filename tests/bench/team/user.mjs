@@ -48,7 +48,8 @@ export class User extends Client {
   }
 
   loadOwnLists() {
-    for (const path of [`/later?messages=false&min_slot=${this.slot}`, "/me/notifications", "/me/sections"])
+    const later = `/later?messages=false&min_slot=${this.slot}`;
+    for (const path of [later, "/me/notifications", "/me/sections", "/me/blocked"])
       this.get(path, { persists: true });
   }
 
