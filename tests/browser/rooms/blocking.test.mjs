@@ -87,7 +87,7 @@ test("blocks a person after a confirmation, and tells them why they cannot write
   await expect(alice.id("open-room-menu")).toBeFocused();
   await check(alice, "note");
   await bob.send("Third message");
-  await expect(bob.message("Third message")).toContainText("one of you has blocked the other");
+  await expect(bob.message("Third message")).toContainText("doesn't accept direct messages");
   await bob.id("dismiss").click();
 });
 

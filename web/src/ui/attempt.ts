@@ -1,7 +1,8 @@
 // Reports a failed request to the user.
 
 import { words } from "../core/i18n/language.ts";
-import { causeOf, RequestFailed } from "../core/protocol/history.ts";
+import { causeOf } from "../core/protocol/error-cause.ts";
+import { RequestFailed } from "../core/protocol/history.ts";
 import { RequestCancelled } from "../core/sync/requests.ts";
 import { tell } from "./toast.tsx";
 

@@ -27,12 +27,6 @@ export class RequestFailed extends Error {
   }
 }
 
-/** The key of an error's text. Two causes have a text of their own, but no code. */
-export function causeOf({ code, message, temporary }: { code: ErrorCode; message: string; temporary?: boolean }) {
-  if (code === "rate_limited" && !temporary) return "hourlyLimit";
-  return code === "forbidden" && /\bblocked\b/.test(message) ? "blocked" : code;
-}
-
 export function retryMsOf(error: unknown): number | undefined {
   return error instanceof RequestFailed ? error.retryMs : undefined;
 }

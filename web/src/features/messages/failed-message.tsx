@@ -3,7 +3,7 @@
 import { words } from "../../core/i18n/language.ts";
 import type { Outbox } from "../../core/outbox/outbox.ts";
 import type { StoredMessage } from "../../core/outbox/storage.ts";
-import { causeOf } from "../../core/protocol/history.ts";
+import { causeOf } from "../../core/protocol/error-cause.ts";
 import { copy } from "../../ui/clipboard.ts";
 
 export function FailedMessage({ outbox, message }: { outbox: Outbox; message: StoredMessage }) {

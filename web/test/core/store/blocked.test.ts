@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { causeOf, RequestFailed } from "../../../src/core/protocol/history.ts";
 import { isSilenced } from "../../../src/core/store/blocked.ts";
 import { FakeClock } from "../../fakes/clock.ts";
 import { Device, ME, OTHER } from "../../fakes/device.ts";
@@ -14,16 +13,6 @@ test("silences a blocked person in direct conversations only", () => {
     [true, false, false],
   );
   assert.equal(isSilenced(new Set([ME.id]), { kind: "direct" }, event), false);
-});
-
-test("tells a block and the hourly limit from other errors with the same code", () => {
-  const errors = [
-    new RequestFailed("forbidden", "this person has blocked your direct messages", false),
-    new RequestFailed("forbidden", "guests cannot do this", false),
-    new RequestFailed("rate_limited", "too many rooms", false),
-    new RequestFailed("rate_limited", "too many requests", true),
-  ];
-  assert.deepEqual(errors.map(causeOf), ["blocked", "forbidden", "hourlyLimit", "rate_limited"]);
 });
 
 test("hides a conversation until a user event or a new connection shows it again", async () => {
