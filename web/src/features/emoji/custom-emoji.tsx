@@ -8,6 +8,7 @@ import {
   EMOJI_COUNT_MAX,
   EMOJI_KIB_MAX,
   EMOJI_NAME_MAX,
+  EMOJI_PER_PERSON_MAX,
   EMOJI_SIDE_PX_MAX,
   EMOJI_TYPES,
   emojiName,
@@ -125,6 +126,9 @@ function NewEmoji() {
     if (picture === undefined) return refuse(text.noPicture);
     if (name === undefined) return refuse(text.badName(EMOJI_NAME_MAX));
     if (customEmoji.value.size >= EMOJI_COUNT_MAX) return refuse(text.full(EMOJI_COUNT_MAX));
+    const own = [...customEmoji.value.values()].filter(({ created_by }) => created_by === workspace.user.id);
+    if (own.length >= EMOJI_PER_PERSON_MAX && !workspace.may_administer)
+      return refuse(text.ownFull(EMOJI_PER_PERSON_MAX));
     void send(
       () => addEmoji(newCid(), name, picture),
       () => {

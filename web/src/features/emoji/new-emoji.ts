@@ -4,6 +4,8 @@ export const EMOJI_NAME_MAX = 48;
 export const EMOJI_KIB_MAX = 256;
 export const EMOJI_SIDE_PX_MAX = 1024;
 export const EMOJI_COUNT_MAX = 2000;
+/** Admins have no limit of their own. */
+export const EMOJI_PER_PERSON_MAX = 200;
 export const EMOJI_TYPES = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 
 /** Also accepts the name as it is written in a message, and in capitals. Undefined if it is no name. */
