@@ -10,7 +10,15 @@ const FORBIDDEN = [
 ] as const;
 
 /** A key of `words.errors`. */
-export function causeOf({ code, message, temporary }: { code: ErrorCode; message: string; temporary?: boolean }) {
+export function causeOf({
+  code,
+  message,
+  temporary,
+}: {
+  code: ErrorCode;
+  message: string;
+  temporary?: boolean;
+}) {
   if (code === "rate_limited" && !temporary) return "hourlyLimit";
   return (code === "forbidden" && FORBIDDEN.find(([, part]) => message.includes(part))?.[0]) || code;
 }

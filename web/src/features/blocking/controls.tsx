@@ -2,6 +2,7 @@
 
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import type { Person } from "../../generated/api.ts";
+import { IconButton } from "../../ui/buttons.tsx";
 import { composerField } from "../../ui/composer-field.ts";
 import { Confirm } from "../../ui/confirm.tsx";
 import { icon } from "../../ui/icons.tsx";
@@ -58,9 +59,15 @@ export function BlockButton({ person, close }: { person: Person; close(): void }
     setTimeout(toggle);
   };
   return (
-    <button type="button" class="button" data-testid="profile-block" onClick={run}>
-      {isBlocked ? text.unblock : text.block}
-    </button>
+    <IconButton
+      class="profile-block"
+      label={isBlocked ? text.unblockPerson(person.name) : text.blockPerson(person.name)}
+      testid="profile-block"
+      data-blocked={isBlocked}
+      onClick={run}
+    >
+      <BlockIcon />
+    </IconButton>
   );
 }
 
@@ -86,7 +93,7 @@ export function ConfirmBlock({ person, close }: { person: Person; close(): void 
       close={close}
     >
       <p>{text.effect(person.name)}</p>
-      <p>{text.remains}</p>
+      <p class="block-remains">{text.remains}</p>
     </Confirm>
   );
 }

@@ -8,7 +8,10 @@ const REFUSALS = new URL("../../../../services/replica/machine/src/model/refusal
 
 test("recognises the state machine's messages that have a text of their own, and no others", () => {
   const forbidden = readFileSync(REFUSALS, "utf8").matchAll(/(\w+) = \d+, Forbidden,\s+"([^"]+)"/g);
-  const causes = [...forbidden].map(([, name, message = ""]) => [name, causeOf({ code: "forbidden", message })]);
+  const causes = [...forbidden].map(([, name, message = ""]) => [
+    name,
+    causeOf({ code: "forbidden", message }),
+  ]);
   assert.deepEqual(Object.fromEntries(causes.filter(([, cause]) => cause !== "forbidden")), {
     BlockedByPerson: "blockedBy",
     PersonBlocked: "blocked",
