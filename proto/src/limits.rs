@@ -150,6 +150,8 @@ pub const TRANSFER_DETAIL_CHARS_MAX: usize = 64;
 
 /// A hundred years.
 pub const RETENTION_DAYS_MAX: u32 = 36_500;
+/// Entries in one page of the legal hold lists.
+pub const HOLDS_PAGE_MAX: usize = 200;
 
 /// The JSON of a message's blocks.
 pub const BLOCKS_BYTES_MAX: usize = 32 * 1024;

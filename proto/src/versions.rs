@@ -24,6 +24,8 @@ pub const fn batch_version_needed(command: &Command) -> u32 {
             kind: Some(record_backup::Kind::Settings(_)),
             ..
         })) => 14,
+        Some(command::Body::SetRetention(rule)) if rule.user != 0 || rule.hold_only => 14,
+        Some(command::Body::EraseAccount(erase)) if erase.rooms => 14,
         Some(command::Body::ReportIdentity(_)) => 13,
         Some(command::Body::CreateBot(bot)) if bot.account != 0 => 13,
         Some(command::Body::Import(Import {

@@ -433,12 +433,12 @@ fn body(command: &Command) -> (&'static str, Value) {
         ),
         Body::SetRetention(c) => (
             "set_retention",
-            json!({"room": c.room, "days": c.days, "hold": c.hold}),
+            json!({"room": c.room, "days": c.days, "hold": c.hold, "user": c.user, "hold_only": c.hold_only}),
         ),
         Body::ExpireMessages(c) => ("expire_messages", json!({"room": c.room})),
         Body::EraseAccount(c) => (
             "erase_account",
-            json!({"user": c.user, "messages": c.messages}),
+            json!({"user": c.user, "messages": c.messages, "rooms": c.rooms}),
         ),
         Body::ConfigureBot(c) => {
             let commands: Vec<&str> = c.commands.iter().map(|one| one.name.as_str()).collect();

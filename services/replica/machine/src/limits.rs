@@ -190,6 +190,15 @@ pub const ERASED_NAMES_MAX: usize = 200;
 /// Messages that a preview of retention counts: about a tenth of a second.
 pub const RETENTION_COUNTED_MAX: usize = 200_000;
 
+/// Rooms without a policy of their own that such a preview names: at most about 1 MiB.
+pub const RETENTION_LISTED_MAX: usize = 1000;
+
+/// Deleted rooms that one step marks or visits. Marking a direct room costs about two dozen rows.
+pub const DELETED_ROOMS_MAX: usize = 100;
+
+/// Room ids among which one step looks for the rooms of an erased account: a few milliseconds.
+pub const PURGE_EXAMINED_MAX: i64 = 20_000;
+
 /// Messages that are examined for one page of an export.
 pub const EXPORTED_MESSAGES_MAX: usize = 1000;
 

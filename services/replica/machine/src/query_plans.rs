@@ -236,6 +236,16 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "when an owner ends a hold",
     ),
     (
+        "room_purges",
+        "SCAN room_purges",
+        "only erased accounts with rooms left to delete",
+    ),
+    (
+        "SELECT room FROM room_deletions",
+        "SCAN room_deletions",
+        "only rooms whose deletion is under way, up to DELETED_ROOMS_MAX matches",
+    ),
+    (
         "DELETE FROM invitation_addresses",
         "SCAN invitation_addresses",
         "once per erased account, a list of what admins made",

@@ -300,7 +300,7 @@ command_refusals! {
     MailedInvitationUses = 133, BadRequest, "uses: an email invitation can be used only once";
     ImportInvalid = 134, BadRequest, "this import step is malformed or exceeds a limit";
     RetentionInvalid = 135, BadRequest,
-        "days: must be at most {}, and a legal hold can be placed only on a room", limits::RETENTION_DAYS_MAX;
+        "days: must be at most {}, and a legal hold can be placed only on a room or a person", limits::RETENTION_DAYS_MAX;
     AccountErased = 136, Forbidden, "the account has been permanently erased";
     BlocksTooLarge = 137, BadRequest, "blocks: must have at most {} bytes", limits::BLOCKS_BYTES_MAX;
     NoSuchImportedBot = 158, NotFound,
@@ -345,6 +345,8 @@ command_refusals! {
         "name: must be the current name of the room, to confirm its deletion";
     RoomOnHold = 156, Forbidden,
         "the room is under legal hold: ask an owner to lift the hold first";
+    OwnRoomsNotErased = 173, Forbidden,
+        "rooms: you cannot delete your rooms together with your own account: omit it, or ask an admin";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";

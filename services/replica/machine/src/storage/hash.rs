@@ -69,6 +69,7 @@ const LATER_TABLES: &[&str] = &[
     "blocked_accounts",
     "hourly_counts",
     "held_accounts",
+    "held_rooms",
     "room_purges",
 ];
 

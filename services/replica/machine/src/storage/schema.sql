@@ -876,8 +876,18 @@ CREATE TABLE held_accounts (
     since_ms INTEGER NOT NULL -- by the leader's clock, milliseconds since 1970
 ) STRICT;
 
--- Erased accounts whose rooms are still being deleted.
+-- The rooms that an account has left while it was on hold. They stay under that hold.
+CREATE TABLE held_rooms (
+    room INTEGER NOT NULL,
+    user INTEGER NOT NULL,
+    PRIMARY KEY (room, user)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX held_rooms_by_user ON held_rooms (user);
+
+-- Erased accounts whose rooms are still being deleted (retention/purges.rs).
 CREATE TABLE room_purges (
     user       INTEGER PRIMARY KEY,
-    after_room INTEGER NOT NULL -- the rooms up to this id are examined
+    after_room INTEGER, -- the rooms up to this id are examined; NULL: all are
+    held_room  INTEGER  -- the first of its rooms that a hold keeps; NULL for none
 ) STRICT;

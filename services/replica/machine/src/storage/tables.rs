@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 79] = [
+pub(crate) const TABLES: [Table; 86] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -462,8 +462,13 @@ pub(crate) const TABLES: [Table; 79] = [
         key: &["user"],
     },
     Table {
+        name: "held_rooms",
+        columns: "room, user",
+        key: &["room", "user"],
+    },
+    Table {
         name: "room_purges",
-        columns: "user, after_room",
+        columns: "user, after_room, held_room",
         key: &["user"],
     },
 ];

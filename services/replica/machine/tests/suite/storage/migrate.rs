@@ -137,6 +137,7 @@ const TABLES_14: &str = "
 const FORMAT_23: &str = "
     DROP TABLE mention_blocks; DROP TABLE hidden_rooms; DROP TABLE blocked_accounts;
     DROP TABLE hourly_counts; DROP TABLE held_accounts; DROP TABLE room_purges;
+    DROP TABLE held_rooms;
     PRAGMA user_version = 23;";
 
 /// Turns a file of format 23 into one of format 20.
