@@ -27,6 +27,7 @@ use crate::{limits, names};
 /// and direct rooms, which begin with `+` and `@`.
 const SEARCHED_ROOMS: &str = "SELECT r.id, r.name, r.kind, r.name_folded
      FROM state.members m CROSS JOIN state.rooms r ON r.id = m.room WHERE m.user = ?1
+       AND r.name_folded NOT LIKE '+!%'
      UNION ALL
      SELECT id, name, kind, name_folded FROM state.rooms r
      WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'
@@ -255,6 +256,7 @@ fn statement(
          WHERE texts MATCH ?1 AND t.rowid < ?2 AND e.deleted = 0 {conditions}
            AND (?5 AND r.kind = 1
                 OR EXISTS (SELECT 1 FROM state.members WHERE room = r.id AND user = ?3))
+           AND r.name_folded NOT LIKE '+!%'
          ORDER BY t.rowid DESC LIMIT ?4"
     );
     Ok(Some((query, values)))

@@ -233,8 +233,10 @@ pub(crate) fn joined_head(
     let Some((user, role)) = role else {
         return Ok(Ok(head));
     };
+    // The members of a deleted room are removed in steps, but lose access at once.
     let (kind, is_member): (i64, bool) = connection.row(
-        "SELECT kind, EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = ?2)
+        "SELECT kind, name_folded NOT LIKE '+!%'
+                      AND EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = ?2)
          FROM rooms WHERE id = ?1",
         params![room, user],
         |row| Ok((row.get(0)?, row.get(1)?)),

@@ -101,7 +101,7 @@ pub(crate) fn rooms_of(
 ) -> rusqlite::Result<Vec<(RoomId, String)>> {
     connection.rows(
         "SELECT r.id, r.name FROM members m CROSS JOIN rooms r ON r.id = m.room
-         WHERE m.user = ?1 ORDER BY m.room",
+         WHERE m.user = ?1 AND r.name_folded NOT LIKE '+!%' ORDER BY m.room",
         [user],
         |row| Ok((RoomId(from_sql(row.get(0)?)), row.get(1)?)),
     )

@@ -43,7 +43,8 @@ impl Reader {
                 return Ok(None);
             };
             let joined = connection.rows(
-                "SELECT room, joined_seq FROM members WHERE user = ?1",
+                "SELECT m.room, m.joined_seq FROM members m CROSS JOIN rooms r ON r.id = m.room
+                 WHERE m.user = ?1 AND r.name_folded NOT LIKE '+!%'",
                 [user],
                 |row| Ok((RoomId(from_sql(row.get(0)?)), Seq(from_sql(row.get(1)?)))),
             )?;

@@ -126,7 +126,8 @@ fn unread_since_ms(
          LEFT JOIN notification_settings s ON s.user = m.user AND s.room = m.room
          WHERE m.user = ?1 AND s.level IS NOT 2 AND (r.head > ifnull(k.seq, 0) OR EXISTS (
            SELECT 1 FROM thread_markers t INDEXED BY threads_with_news
-           WHERE t.user = m.user AND t.room = m.room AND t.has_news = 1))",
+           WHERE t.user = m.user AND t.room = m.room AND t.has_news = 1))
+           AND r.name_folded NOT LIKE '+!%'",
     )?;
     let user = to_sql(of.user);
     let mut unread_rooms = statement.query([user])?;

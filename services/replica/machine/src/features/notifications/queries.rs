@@ -443,7 +443,8 @@ fn is_unread(
     user: UserId,
 ) -> rusqlite::Result<bool> {
     let was_member = connection.exists(
-        "SELECT 1 FROM members WHERE room = ?1 AND user = ?2 AND joined_seq < ?3",
+        "SELECT 1 FROM members m CROSS JOIN rooms r ON r.id = m.room
+         WHERE m.room = ?1 AND m.user = ?2 AND m.joined_seq < ?3 AND r.name_folded NOT LIKE '+!%'",
         params![message.room, user, message.seq],
     )?;
     let read = match only_in {

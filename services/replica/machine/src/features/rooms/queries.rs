@@ -22,6 +22,7 @@ const LISTED_ROOMS: &str =
     "SELECT r.id, r.name, r.members, 1, r.head, r.kind, r.name_folded, r.topic, r.archived,
             r.created_ms, r.created_by
      FROM members m CROSS JOIN rooms r ON r.id = m.room WHERE m.user = ?1
+       AND r.name_folded NOT LIKE '+!%'
      UNION ALL
      SELECT id, name, members, 0, head, kind, name_folded, topic, archived, created_ms, created_by FROM rooms r
      WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'

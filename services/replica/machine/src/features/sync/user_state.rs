@@ -75,7 +75,7 @@ impl Reader {
             let mut statement = connection.prepare_cached(
                 "SELECT r.id, r.name, r.head, r.members, r.kind, r.name_folded, r.topic, r.archived
                  FROM members m CROSS JOIN rooms r ON r.id = m.room
-                 WHERE m.user = ?1 ORDER BY m.room",
+                 WHERE m.user = ?1 AND r.name_folded NOT LIKE '+!%' ORDER BY m.room",
             )?;
             let mut found = statement.query([user])?;
             let (mut rooms, mut unchanged) = (Vec::new(), Vec::new());

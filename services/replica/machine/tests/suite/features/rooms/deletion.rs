@@ -1,6 +1,7 @@
 //! Deleting a room.
 
-use machine::limits;
+use machine::search::Search;
+use machine::{Caller, FileId, HistoryRange, ReadRefusal, RoomId, Seq, UserId, limits};
 use proto::v1::command::Body;
 use proto::v1::import_entry::Kind;
 use proto::v1::*;
@@ -85,6 +86,63 @@ fn deletes_a_large_room_in_steps_that_nobody_can_undo() {
     assert_eq!(team.send(last, reopen), Err(RefusalCode::NotFound));
     assert_eq!(team.run_retention(), 4);
     assert!(members(&team, room).is_empty() && team.texts(room).is_empty());
+}
+
+#[test]
+fn members_lose_access_before_their_removal() {
+    let mut team = Team::new();
+    team.fixture.add_crowd(60);
+    let last = BEN + 60;
+    let group = team.fixture.group("crew", &Vec::from_iter(BEN..=last));
+    let room = room_of_group(&mut team, group);
+    team.run_retention();
+    let file = team.fixture.uploaded(BEN, "blueprint");
+    let post = PostMessage {
+        room,
+        body: "@channel zeppelin".to_owned(),
+        files: vec![file],
+        ..PostMessage::default()
+    };
+    team.applied(BEN, Body::PostMessage(post));
+    let root = team.head(room);
+    team.say(last, room, "a reply", root);
+    assert_eq!(team.hits("zeppelin"), 1);
+    let user = UserId(last);
+    let history = |team: &Team| {
+        let range = HistoryRange::After(Seq(0));
+        let page = team
+            .reader()
+            .history(Caller::User(user), RoomId(room), range, 1);
+        page.unwrap().value.map(drop)
+    };
+    let sightings = |team: &Team| {
+        let mut reader = team.reader();
+        let search = Search {
+            words: vec!["zeppelin".to_owned()],
+            ..Search::default()
+        };
+        let state = reader.user_state(user).unwrap().value.unwrap();
+        [
+            history(team).is_ok(),
+            state.rooms.iter().any(|one| one.room == room),
+            reader
+                .rooms(user)
+                .unwrap()
+                .value
+                .iter()
+                .any(|one| one.room == room),
+            reader.file(user, FileId(file)).unwrap().value.is_some(),
+            !reader.search(user, &search, 1).unwrap().hits.is_empty(),
+            reader.mentions(user, None, 1).unwrap().value.hits.len() == 1,
+            reader.threads(user, None, 1).unwrap().value.threads.len() == 1,
+        ]
+    };
+    assert_eq!(sightings(&team), [true; 7]);
+
+    team.applied(OWNER, delete(room, "crew"));
+    assert!(members(&team, room).contains(&last));
+    assert_eq!(sightings(&team), [false; 7]);
+    assert_eq!(history(&team), Err(ReadRefusal::NoSuchRoom));
 }
 
 #[test]
