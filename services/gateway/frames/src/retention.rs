@@ -1,8 +1,9 @@
-//! How long messages are kept, and the erasure of an account.
+//! How long messages are kept, legal holds, and the erasure of an account.
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{Cid, RoomId};
+use crate::RoomKind;
+use crate::ids::{Cid, RoomId, UserId};
 
 #[cfg(feature = "openapi")]
 use proto::limits::RETENTION_DAYS_MAX;
@@ -14,12 +15,18 @@ pub struct RetentionAnswer {
     /// The team's retention period in days. 0 keeps messages forever.
     pub days: u32,
     /// Rooms that have their own policy or messages due for deletion. Includes only rooms that the
-    /// caller can see.
+    /// caller can see. After 1,000 entries, rooms without their own policy count as `unlisted_rooms`.
     pub rooms: Vec<RoomRetention>,
     /// The number of messages due for deletion in all other rooms.
     pub due_elsewhere: u64,
     /// More messages are due than reported, because counting stopped at its limit.
     pub has_more: bool,
+    /// The number of visible rooms with messages due for deletion that did not fit into `rooms`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unlisted_rooms: Option<u64>,
+    /// How many of the messages in `due_elsewhere` are in those rooms.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub due_unlisted: Option<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,4 +75,62 @@ pub struct EraseAccount {
     /// Also deletes the account's messages and files, except in rooms under legal hold.
     #[serde(default)]
     pub messages: bool,
+    /// Also deletes the rooms, direct conversations and custom emoji that the account created, with
+    /// everyone's messages in those rooms. Not allowed for the caller's own account.
+    #[serde(default)]
+    pub rooms: bool,
+}
+
+/// Request body for `PUT /api/v1/legal-holds/people/{id}` and `PUT /api/v1/legal-holds/rooms/{id}`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct SetLegalHold {
+    pub cid: Cid,
+    /// True places the hold, and false lifts it.
+    pub hold: bool,
+}
+
+/// Response to `GET /api/v1/legal-holds/people`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct HeldPeopleAnswer {
+    pub people: Vec<HeldPerson>,
+    /// Pass this as `after` to get the next page. Absent on the last page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct HeldPerson {
+    pub id: UserId,
+    pub name: String,
+    /// When the hold was placed, in milliseconds since 1970.
+    pub since_ms: u64,
+}
+
+/// Response to `GET /api/v1/legal-holds/rooms`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct HoldRoomsAnswer {
+    pub rooms: Vec<HoldRoom>,
+    /// Pass this as `after` to get the next page. Absent on the last page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<u64>,
+}
+
+/// A room that an owner can put on legal hold, even without being a member.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct HoldRoom {
+    pub id: RoomId,
+    /// The room name. For direct messages, the members' names.
+    pub name: String,
+    pub kind: RoomKind,
+    /// The number of members.
+    pub members: u64,
+    /// Whether the room has a legal hold of its own.
+    pub hold: bool,
+    /// Whether a legal hold on a person covers the room.
+    pub person_hold: bool,
 }

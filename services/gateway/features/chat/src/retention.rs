@@ -1,5 +1,6 @@
-//! The routes by which a team forgets: the rules of retention, and the erasure of an account.
+//! The routes for retention policies and account erasure.
 
+mod holds;
 pub mod job;
 
 use axum::Json;
@@ -21,7 +22,7 @@ use gateway_shared::api::extract::{Admin, Caller, JsonBody, Params, TrustedOrigi
 use gateway_shared::api::routes::{Routes, api_routes};
 
 pub fn routes() -> Routes<Chat> {
-    api_routes! {
+    let routes = api_routes! {
         tag "workspace";
         get "/api/v1/retention" => get, "getRetention",
             "Get retention policies and the number of messages due for deletion";
@@ -32,7 +33,8 @@ pub fn routes() -> Routes<Chat> {
             |op| op.fails(&[ConfirmationNeeded, NotFound]);
         post "/api/v1/people/{id}/erase" => erase, "eraseAccount", "Erase an account permanently",
             |op| op.fails(&[ConfirmationNeeded, NotFound]);
-    }
+    };
+    routes.merge(holds::routes())
 }
 
 /// With `days` or `hold`, the answer is a preview of that change.
@@ -61,6 +63,7 @@ async fn get(
         user: admin.user.id.0,
         now_ms: now_ms(),
         preview: (preview.days.is_some() || preview.hold.is_some()).then_some(change),
+        holds: None,
     };
     let found = replicas.reads.query_as_admin(request).await?;
     let room = |room: v1::RoomRetention| RoomRetention {
@@ -75,6 +78,8 @@ async fn get(
         rooms: found.rooms.into_iter().map(room).collect(),
         due_elsewhere: found.due_elsewhere,
         has_more: found.has_more,
+        unlisted_rooms: (found.unlisted_rooms > 0).then_some(found.unlisted_rooms),
+        due_unlisted: (found.due_unlisted > 0).then_some(found.due_unlisted),
     }))
 }
 
@@ -100,10 +105,7 @@ async fn set_for_room(
     Path(id): Path<String>,
     JsonBody(request): JsonBody<SetRoomRetention>,
 ) -> Result<NoContent, Error> {
-    // The state machine would take the room 0 for the team.
-    let room = Some(path_id(&id, "room")?)
-        .filter(|room| *room != 0)
-        .ok_or_else(|| Error::no_such("room"))?;
+    let room = subject_id(&id, "room")?;
     submit_confirmed(
         &auth,
         &admin,
@@ -124,6 +126,7 @@ async fn erase(
     let body = Body::EraseAccount(v1::EraseAccount {
         user,
         messages: request.messages,
+        rooms: request.rooms,
         session: caller.token_hash.to_vec(),
     });
     submit_confirmed(&auth, &caller, request.cid, body).await?;
@@ -131,9 +134,20 @@ async fn erase(
     Ok(NoContent)
 }
 
+/// Rejects the id 0, which the state machine would take for the team.
+fn subject_id(id: &str, kind: &'static str) -> Result<u64, Error> {
+    let id = Some(path_id(id, kind)?).filter(|id| *id != 0);
+    id.ok_or_else(|| Error::no_such(kind))
+}
+
 fn rule(room: u64, days: u32, hold: bool) -> Result<v1::SetRetention, Error> {
     match days <= RETENTION_DAYS_MAX {
-        true => Ok(v1::SetRetention { room, days, hold }),
+        true => Ok(v1::SetRetention {
+            room,
+            days,
+            hold,
+            ..v1::SetRetention::default()
+        }),
         false => Err(Error::bad_request(format!(
             "days: must be 0 to {RETENTION_DAYS_MAX}"
         ))),

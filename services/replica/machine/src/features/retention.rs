@@ -1,8 +1,11 @@
-//! Retention policies and account erasure. One background job carries out both.
+//! Retention policies, legal holds, room deletion and account erasure. One background job does the deleting.
 
 mod commands;
 mod deleted_rooms;
 mod erased_accounts;
+mod hold_lists;
+pub(crate) mod holds;
+mod purges;
 mod queries;
 pub(crate) mod rows;
 mod traces;

@@ -53,20 +53,28 @@ impl Kind for RetentionJob {
 
     async fn attempt(&self, (): &()) -> Result<Attempt, Error> {
         let mut attempt = Attempt::Idle;
-        for room in self
-            .due()
-            .await?
-            .due_rooms
-            .into_iter()
-            .take(RETENTION_ROOMS_MAX)
-        {
-            let step = Body::ExpireMessages(ExpireMessages { room });
-            attempt = match (self.0.submit_once(UserId(0), step).await?, attempt) {
-                (outcome::Result::RoomChanged(_), _) | (_, Attempt::Done(_)) => Attempt::Done(None),
-                // Nothing was due by the leader's clock.
-                _ => Attempt::Wait(RETENTION_CLOCK_PAUSE),
+        let due_rooms = self.due().await?.due_rooms;
+        for room in due_rooms.into_iter().take(RETENTION_ROOMS_MAX) {
+            // The room 0 stands for all deleted rooms and erased accounts. They can need thousands of steps,
+            // and asking what is due before each one would read every room.
+            let steps = match room {
+                0 => RETENTION_ROOMS_MAX / 2,
+                _ => 1,
             };
-            sleep(RETENTION_STEP_PAUSE).await;
+            for _ in 0..steps {
+                let step = Body::ExpireMessages(ExpireMessages { room });
+                let result = self.0.submit_once(UserId(0), step).await?;
+                let had_work = matches!(result, outcome::Result::RoomChanged(_));
+                attempt = match (had_work, attempt) {
+                    (true, _) | (_, Attempt::Done(_)) => Attempt::Done(None),
+                    // Nothing was due by the leader's clock.
+                    _ => Attempt::Wait(RETENTION_CLOCK_PAUSE),
+                };
+                sleep(RETENTION_STEP_PAUSE).await;
+                if !had_work {
+                    break;
+                }
+            }
         }
         Ok(attempt)
     }

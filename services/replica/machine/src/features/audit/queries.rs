@@ -1,11 +1,12 @@
 //! The audit log, as admins read it.
 
-use proto::v1::{AuditEntry, AuditRecord};
+use proto::v1::{AuditAction, AuditEntry, AuditRecord};
 use rusqlite::{Connection, params};
 
 use crate::limits;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
+use crate::model::ids::{NO_ONE, UserId, from_sql, to_sql, to_sql_saturating};
+use crate::model::roles::Role;
 use crate::permissions::{Read, reader_role};
 use crate::shared::reader::{Reader, View};
 use crate::storage::encoded;
@@ -44,12 +45,23 @@ pub(super) fn entries_before(
     let mut statement = connection.prepare_cached(
         "SELECT e.id, e.at_ms, e.author, ifnull(a.name, ''), e.record
          FROM audit e LEFT JOIN accounts a ON a.id = e.author
-         WHERE e.id < ?1 ORDER BY e.id DESC LIMIT ?2",
+         WHERE e.id < ?1 ORDER BY e.id DESC",
     )?;
-    let mut rows = statement.query([before, limit])?;
+    let is_owner = reader_role(connection, caller, Read::Audit)? == Some(Role::Owner);
+    let mut rows = statement.query([before])?;
     let mut entries = Vec::new();
-    while let Some(row) = rows.next()? {
+    while (entries.len() as i64) < limit
+        && let Some(row) = rows.next()?
+    {
         let record: AuditRecord = encoded::decode(row.get_ref(4)?)?;
+        let is_hold = matches!(
+            record.action(),
+            AuditAction::LegalHoldPlaced | AuditAction::LegalHoldLifted
+        );
+        // Only owners and operators learn who is on hold. It may be this very admin.
+        if is_hold && record.user != 0 && !is_owner && caller != NO_ONE {
+            continue;
+        }
         let mut entry = AuditEntry {
             id: from_sql(row.get(0)?),
             timestamp_ms: from_sql(row.get(1)?),
@@ -57,25 +69,33 @@ pub(super) fn entries_before(
             author_name: row.get(3)?,
             ..AuditEntry::default()
         };
-        name_subjects(connection, caller, &mut entry, &record)?;
+        name_subjects(connection, caller, is_hold && is_owner, &mut entry, &record)?;
         entry.record = Some(record);
         entries.push(entry);
     }
     Ok(entries)
 }
 
-/// Admins do not learn the names of private rooms that they are not in.
+/// Admins do not learn the names of private rooms that they are not in. `names_any_room`: for an owner who
+/// reads about a legal hold, and sees the same name in the list of holds.
 fn name_subjects(
     connection: &Connection,
     caller: UserId,
+    names_any_room: bool,
     entry: &mut AuditEntry,
     record: &AuditRecord,
 ) -> rusqlite::Result<()> {
     (entry.user_name, entry.room_name) = connection.row(
         "SELECT ifnull((SELECT name FROM accounts WHERE id = ?1), ''),
-                ifnull((SELECT name FROM rooms r WHERE r.id = ?2 AND (r.kind = 1 OR EXISTS
-                          (SELECT 1 FROM members WHERE room = ?2 AND user = ?3))), '')",
-        params![to_sql(record.user), to_sql(record.room), caller],
+                ifnull((SELECT name FROM rooms r WHERE r.id = ?2 AND r.name_folded NOT LIKE '+!%'
+                          AND (r.kind = 1 OR ?4 OR EXISTS
+                            (SELECT 1 FROM members WHERE room = ?2 AND user = ?3))), '')",
+        params![
+            to_sql(record.user),
+            to_sql(record.room),
+            caller,
+            names_any_room
+        ],
         |row| Ok((row.get(0)?, row.get(1)?)),
     )?;
     Ok(())

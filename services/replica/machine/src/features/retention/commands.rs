@@ -11,12 +11,13 @@ use rusqlite::{Connection, params};
 
 use crate::features::messages::commands::Target;
 use crate::features::retention::rows::{self, RoomRule};
-use crate::features::settings;
+use crate::features::{audit, settings};
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId};
 use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
@@ -39,6 +40,23 @@ impl Portion {
         Ok(())
     }
 
+    /// Adds the room's next messages from before this time, and returns whether there were any.
+    pub(super) fn add_due(
+        &mut self,
+        connection: &Connection,
+        room: RoomId,
+        before_ms: u64,
+    ) -> rusqlite::Result<bool> {
+        let due = rows::due(connection, room, before_ms, limits::EXPIRED_MESSAGES_MAX)?;
+        for &(seq, author) in &due {
+            self.add(connection, Target { room, seq, author })?;
+            if self.is_full() {
+                break;
+            }
+        }
+        Ok(!due.is_empty())
+    }
+
     /// Each room costs an event.
     pub(super) fn is_full(&self) -> bool {
         self.messages >= limits::EXPIRED_MESSAGES_MAX
@@ -53,43 +71,93 @@ impl Context<'_> {
         author: UserId,
         command: SetRetention,
     ) -> Result<Answer, CommandError> {
-        let SetRetention { room, days, hold } = command;
-        if days > limits::RETENTION_DAYS_MAX || hold && room == 0 {
+        let SetRetention {
+            room, days, hold, ..
+        } = command;
+        let (user, hold_only) = match self.rules.has(Rule::LEGAL_HOLDS) {
+            true => (command.user, command.hold_only),
+            false => (0, false),
+        };
+        let is_valid = match (user, room) {
+            (0, 0) => !hold && !hold_only,
+            (0, _) => !hold_only || days == 0,
+            _ => room == 0 && days == 0,
+        };
+        if days > limits::RETENTION_DAYS_MAX || !is_valid {
             return Err(CommandRefusal::RetentionInvalid.into());
         }
         self.require_role(author, None)?;
-        if room == 0 {
+        if user != 0 {
+            return self.set_account_hold(author, UserId(user), hold);
+        }
+        let mut records = 0;
+        let days = if room == 0 {
             let mut settings = settings::rows::read(self.connection)?;
             settings.retention_days = days;
             settings::rows::write(self.connection, &settings)?;
+            days
         } else {
-            let room = self.visible_room(author, room)?;
-            if room == RoomId::CLUSTER {
-                return Err(CommandRefusal::ClusterRoom.into());
+            let room = RoomId(room);
+            let days = self.permitted_days(author, room, (!hold_only).then_some(days))?;
+            let has_hold_changed = self.store_room_rule(room, RoomRule { days, hold })?;
+            if has_hold_changed && self.rules.has(Rule::LEGAL_HOLDS) {
+                self.record_hold(author, hold, audit::in_room(room))?;
+                records += 1;
             }
-            if !hold && RoomRule::of(self.connection, room)?.hold {
-                self.resume_erasures_after_hold()?;
-            }
-            self.connection
-                .run("DELETE FROM room_retention WHERE room = ?1", [room])?;
-            if days > 0 || hold {
-                self.connection.run(
-                    "INSERT INTO room_retention (room, days, hold) VALUES (?1, ?2, ?3)",
-                    params![room, days, hold],
-                )?;
-            }
-        }
-        let changed = AuditRecord {
-            room,
-            detail: if hold {
-                "hold".to_owned()
-            } else {
-                days.to_string()
-            },
-            ..AuditRecord::default()
+            days
         };
-        self.record(author, AuditAction::RetentionChanged, changed)?;
+        // Scripts for earlier releases find a hold by this entry.
+        if !hold_only {
+            let changed = AuditRecord {
+                room,
+                detail: match hold {
+                    true => "hold".to_owned(),
+                    false => days.to_string(),
+                },
+                ..AuditRecord::default()
+            };
+            self.record_numbered(records, author, AuditAction::RetentionChanged, changed)?;
+        }
         Ok(Answer::done())
+    }
+
+    /// The room's new retention period. An owner can hold a room without seeing it, but must not shorten the
+    /// life of its messages that way. So such a room keeps its period, and any other than 0 is refused.
+    fn permitted_days(
+        &mut self,
+        author: UserId,
+        room: RoomId,
+        wanted: Option<u32>,
+    ) -> Result<u32, CommandError> {
+        let stored = RoomRule::of(self.connection, room)?.days;
+        match self.visible_room(author, room.0) {
+            Ok(RoomId::CLUSTER) => Err(CommandRefusal::ClusterRoom.into()),
+            Ok(_) => Ok(wanted.unwrap_or(stored)),
+            Err(CommandError::Refused(_))
+                if self.rules.has(Rule::LEGAL_HOLDS) && wanted.unwrap_or(0) == 0 =>
+            {
+                self.require_holdable(room)?;
+                Ok(stored)
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Returns whether it has placed or lifted the room's hold.
+    fn store_room_rule(&self, room: RoomId, rule: RoomRule) -> rusqlite::Result<bool> {
+        let was_held = RoomRule::of(self.connection, room)?.hold;
+        if was_held && !rule.hold {
+            self.resume_after_hold()?;
+        }
+        self.connection
+            .run("DELETE FROM room_retention WHERE room = ?1", [room])?;
+        if rule != RoomRule::default() {
+            self.connection.run(
+                "INSERT INTO room_retention (room, days, hold) VALUES (?1, ?2, ?3)",
+                params![room, rule.days, rule.hold],
+            )?;
+        }
+        Ok(was_held != rule.hold)
     }
 
     pub(crate) fn expire_messages(
@@ -106,41 +174,23 @@ impl Context<'_> {
         if room == RoomId(0) {
             // The entry itself erases further edits.
             let has_work = self.sync_group_rooms(self.effects.len())?
+                || self.continue_purge()?
                 || self.continue_room_deletion()?
                 || self.erase_next_traces()?
                 || self.cache.has_texts_to_forget(self.connection)?;
             return Ok(answer(has_work));
         }
-        Ok(answer(self.expire_before(room, self.due_before_ms(room)?)?))
-    }
-
-    /// Deletes the next messages from before this time, and returns whether there were any.
-    pub(super) fn expire_before(
-        &mut self,
-        room: RoomId,
-        before_ms: u64,
-    ) -> Result<bool, CommandError> {
         let mut portion = Portion::default();
-        for (seq, author) in rows::due(
-            self.connection,
-            room,
-            before_ms,
-            limits::EXPIRED_MESSAGES_MAX,
-        )? {
-            portion.add(self.connection, Target { room, seq, author })?;
-            if portion.is_full() {
-                break;
-            }
-        }
-        let has_work = portion.messages > 0;
+        let has_work = portion.add_due(self.connection, room, self.due_before_ms(room)?)?;
         self.expire(portion)?;
-        Ok(has_work)
+        Ok(answer(has_work))
     }
 
     /// As [`RoomRule::due_before_ms`], at the time of this entry.
     pub(crate) fn due_before_ms(&self, room: RoomId) -> Result<u64, StorageError> {
         let team_days = settings::rows::read(self.connection)?.retention_days;
-        Ok(RoomRule::of(self.connection, room)?.due_before_ms(team_days, self.timestamp.0))
+        let rule = RoomRule::of(self.connection, room)?;
+        Ok(rule.due_before_ms(self.connection, room, team_days, self.timestamp.0)?)
     }
 
     /// Deletes the messages, with one event for each room.

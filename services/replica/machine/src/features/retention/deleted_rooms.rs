@@ -1,14 +1,15 @@
 //! Deletes a room with its messages, files and webhooks.
 //!
-//! The command frees the name, hides the room from non-members and blocks all further commands in it.
-//! Members and messages can be any number, so `ExpireMessages` removes them in bounded steps. Until their
-//! turn, the members of a large room see it as archived. Tests: tests/suite/features/rooms/deletion.rs.
+//! The command frees the name, and blocks all further reads and commands in the room. Members and messages
+//! can be any number, so `ExpireMessages` removes them in bounded steps. A query that finds rooms through
+//! `members` must therefore skip the keys of deleted rooms. Tests: tests/suite/features/rooms/deletion.rs.
 
 use proto::v1::{AuditAction, AuditRecord, DeleteRoom};
 use rusqlite::{Connection, params};
 
 use crate::features::audit;
-use crate::features::retention::rows::RoomRule;
+use crate::features::retention::commands::Portion;
+use crate::features::retention::holds;
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
@@ -16,12 +17,16 @@ use crate::model::ids::{RoomId, UserId, from_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::room_kind;
+use crate::model::rules::Rule;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
-pub(super) fn next_unfinished(connection: &Connection) -> rusqlite::Result<Option<RoomId>> {
+/// Each member costs an event. One is left for the author of `DeleteRoom`.
+const MEMBERS_PER_STEP: usize = limits::COMMAND_EFFECTS_MAX - 1;
+
+pub(super) fn are_unfinished(connection: &Connection) -> rusqlite::Result<bool> {
     let room: Option<i64> = connection.value("SELECT min(room) FROM room_deletions", [])?;
-    Ok(room.map(from_sql).map(RoomId))
+    Ok(room.is_some())
 }
 
 impl Context<'_> {
@@ -34,19 +39,35 @@ impl Context<'_> {
         if room == RoomId::GENERAL {
             return Err(CommandRefusal::GeneralStaysPublic.into());
         }
-        if RoomRule::of(self.connection, room)?.hold {
+        if holds::is_held(self.connection, room)? {
             return Err(CommandRefusal::RoomOnHold.into());
         }
-        let state = self.cache.room_mut(self.connection, room)?;
+        let state = self.cache.known_room(self.connection, room)?;
         if state.name != command.name {
             return Err(CommandRefusal::RoomNameUnconfirmed.into());
         }
-        (state.archived, state.has_controls) = (true, false);
         // Every admin reads the audit log, including those who must not learn a private room's name.
         let detail = match state.kind {
             room_kind::PUBLIC => state.name.clone(),
             _ => String::new(),
         };
+        self.mark_deleted(room)?;
+        if self.cache.is_member(self.connection, room, author)? {
+            self.leave_deleted_room(room, author)?;
+        }
+        self.remove_next_members(room, MEMBERS_PER_STEP)?;
+        let deleted = AuditRecord {
+            detail,
+            ..audit::in_room(room)
+        };
+        self.record(author, AuditAction::RoomDeleted, deleted)?;
+        Ok(Answer::room_changed(room))
+    }
+
+    /// Emits no event. A direct room becomes a private one, so that its people can open a new one.
+    pub(super) fn mark_deleted(&mut self, room: RoomId) -> Result<(), StorageError> {
+        let state = self.cache.room_mut(self.connection, room)?;
+        (state.archived, state.has_controls) = (true, false);
         self.store_private(room, room_kind::deleted_key(room))?;
         self.deactivate_webhook_bots(room)?;
         for statement in [
@@ -60,38 +81,44 @@ impl Context<'_> {
         ] {
             self.connection.run(statement, [room])?;
         }
-        if self.cache.is_member(self.connection, room, author)? {
-            self.leave_deleted_room(room, author)?;
-        }
-        self.remove_next_members(room)?;
-        let deleted = AuditRecord {
-            detail,
-            ..audit::in_room(room)
-        };
-        self.record(author, AuditAction::RoomDeleted, deleted)?;
-        Ok(Answer::room_changed(room))
+        Ok(())
     }
 
-    /// Takes the next step for one deleted room, and returns whether any had steps left.
+    /// Takes the next step for the deleted rooms, and returns whether any had steps left.
     pub(super) fn continue_room_deletion(&mut self) -> Result<bool, CommandError> {
+        let rooms_max = match self.rules.has(Rule::ROOM_PURGES) {
+            true => limits::DELETED_ROOMS_MAX as i64,
+            false => 1,
+        };
         // The members of one room must not wait for the messages of another.
-        let occupied: Option<i64> = self.connection.value(
-            "SELECT min(d.room) FROM room_deletions d
-             WHERE EXISTS (SELECT 1 FROM members WHERE room = d.room)",
-            [],
+        let occupied = self.connection.rows(
+            "SELECT room FROM room_deletions
+             WHERE EXISTS (SELECT 1 FROM members m WHERE m.room = room_deletions.room)
+             ORDER BY room LIMIT ?1",
+            [rooms_max],
+            |row| Ok(RoomId(from_sql(row.get(0)?))),
         )?;
-        if let Some(room) = occupied {
-            self.remove_next_members(RoomId(from_sql(room)))?;
+        let mut left = MEMBERS_PER_STEP;
+        for room in &occupied {
+            left -= self.remove_next_members(*room, left)?;
+        }
+        if !occupied.is_empty() {
             return Ok(true);
         }
-        let Some(room) = next_unfinished(self.connection)? else {
-            return Ok(false);
-        };
-        if !self.expire_before(room, u64::MAX)? {
-            self.connection
-                .run("DELETE FROM room_deletions WHERE room = ?1", [room])?;
+        let rooms = self.connection.rows(
+            "SELECT room FROM room_deletions ORDER BY room LIMIT ?1",
+            [rooms_max],
+            |row| Ok(RoomId(from_sql(row.get(0)?))),
+        )?;
+        let mut portion = Portion::default();
+        for room in &rooms {
+            if !portion.is_full() && !portion.add_due(self.connection, *room, u64::MAX)? {
+                self.connection
+                    .run("DELETE FROM room_deletions WHERE room = ?1", [room])?;
+            }
         }
-        Ok(true)
+        self.expire(portion)?;
+        Ok(!rooms.is_empty())
     }
 
     /// A webhook's bot has no session to revoke, so this needs no events.
@@ -110,16 +137,17 @@ impl Context<'_> {
         Ok(())
     }
 
-    /// Each member costs an event. One is left for the author of `DeleteRoom`.
-    fn remove_next_members(&mut self, room: RoomId) -> Result<(), StorageError> {
-        for user in self.connection.rows(
+    /// Returns how many it has removed.
+    fn remove_next_members(&mut self, room: RoomId, most: usize) -> Result<usize, StorageError> {
+        let members = self.connection.rows(
             "SELECT user FROM members WHERE room = ?1 ORDER BY user LIMIT ?2",
-            params![room, limits::COMMAND_EFFECTS_MAX as i64 - 1],
+            params![room, most as i64],
             |row| Ok(UserId(from_sql(row.get(0)?))),
-        )? {
-            self.leave_deleted_room(room, user)?;
+        )?;
+        for user in &members {
+            self.leave_deleted_room(room, *user)?;
         }
-        Ok(())
+        Ok(members.len())
     }
 
     fn leave_deleted_room(&mut self, room: RoomId, user: UserId) -> Result<(), StorageError> {

@@ -13,6 +13,7 @@ use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{FileId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
 use crate::names::{self, Name, free};
 use crate::shared::context::Context;
 use crate::storage::import_keys::Imported;
@@ -41,6 +42,8 @@ const PERSONAL_ROWS: &[&str] = &[
     "DELETE FROM notification_keywords WHERE user = ?1",
     "DELETE FROM notification_settings WHERE user = ?1",
     "DELETE FROM sidebar_sections WHERE user = ?1",
+    "DELETE FROM blocked_accounts WHERE user = ?1",
+    "DELETE FROM hourly_counts WHERE user = ?1",
     "DELETE FROM reminder_subjects WHERE reminder IN (SELECT id FROM reminders WHERE user = ?1)",
     "DELETE FROM reminders WHERE user = ?1",
     "DELETE FROM saved_messages WHERE user = ?1",
@@ -59,13 +62,17 @@ pub(crate) fn are_unfinished(connection: &Connection) -> rusqlite::Result<bool> 
 }
 
 impl Context<'_> {
-    /// A second erasure can add the messages.
+    /// A second erasure can add the messages and the rooms.
     pub(crate) fn erase_account(
         &mut self,
         author: UserId,
         command: &EraseAccount,
     ) -> Result<Answer, CommandError> {
         let user = UserId(command.user);
+        let rooms = command.rooms && self.rules.has(Rule::ROOM_PURGES);
+        if rooms && user == author {
+            return Err(CommandRefusal::OwnRoomsNotErased.into());
+        }
         if user != author {
             self.require_role(author, None)?;
             let actor = self.known_account(author)?.role;
@@ -87,9 +94,15 @@ impl Context<'_> {
                  WHERE user = ?1",
                 [user],
             )?,
+            _ if rooms => {}
             _ => return Ok(Answer::done()),
         }
-        self.record(author, AuditAction::AccountErased, audit::about(user))?;
+        let mut erased = audit::about(user);
+        if rooms {
+            self.start_purge(user)?;
+            "rooms".clone_into(&mut erased.detail);
+        }
+        self.record(author, AuditAction::AccountErased, erased)?;
         Ok(Answer::done())
     }
 

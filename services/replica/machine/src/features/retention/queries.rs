@@ -4,12 +4,13 @@ use proto::v1::{GetRetentionRequest, GetRetentionResponse, RoomRetention};
 use rusqlite::{Connection, params};
 
 use crate::features::retention::rows::{RoomRule, due};
-use crate::features::retention::{deleted_rooms, erased_accounts};
+use crate::features::retention::{deleted_rooms, erased_accounts, hold_lists, purges};
 use crate::features::rooms::group_sync;
 use crate::features::settings;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
 use crate::model::ids::{RoomId, UserId, from_sql};
+use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::permissions::{Read, reader_role};
 use crate::shared::reader::{Reader, View};
@@ -21,17 +22,26 @@ impl Reader {
         &mut self,
         request: &GetRetentionRequest,
     ) -> Result<View<Option<GetRetentionResponse>>, Error> {
-        self.read(|connection| match UserId(request.user) {
-            UserId(0) => due_rooms(connection, request.now_ms).map(Some),
-            user if reader_role(connection, user, Read::Audit)?.is_none() => Ok(None),
-            user => counted(connection, user, request).map(Some),
+        self.read(|connection| {
+            let user = UserId(request.user);
+            if user == UserId(0) {
+                return due_rooms(connection, request.now_ms).map(Some);
+            }
+            match (reader_role(connection, user, Read::Audit)?, &request.holds) {
+                (Some(_), None) => counted(connection, user, request).map(Some),
+                (Some(Role::Owner), Some(list)) => Ok(Some(GetRetentionResponse {
+                    holds: Some(hold_lists::read(connection, list)?),
+                    ..GetRetentionResponse::default()
+                })),
+                _ => Ok(None),
+            }
         })
     }
 }
 
 fn rooms(connection: &Connection) -> rusqlite::Result<Vec<(RoomId, String, i64)>> {
     connection.rows(
-        "SELECT id, name, kind FROM rooms WHERE id < 4294967295 ORDER BY id",
+        "SELECT id, name, kind FROM rooms WHERE id < 4294967295 AND name_folded NOT LIKE '+!%' ORDER BY id",
         [],
         |row| Ok((RoomId(from_sql(row.get(0)?)), row.get(1)?, row.get(2)?)),
     )
@@ -50,7 +60,8 @@ fn due_rooms(connection: &Connection, now_ms: u64) -> Result<GetRetentionRespons
     };
     if found.is_on {
         for (room, ..) in rooms(connection)? {
-            let before_ms = RoomRule::of(connection, room)?.due_before_ms(days, now_ms);
+            let rule = RoomRule::of(connection, room)?;
+            let before_ms = rule.due_before_ms(connection, room, days, now_ms)?;
             if !due(connection, room, before_ms, 1)?.is_empty() {
                 found.due_rooms.push(room.0);
             }
@@ -58,7 +69,8 @@ fn due_rooms(connection: &Connection, now_ms: u64) -> Result<GetRetentionRespons
     }
     // These steps revoke access, so they must not wait for a backlog of expired messages.
     if group_sync::is_unfinished(connection)?
-        || deleted_rooms::next_unfinished(connection)?.is_some()
+        || purges::next_unfinished(connection)?.is_some()
+        || deleted_rooms::are_unfinished(connection)?
     {
         found.due_rooms.insert(0, 0);
         return Ok(found);
@@ -101,15 +113,22 @@ fn counted(
         let count = due(
             connection,
             room,
-            rule.due_before_ms(found.days, request.now_ms),
+            rule.due_before_ms(connection, room, found.days, request.now_ms)?,
             left,
         )?
         .len();
         left -= count;
         let RoomRule { days, hold } = rule;
+        let has_rule = rule != RoomRule::default();
+        let is_previewed = request.preview.is_some_and(|change| change.room == room.0);
+        let fits = has_rule || is_previewed || found.rooms.len() < limits::RETENTION_LISTED_MAX;
         if !is_visible {
             found.due_elsewhere += count as u64;
-        } else if count > 0 || rule != RoomRule::default() {
+        } else if count > 0 && !fits {
+            found.unlisted_rooms += 1;
+            found.due_unlisted += count as u64;
+            found.due_elsewhere += count as u64;
+        } else if count > 0 || has_rule {
             found.rooms.push(RoomRetention {
                 room: room.0,
                 name,

@@ -13,6 +13,7 @@ const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 pub(crate) struct RoomRule {
     /// 0: as the team.
     pub(crate) days: u32,
+    /// Only the room's own hold. `holds::is_held` includes those on accounts.
     pub(crate) hold: bool,
 }
 
@@ -28,13 +29,36 @@ impl RoomRule {
         Ok(found.unwrap_or_default())
     }
 
-    /// Messages before this time are due; 0: none is.
-    pub(crate) fn due_before_ms(self, team_days: u32, now_ms: u64) -> u64 {
-        match if self.days == 0 { team_days } else { self.days } {
-            days if days == 0 || self.hold => 0,
-            days => now_ms.saturating_sub(u64::from(days) * DAY_MS),
+    /// With this rule, the room's messages before the returned time are due; 0: none is.
+    pub(crate) fn due_before_ms(
+        self,
+        connection: &Connection,
+        room: RoomId,
+        team_days: u32,
+        now_ms: u64,
+    ) -> rusqlite::Result<u64> {
+        let days = if self.days == 0 { team_days } else { self.days };
+        if days == 0 || self.hold || is_held_for_a_person(connection, room)? {
+            return Ok(0);
         }
+        Ok(now_ms.saturating_sub(u64::from(days) * DAY_MS))
     }
+}
+
+/// Whether a held account is in the room, or has left it during its hold. The range spares a team without
+/// held accounts from reading the room's members.
+pub(super) fn is_held_for_a_person(
+    connection: &Connection,
+    room: RoomId,
+) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM held_rooms WHERE room = ?1
+         UNION ALL
+         SELECT 1 FROM members m CROSS JOIN held_accounts h ON h.user = m.user
+         WHERE m.room = ?1 AND m.user BETWEEN (SELECT min(user) FROM held_accounts)
+                                          AND (SELECT max(user) FROM held_accounts)",
+        [room],
+    )
 }
 
 /// The first messages before this time that are not deleted, with their authors, by `seq`.

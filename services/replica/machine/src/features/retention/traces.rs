@@ -11,7 +11,7 @@ use rusqlite::params;
 
 use crate::features::messages::commands::Target;
 use crate::features::retention::commands::Portion;
-use crate::features::retention::rows::RoomRule;
+use crate::features::retention::holds;
 use crate::limits;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
@@ -53,8 +53,7 @@ impl Context<'_> {
         Ok(true)
     }
 
-    /// Lets the steps return to the messages that they had to leave. Those of other holds stay again.
-    pub(crate) fn resume_erasures_after_hold(&self) -> rusqlite::Result<()> {
+    pub(super) fn resume_erasures_after_hold(&self) -> rusqlite::Result<()> {
         self.connection.run(
             "UPDATE erased_accounts
              SET after_event = min(ifnull(after_event, held_event), held_event - 1), held_event = NULL
@@ -80,7 +79,7 @@ impl Context<'_> {
             |row| row.get(0),
         )?;
         for room in &rooms {
-            self.rename_direct_room(RoomId(from_sql(*room)))?;
+            self.rename_direct_room(RoomId(from_sql(*room)), None)?;
         }
         let query = "SELECT 1 FROM former_names WHERE user = ?1";
         let has_more =
@@ -93,15 +92,22 @@ impl Context<'_> {
         Ok(self.note_erased_names(user)?)
     }
 
-    /// A direct room is named after its members, in its row and in the events that created it. Does nothing
-    /// to other rooms.
-    fn rename_direct_room(&mut self, room: RoomId) -> Result<(), StorageError> {
+    /// A direct room is named after its members, in its row and in the events that created it. Replaces
+    /// that name with `name`, or else with their current names. Returns whether it is a direct room.
+    pub(super) fn rename_direct_room(
+        &mut self,
+        room: RoomId,
+        name: Option<&str>,
+    ) -> Result<bool, StorageError> {
         let state = self.cache.known_room(self.connection, room)?;
         let people = room_kind::people_of(state.kind, &state.key)?;
         if people.is_empty() {
-            return Ok(());
+            return Ok(false);
         }
-        let name = self.name_of_direct_room(&people)?;
+        let name = match name {
+            Some(name) => name.to_owned(),
+            None => self.name_of_direct_room(&people)?,
+        };
         self.connection.run(
             "UPDATE rooms SET name = ?2 WHERE id = ?1",
             params![room, name],
@@ -136,7 +142,7 @@ impl Context<'_> {
                 event_rows::write_user_event(&mut update, id, &event)?;
             }
         }
-        Ok(())
+        Ok(true)
     }
 
     fn erase_next_messages(
@@ -179,7 +185,9 @@ impl Context<'_> {
              FROM events WHERE eid > ?1 ORDER BY eid",
         )?;
         let mut events = statement.query(params![after_event, user, reminders, bot])?;
-        let (mut found, mut holds) = (Found::default(), BTreeMap::new());
+        let (mut found, mut held_rooms) = (Found::default(), BTreeMap::new());
+        // Its own hold also keeps its messages in rooms that it had left before.
+        let is_account_held = holds::is_account_held(self.connection, user)?;
         for _ in 0..limits::ERASURE_EVENTS_MAX {
             let Some(row) = events.next()? else {
                 found.last = None;
@@ -199,11 +207,11 @@ impl Context<'_> {
                 found.named.push((room, seq));
             }
             if !message.deleted && (messages || author != user) {
-                let is_held = match holds.get(&room) {
+                let is_held = match held_rooms.get(&room) {
                     Some(is_held) => *is_held,
-                    None => RoomRule::of(self.connection, room)?.hold,
+                    None => is_account_held || holds::is_held(self.connection, room)?,
                 };
-                holds.insert(room, is_held);
+                held_rooms.insert(room, is_held);
                 match is_held {
                     true => found.held = found.held.or(found.last),
                     false => found
@@ -219,7 +227,7 @@ impl Context<'_> {
     }
 
     /// No event reports an erased name, so this row tells the replica to wipe its log (deletions.rs).
-    fn note_erased_names(&self, user: UserId) -> rusqlite::Result<()> {
+    pub(super) fn note_erased_names(&self, user: UserId) -> rusqlite::Result<()> {
         self.connection.run(
             "UPDATE erased_accounts SET changed_slot = ?2, changed_ms = ?3 WHERE user = ?1",
             params![user, to_sql(self.slot.0), to_sql(self.timestamp.0)],

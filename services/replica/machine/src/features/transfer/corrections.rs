@@ -8,7 +8,7 @@ use proto::v1::{ImportCorrection, ImportCorrections, RoomEvent};
 use rusqlite::{Connection, params};
 
 use crate::features::messages::commands::Target;
-use crate::features::retention::rows::RoomRule;
+use crate::features::retention::holds;
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
@@ -43,7 +43,7 @@ impl Context<'_> {
             .ok_or(CommandRefusal::NoSuchRoom)?;
         let state = self.cache.known_room(self.connection, room)?;
         // Unlike an edit, a correction destroys the previous text.
-        if room_kind::is_deleted(&state.key) || RoomRule::of(self.connection, room)?.hold {
+        if room_kind::is_deleted(&state.key) || holds::is_held(self.connection, room)? {
             return Ok(Answer::room_changed(room));
         }
         let mut runs = Growing::at(self.connection, room, Seq(state.head))?;

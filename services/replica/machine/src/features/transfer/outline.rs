@@ -9,7 +9,7 @@ use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::bots::imported::token_issuers;
 use crate::features::credentials::{addresses, identities};
-use crate::features::retention::rows::RoomRule;
+use crate::features::retention::holds;
 use crate::features::settings;
 use crate::features::transfer::local_changes;
 use crate::model::error::StorageError;
@@ -115,7 +115,7 @@ fn rooms(connection: &Connection) -> Result<Vec<OutlineRoom>, StorageError> {
             connection.rows(query, [to_sql(room.room)], |row| row.get(0).map(from_sql))?;
         let query = "SELECT ifnull(max(last_ms), 0) FROM imported_runs WHERE room = ?1";
         room.imported_until_ms = from_sql(connection.value(query, [to_sql(room.room)])?);
-        room.hold = RoomRule::of(connection, RoomId(room.room))?.hold;
+        room.hold = holds::is_held(connection, RoomId(room.room))?;
     }
     Ok(rooms)
 }

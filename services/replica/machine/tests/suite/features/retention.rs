@@ -1,6 +1,8 @@
 //! Retention: what is due, the steps that delete it, and what remains true afterwards.
 
 mod erased_accounts;
+mod holds;
+mod purges;
 
 use machine::{FileChange, RoomId, Seq, UserId, limits};
 use paxos::ids::Slot;
@@ -10,7 +12,7 @@ use proto::v1::*;
 
 use crate::support::history::{DAY_MS, GENERAL, entries, entry, expire, retention, said, text};
 use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, OWNER, Team};
-use crate::support::{delete, edit, pin, post, react, room_effects};
+use crate::support::{create_room, delete, edit, pin, post, react, room_effects};
 
 const NOTHING: [&str; 0] = [];
 
@@ -102,7 +104,15 @@ fn previews_what_a_change_would_delete_without_naming_hidden_rooms() {
     team.say(ANN, GENERAL, "new", 0);
     let preview = |team: &Team, room, days, hold| {
         let found = team
-            .retention(ADMIN, Some(SetRetention { room, days, hold }))
+            .retention(
+                ADMIN,
+                Some(SetRetention {
+                    room,
+                    days,
+                    hold,
+                    ..SetRetention::default()
+                }),
+            )
             .unwrap();
         let rooms: Vec<_> = found.rooms.iter().map(|one| (one.room, one.due)).collect();
         (rooms, found.due_elsewhere)
@@ -120,6 +130,34 @@ fn previews_what_a_change_would_delete_without_naming_hidden_rooms() {
     team.applied(OWNER, retention(0, 30, false));
     assert_eq!(preview(&team, GENERAL, 0, true), (vec![(GENERAL, 0)], 1));
     assert!(team.retention(NO_ONE, None).unwrap().is_on);
+}
+
+#[test]
+fn counts_the_rooms_that_a_preview_cannot_list() {
+    let mut team = Team::new();
+    let creations = (0..limits::RETENTION_LISTED_MAX + 2).map(|number| format!("room{number}"));
+    let creations = creations.map(|name| create_room(team.fixture.fresh_cid(), ANN, &name));
+    let creations = creations.collect();
+    team.fixture.apply(creations);
+    let last = GENERAL + limits::RETENTION_LISTED_MAX as u64 + 2;
+    let posts = (GENERAL + 1..=last).map(|room| post(team.fixture.fresh_cid(), ANN, room, "old"));
+    let posts = posts.collect();
+    team.fixture.apply(posts);
+    team.wait(2 * DAY_MS);
+    team.applied(OWNER, retention(0, 1, false));
+    team.applied(OWNER, retention(last, 1, false));
+
+    let found = team.retention(ADMIN, None).unwrap();
+    assert_eq!(found.rooms.len(), limits::RETENTION_LISTED_MAX + 1);
+    assert_eq!(found.rooms.last().unwrap().room, last);
+    assert_eq!(
+        (
+            found.unlisted_rooms,
+            found.due_unlisted,
+            found.due_elsewhere
+        ),
+        (1, 1, 1)
+    );
 }
 
 #[test]

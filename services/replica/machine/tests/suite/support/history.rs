@@ -71,7 +71,29 @@ pub fn said(key: u64, author: u64, body: &str) -> ImportEntry {
 }
 
 pub fn retention(room: u64, days: u32, hold: bool) -> Body {
-    Body::SetRetention(SetRetention { room, days, hold })
+    Body::SetRetention(SetRetention {
+        room,
+        days,
+        hold,
+        ..SetRetention::default()
+    })
+}
+
+pub fn hold_room(room: u64, hold: bool) -> Body {
+    Body::SetRetention(SetRetention {
+        room,
+        hold,
+        hold_only: true,
+        ..SetRetention::default()
+    })
+}
+
+pub fn hold_person(user: u64, hold: bool) -> Body {
+    Body::SetRetention(SetRetention {
+        user,
+        hold,
+        ..SetRetention::default()
+    })
 }
 
 pub fn expire(room: u64) -> Body {
@@ -238,6 +260,7 @@ impl Team {
             user,
             now_ms,
             preview,
+            holds: None,
         };
         self.reader().retention(&request).unwrap().value
     }

@@ -23,6 +23,7 @@ fn erasure(author: u64, user: u64, messages: bool) -> Body {
     Body::EraseAccount(EraseAccount {
         user,
         messages,
+        rooms: false,
         session,
     })
 }

@@ -1,0 +1,118 @@
+//! Deletes the rooms, direct rooms and custom emoji that an erased account created.
+//!
+//! No index leads from an account to the rooms that it created, so the steps read all rooms, a bounded number
+//! each. They only mark a room as deleted, and `deleted_rooms` then empties it. Tests:
+//! tests/suite/features/retention/purges.rs.
+
+use rusqlite::{Connection, params};
+
+use crate::features::retention::holds;
+use crate::limits;
+use crate::model::error::CommandError;
+use crate::model::ids::{FileId, RoomId, UserId, from_sql, to_sql};
+use crate::shared::context::Context;
+use crate::storage::import_keys::Imported;
+use crate::storage::sql::Sql as _;
+
+/// The next account with steps left, and the id up to which the rooms are examined.
+pub(super) fn next_unfinished(connection: &Connection) -> rusqlite::Result<Option<(UserId, i64)>> {
+    connection.find_row(
+        "SELECT user, after_room FROM room_purges WHERE after_room IS NOT NULL ORDER BY user LIMIT 1",
+        [],
+        |row| Ok((UserId(from_sql(row.get(0)?)), row.get(1)?)),
+    )
+}
+
+impl Context<'_> {
+    /// Starts after `general`, which every new account joins.
+    pub(super) fn start_purge(&self, user: UserId) -> rusqlite::Result<()> {
+        self.connection.run(
+            "INSERT OR REPLACE INTO room_purges (user, after_room, held_room) VALUES (?1, ?2, NULL)",
+            params![user, RoomId::GENERAL],
+        )
+    }
+
+    pub(super) fn resume_purges_after_hold(&self) -> rusqlite::Result<()> {
+        self.connection.run(
+            "UPDATE room_purges
+             SET after_room = min(ifnull(after_room, held_room), held_room - 1), held_room = NULL
+             WHERE held_room IS NOT NULL",
+            [],
+        )
+    }
+
+    /// Takes the next step for one account, and returns whether any had steps left.
+    pub(super) fn continue_purge(&mut self) -> Result<bool, CommandError> {
+        let Some((user, after_room)) = next_unfinished(self.connection)? else {
+            return Ok(false);
+        };
+        if !self.delete_next_emoji(user)? {
+            self.delete_next_rooms(user, after_room)?;
+        }
+        Ok(true)
+    }
+
+    /// Returns whether there were any.
+    fn delete_next_emoji(&mut self, user: UserId) -> Result<bool, CommandError> {
+        let emoji: Vec<(String, i64)> = self.connection.rows(
+            "SELECT name, file FROM emoji WHERE created_by = ?1 ORDER BY name LIMIT ?2",
+            params![user, limits::EXPIRED_FILES_MAX as i64],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )?;
+        for (name, file) in &emoji {
+            self.connection
+                .run("DELETE FROM emoji WHERE name = ?1", [name])?;
+            self.delete_placed_file(FileId(from_sql(*file)))?;
+            self.team_changes.emoji = true;
+        }
+        Ok(!emoji.is_empty())
+    }
+
+    fn delete_next_rooms(&mut self, user: UserId, after_room: i64) -> Result<(), CommandError> {
+        let until = after_room + limits::PURGE_EXAMINED_MAX;
+        // An import does not know who opened a direct room, and names its first member as the creator.
+        let rooms: Vec<RoomId> = self.connection.rows(
+            "SELECT id FROM rooms r
+             WHERE id > ?1 AND id <= ?2 AND id < 4294967295 AND created_by = ?3
+               AND name_folded NOT LIKE '+!%'
+               AND NOT (kind = 3 AND EXISTS (SELECT 1 FROM imported_names WHERE kind = ?4 AND id = r.id))
+             ORDER BY id LIMIT ?5",
+            params![
+                after_room,
+                until,
+                user,
+                Imported::Room as i64,
+                limits::DELETED_ROOMS_MAX as i64
+            ],
+            |row| Ok(RoomId(from_sql(row.get(0)?))),
+        )?;
+        let mut held = None;
+        for room in &rooms {
+            if holds::is_held(self.connection, *room)? {
+                held = held.or(Some(*room));
+                continue;
+            }
+            // Once it is no direct room any more, the erasure of a member would not find its name.
+            if self.rename_direct_room(*room, Some("Deleted conversation"))? {
+                self.note_erased_names(user)?;
+            }
+            self.mark_deleted(*room)?;
+            // It may have been a default room.
+            self.team_changes.settings = true;
+        }
+        let examined = match rooms.get(limits::DELETED_ROOMS_MAX - 1) {
+            Some(last) => to_sql(last.0),
+            None => until,
+        };
+        let query = "SELECT 1 FROM rooms WHERE id > ?1 AND id < 4294967295";
+        let has_more = self.connection.exists(query, [examined])?;
+        self.connection.run(
+            "UPDATE room_purges SET after_room = ?2, held_room = ifnull(held_room, ?3) WHERE user = ?1",
+            params![user, has_more.then_some(examined), held],
+        )?;
+        Ok(self.connection.run(
+            "DELETE FROM room_purges WHERE user = ?1 AND after_room IS NULL AND held_room IS NULL",
+            [user],
+        )?)
+    }
+}

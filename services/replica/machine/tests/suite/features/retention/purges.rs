@@ -1,0 +1,172 @@
+//! Deleting the rooms that an erased account created.
+
+use machine::{Caller, Role, RoomId, UserId, limits};
+use proto::v1::command::Body;
+use proto::v1::*;
+
+use crate::support::history::{self, GENERAL, expire, hold_person, hold_room};
+use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, OWNER, Team};
+use crate::support::workspace::set_role;
+use crate::support::{command, post, token};
+
+fn erasure(author: u64, user: u64, rooms: bool) -> Body {
+    Body::EraseAccount(EraseAccount {
+        user,
+        messages: true,
+        session: token(author),
+        rooms,
+    })
+}
+
+fn remaining(team: &Team) -> Vec<u64> {
+    team.outline("").rooms.iter().map(|one| one.room).collect()
+}
+
+#[test]
+fn deletes_what_the_account_created_and_nothing_else() {
+    let mut team = Team::new();
+    let created = [
+        team.new_room(ANN, "public", false),
+        team.new_room(ANN, "private", true),
+        team.direct_room(ANN, BEN),
+    ];
+    team.applied(BEN, Body::JoinRoom(JoinRoom { room: created[0] }));
+    team.say(BEN, created[0], "quokka", 0);
+    team.say(ANN, created[1], "quokka", 0);
+    team.say(BEN, created[2], "quokka", 0);
+    let opened_by_another = team.direct_room(OWNER, ANN);
+    team.say(OWNER, opened_by_another, "kept", 0);
+    let imported = ImportRoom {
+        people: vec![ANN, BEN + 1],
+        ..history::room("key", "")
+    };
+    team.fixture.add_crowd(1);
+    let imported = team.import_room(imported).unwrap();
+    let [own, foreign] = [(ANN, "own"), (BEN, "foreign")].map(|(author, name)| {
+        let (name, file) = (name.to_owned(), team.fixture.uploaded(author, "emoji.png"));
+        team.applied(author, Body::AddEmoji(AddEmoji { name, file }));
+        file
+    });
+
+    team.applied(ADMIN, erasure(ADMIN, ANN, true));
+    let record = team.audit().remove(0).1;
+    assert_eq!(
+        (record.action(), record.user, &*record.detail),
+        (AuditAction::AccountErased, ANN, "rooms")
+    );
+    team.run_retention();
+    assert_eq!(remaining(&team), [GENERAL, opened_by_another, imported]);
+    assert_eq!(team.texts(opened_by_another), ["kept"]);
+    assert_eq!(team.stored(&["quokka"]), [""; 0]);
+    assert_eq!(
+        [own, foreign].map(|file| team.has_file(file)),
+        [false, true]
+    );
+    team.reader().check_deeply().unwrap();
+}
+
+#[test]
+fn spares_general_and_is_not_for_the_own_account() {
+    let mut team = Team::new();
+    for user in [ANN, ADMIN] {
+        assert_eq!(
+            team.send(user, erasure(user, user, true)),
+            Err(RefusalCode::Forbidden)
+        );
+    }
+    team.applied(OWNER, set_role(BEN, Role::Owner));
+    team.applied(BEN, erasure(BEN, OWNER, true));
+    team.run_retention();
+    assert_eq!(remaining(&team), [GENERAL]);
+}
+
+#[test]
+fn a_deleted_direct_room_keeps_no_name_of_its_people() {
+    let mut team = Team::new();
+    let (zebulon, _) = team
+        .import_person(history::person("key", "Zebulon"))
+        .unwrap();
+    let room = team.direct_room(ANN, zebulon);
+    team.applied(ADMIN, erasure(ADMIN, ANN, true));
+    team.run_retention();
+    let reopen = Body::OpenDirectRoom(OpenDirectRoom { people: vec![ANN] });
+    assert_eq!(team.send(zebulon, reopen), Err(RefusalCode::NotFound));
+    let again = ImportRoom {
+        people: vec![ANN, zebulon],
+        ..history::room("direct", "")
+    };
+    assert!(team.import_room(again).unwrap() > room);
+
+    team.applied(ADMIN, erasure(ADMIN, zebulon, false));
+    team.run_retention();
+    assert_eq!(team.stored(&["Zebulon"]), [""; 0]);
+}
+
+#[test]
+fn held_rooms_wait_until_their_hold_ends() {
+    let mut team = Team::new();
+    let (held, free) = (
+        team.new_room(ANN, "held", true),
+        team.new_room(ANN, "free", true),
+    );
+    let with_ben = team.direct_room(ANN, BEN);
+    team.applied(OWNER, hold_room(held, true));
+    team.applied(OWNER, hold_person(BEN, true));
+    team.applied(ADMIN, erasure(ADMIN, ANN, true));
+    assert_eq!(remaining(&team), [GENERAL, held, free, with_ben]);
+    team.run_retention();
+    assert_eq!(remaining(&team), [GENERAL, held, with_ben]);
+    team.applied(OWNER, hold_person(BEN, false));
+    team.run_retention();
+    assert_eq!(remaining(&team), [GENERAL, held]);
+    team.applied(OWNER, hold_room(held, false));
+    team.run_retention();
+    assert_eq!(remaining(&team), [GENERAL]);
+}
+
+#[test]
+fn clears_many_conversations_of_an_earlier_erasure_in_few_steps() {
+    let mut team = Team::new();
+    team.fixture.add_crowd(8);
+    let (mut opens, mut posts) = (Vec::new(), Vec::new());
+    for bits in 0..256_u64 {
+        let others = (0..8)
+            .filter(|bit| bits >> bit & 1 == 1)
+            .map(|bit| BEN + 1 + bit);
+        let people: Vec<u64> = others.chain([BEN]).collect();
+        if people.len() < limits::DIRECT_MEMBERS_MAX {
+            let room = GENERAL + 1 + opens.len() as u64;
+            let open = Body::OpenDirectRoom(OpenDirectRoom { people });
+            opens.push(command(team.fixture.fresh_cid(), ANN, open));
+            posts.push(post(team.fixture.fresh_cid(), BEN, room, "quokka"));
+        }
+    }
+    let count = opens.len();
+    team.fixture.apply(opens);
+    team.fixture.apply(posts);
+    let sidebar = |team: &Team| {
+        let state = team
+            .reader()
+            .user_state(UserId(BEN))
+            .unwrap()
+            .value
+            .unwrap();
+        let is_closed = |one: &&JoinedRoom| one.kind() != RoomKind::Public;
+        state.rooms.iter().filter(is_closed).count()
+    };
+    team.applied(ADMIN, erasure(ADMIN, ANN, false));
+    team.run_retention();
+    assert_eq!(sidebar(&team), count);
+
+    team.applied(ADMIN, erasure(ADMIN, ANN, true));
+    for _ in 0..count.div_ceil(limits::DELETED_ROOMS_MAX) {
+        team.applied(NO_ONE, expire(0));
+    }
+    assert_eq!(sidebar(&team), 0);
+    // One step for each room would be hundreds.
+    assert!(team.run_retention() < 50);
+    let last = RoomId(GENERAL + count as u64);
+    let members = team.reader().members(Caller::Gateway, last).unwrap().value;
+    assert_eq!(members, Ok(Vec::new()));
+    assert_eq!(team.stored(&["quokka"]), [""; 0]);
+}
