@@ -394,6 +394,7 @@ fn enforces_who_erases_whom() {
             let erase = EraseAccount {
                 user,
                 messages: false,
+                rooms: false,
                 session: token(ANN),
             };
             let expected = if letters.contains(letter) {

@@ -69,6 +69,7 @@ fn erasure(user: u64) -> Body {
     Body::EraseAccount(EraseAccount {
         user,
         messages: false,
+        rooms: false,
         session: token(OWNER),
     })
 }

@@ -290,6 +290,7 @@ fn deletes_views_with_their_user_or_bot() {
         let erasure = EraseAccount {
             user,
             messages: false,
+            rooms: false,
             session: token(OWNER),
         };
         app.team.applied(OWNER, Body::EraseAccount(erasure));

@@ -101,6 +101,7 @@ fn erases_blocks_and_streams_wherever_it_erases_a_text() {
             let erase = EraseAccount {
                 user,
                 messages: true,
+                rooms: false,
                 session: token(OWNER),
             };
             team.applied(OWNER, Body::EraseAccount(erase));
