@@ -162,7 +162,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -1080,6 +1080,8 @@ export interface components {
             cid: string;
             /** @description Also deletes the account's messages and files, except in rooms under legal hold. */
             messages?: boolean;
+            /** @description Also deletes the rooms, direct conversations and custom emoji that the account created, with  everyone's messages in those rooms. Not allowed for the caller's own account. */
+            rooms?: boolean;
         };
         /** @description A request failed. */
         ErrServerFrame: {
@@ -1284,6 +1286,18 @@ export interface components {
              */
             what: "heard";
         };
+        /** @description Response to `GET /api/v1/legal-holds/people`. */
+        HeldPeopleAnswer: {
+            /** @description Pass this as `after` to get the next page. Absent on the last page. */
+            next?: number;
+            people: components["schemas"]["HeldPerson"][];
+        };
+        HeldPerson: {
+            id: components["schemas"]["UserId"];
+            name: string;
+            /** @description When the hold was placed, in milliseconds since 1970. */
+            since_ms: number;
+        };
         /** @description A sync that changed nothing, because it would have removed access from too many people. */
         HeldSync: {
             affected: number;
@@ -1323,6 +1337,25 @@ export interface components {
             trace_ppm?: number;
             /** @description Version of the protocol. */
             v: number;
+        };
+        /** @description A room that an owner can put on legal hold, even without being a member. */
+        HoldRoom: {
+            /** @description Whether the room has a legal hold of its own. */
+            hold: boolean;
+            id: components["schemas"]["RoomId"];
+            kind: components["schemas"]["RoomKind"];
+            /** @description The number of members. */
+            members: number;
+            /** @description The room name. For direct messages, the members' names. */
+            name: string;
+            /** @description Whether a legal hold on a person covers the room. */
+            person_hold: boolean;
+        };
+        /** @description Response to `GET /api/v1/legal-holds/rooms`. */
+        HoldRoomsAnswer: {
+            /** @description Pass this as `after` to get the next page. Absent on the last page. */
+            next?: number;
+            rooms: components["schemas"]["HoldRoom"][];
         };
         /** @description Response to `POST /api/v1/hooks`. */
         HookAnswer: {
@@ -2655,10 +2688,14 @@ export interface components {
             days: number;
             /** @description The number of messages due for deletion in all other rooms. */
             due_elsewhere: number;
+            /** @description How many of the messages in `due_elsewhere` are in those rooms. */
+            due_unlisted?: number;
             /** @description More messages are due than reported, because counting stopped at its limit. */
             has_more: boolean;
-            /** @description Rooms that have their own policy or messages due for deletion. Includes only rooms that the  caller can see. */
+            /** @description Rooms that have their own policy or messages due for deletion. Includes only rooms that the  caller can see. After 1,000 entries, rooms without their own policy count as `unlisted_rooms`. */
             rooms: components["schemas"]["RoomRetention"][];
+            /** @description The number of visible rooms with messages due for deletion that did not fit into `rooms`. */
+            unlisted_rooms?: number;
         };
         /**
          * @description The role of a replica, as far as this gateway knows. `leader`: The replica orders all commands. `follower`: The replica follows a leader or is waiting for one. `candidate`: The replica is trying to become the leader. `unreachable`: The replica does not respond to this gateway.
@@ -3031,6 +3068,13 @@ export interface components {
             cid: string;
             /** @description A language tag, such as `pt-BR`. Languages without a translation fall back to English. */
             language: string;
+        };
+        /** @description Request body for `PUT /api/v1/legal-holds/people/{id}` and `PUT /api/v1/legal-holds/rooms/{id}`. */
+        SetLegalHold: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description True places the hold, and false lifts it. */
+            hold: boolean;
         };
         /** @description Request body for `PUT /api/v1/retention`. */
         SetRetention: {
@@ -3917,8 +3961,12 @@ export type GroupMapping = components["schemas"]["GroupMapping"];
 export type GroupsAnswer = components["schemas"]["GroupsAnswer"];
 export type HeaderBlock = components["schemas"]["HeaderBlock"];
 export type HeardClusterEvent = components["schemas"]["HeardClusterEvent"];
+export type HeldPeopleAnswer = components["schemas"]["HeldPeopleAnswer"];
+export type HeldPerson = components["schemas"]["HeldPerson"];
 export type HeldSync = components["schemas"]["HeldSync"];
 export type HelloServerFrame = components["schemas"]["HelloServerFrame"];
+export type HoldRoom = components["schemas"]["HoldRoom"];
+export type HoldRoomsAnswer = components["schemas"]["HoldRoomsAnswer"];
 export type HookAnswer = components["schemas"]["HookAnswer"];
 export type HookEntry = components["schemas"]["HookEntry"];
 export type HooksAnswer = components["schemas"]["HooksAnswer"];
@@ -4082,6 +4130,7 @@ export type SessionsAnswer = components["schemas"]["SessionsAnswer"];
 export type SetBotPermissions = components["schemas"]["SetBotPermissions"];
 export type SetEmail = components["schemas"]["SetEmail"];
 export type SetLanguage = components["schemas"]["SetLanguage"];
+export type SetLegalHold = components["schemas"]["SetLegalHold"];
 export type SetRetention = components["schemas"]["SetRetention"];
 export type SetRoomRetention = components["schemas"]["SetRoomRetention"];
 export type SetSections = components["schemas"]["SetSections"];
