@@ -14,6 +14,7 @@ const [olga, ben, cem] = users;
 
 before(async () => {
   await ben.send("Words that stay");
+  await ben.createRoom("spam");
   await cem.send("Words that go");
   await olga.committed(2);
 });
@@ -38,7 +39,7 @@ test("an admin must say what happens to the messages, which then stay without th
   await expect(personRow(olga, "Ben")).toHaveCount(0);
   const former = olga.id("accounts").locator('tr[data-person^="Former member"]');
   await expect(former).toContainText("erased");
-  await expect(former.getByRole("button")).toHaveCount(0);
+  await expect(former.getByTestId("account-role")).toHaveCount(0);
   await checkScreen(olga.page, "erased-account", SIZES);
   await ben.id("sign-in-name").waitFor();
 
@@ -56,10 +57,30 @@ test("a person erases their account with its messages, and leaves no draft on th
   await expect.poll(stored).toContain("An unsent draft");
   await cem.id("open-data").click();
   await cem.id("own-erase").click();
+  await expect(cem.id("erase-purge")).toHaveCount(0);
   await cem.id("erase-remove").check();
   await cem.id("erase-confirm").click();
   await cem.id("sign-up-turn").waitFor();
   await expect(cem.id("toast")).toHaveText("Account erased");
   assert.doesNotMatch(await stored(), /An unsent draft|Cem/);
   await expect(olga.id("message")).toHaveText([/Words that stay/], { timeout: 120_000 });
+});
+
+test("an admin deletes the rooms of an account that was erased earlier, after a warning", async () => {
+  await olga.id("open-rooms").click();
+  await olga.page.getByRole("rowheader", { name: /spam/ }).waitFor();
+  await closeDialog(olga);
+  await managePerson(olga, "Former member 2", "erase");
+  await expect(olga.id("erase-keep")).toHaveCount(0);
+  await olga.id("erase-purge").check();
+  await expect(olga.id("erase-purge-warning")).toContainText("Other people's messages");
+  await checkScreen(olga.page, "erase-rooms", SIZES);
+  await olga.id("erase-confirm").click();
+  await olga.id("open-audit").click();
+  await expect(olga.id("audit-entry").first()).toContainText("and deleted the rooms that it created");
+  await closeDialog(olga);
+  // The rooms go before the messages.
+  await expect(olga.id("message")).toHaveCount(0, { timeout: 120_000 });
+  await olga.id("open-rooms").click();
+  await expect(olga.page.getByRole("rowheader")).toHaveText([/general/]);
 });

@@ -12,6 +12,7 @@ import "../../ui/styles/lists.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Export } from "../import-export/export.tsx";
 import { Import } from "../import-export/import.tsx";
+import { LegalHolds } from "../import-export/legal-holds.tsx";
 import { Retention } from "../import-export/retention.tsx";
 import { Hooks } from "../integrations/hooks.tsx";
 import { SectionsDialog } from "../../ui/sections-dialog.tsx";
@@ -54,6 +55,7 @@ const SECTIONS: Record<SectionName, [group: keyof Texts["groups"], view: Compone
   import: ["data", Import],
   export: ["data", Export],
   retention: ["data", Retention],
+  holds: ["data", LegalHolds],
   audit: ["data", AuditLog],
 };
 

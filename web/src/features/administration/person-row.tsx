@@ -119,6 +119,18 @@ export function PersonRow({ row, isOnlyOwner, changed }: PersonRowProps): VNode 
             )}
           </RowMenu>
         )}
+        {outranks && person.erased && (
+          <RowMenu id={id} name={name}>
+            <MenuItem
+              icon={TrashIcon}
+              testid="account-erase"
+              class="row-menu-danger"
+              run={() => setDialog("erase")}
+            >
+              {erasure.contentOpen}
+            </MenuItem>
+          </RowMenu>
+        )}
         {dialog === "sign-in" && <PersonSignIn person={person} close={close} />}
         {dialog === "photo" && (
           <Confirm

@@ -1,9 +1,10 @@
-// The confirmation before an account is erased, the user's own or another one.
+// The confirmation before an account is erased, the user's own or another one. For an account that is
+// already erased, it offers to delete what the erasure has kept.
 
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 
-import type { Person } from "../../generated/api.ts";
+import type { PersonEntry } from "../../generated/api.ts";
 import { eraseAccount } from "./http.ts";
 import { importExportWords } from "./texts/words.ts";
 import { newCid, signOut } from "../../core/store/session.ts";
@@ -16,16 +17,31 @@ import { Failure } from "../../ui/failure.tsx";
 import { useRequest } from "../../ui/use-request.ts";
 import { Choices } from "./choices.tsx";
 
-export function EraseAccount({ person, close }: { person: Person; close(): void }): VNode {
+type Extent = "keep" | "remove" | "purge";
+
+interface EraseAccountProps {
+  person: Pick<PersonEntry, "id" | "name" | "erased">;
+  close(): void;
+}
+
+export function EraseAccount({ person, close }: EraseAccountProps): VNode {
   const workspace = useWorkspace();
   const text = importExportWords.value.erasure;
+  const isOwn = person.id === workspace.user.id;
+  const options: [Extent, string][] = [["remove", text.remove]];
+  if (!person.erased) options.unshift(["keep", text.keep]);
+  if (!isOwn) options.push(["purge", text.purge]);
   // Nothing is chosen at first, so that no stray click erases an account.
-  const messages = useSignal<"keep" | "remove" | undefined>(undefined);
+  const messages = useSignal<Extent | undefined>(undefined);
   const { busy, failure, send, refuse } = useRequest();
   const request = (): Promise<void> =>
-    eraseAccount(person.id, { cid: newCid(), messages: messages.value === "remove" });
+    eraseAccount(person.id, {
+      cid: newCid(),
+      messages: messages.value !== "keep",
+      rooms: messages.value === "purge",
+    });
   const erase = async (): Promise<void> => {
-    if (person.id === workspace.user.id) {
+    if (isOwn) {
       // Drafts and unsent messages leave this device too.
       await signOut(workspace, request);
       panel.value = undefined;
@@ -33,23 +49,20 @@ export function EraseAccount({ person, close }: { person: Person; close(): void 
       await request();
       void workspace.loadPeople();
     }
-    tell(text.done);
+    tell(person.erased ? text.contentDone : text.done);
   };
   return (
-    <Dialog title={`${text.title(person.name)}?`} close={close}>
-      <p class="warning">{text.warning}</p>
-      <Choices
-        legend={text.messages}
-        testid="erase"
-        options={[
-          ["keep", text.keep],
-          ["remove", text.remove],
-        ]}
-        chosen={messages}
-      />
+    <Dialog title={`${(person.erased ? text.contentTitle : text.title)(person.name)}?`} close={close}>
+      <p class="warning">{person.erased ? text.contentWarning : text.warning}</p>
+      <Choices legend={text.messages} testid="erase" options={options} chosen={messages} />
+      {messages.value === "purge" && (
+        <p class="warning" role="alert" data-testid="erase-purge-warning">
+          {text.purgeWarning}
+        </p>
+      )}
       <Failure of={failure} />
       <ConfirmActions
-        action={text.action}
+        action={person.erased ? text.contentAction : text.action}
         testid="erase-confirm"
         is_busy={busy.value}
         cancel={close}

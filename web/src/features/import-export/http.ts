@@ -1,8 +1,11 @@
-// Import, export, retention and the erasure of accounts over HTTP (docs/protocol.md, section 1).
+// Import, export, retention, legal holds and the erasure of accounts over HTTP (docs/protocol.md, section 1).
 
 import type {
   ClaimLinksAnswer,
+  EraseAccount,
   ErrorAnswer,
+  HeldPeopleAnswer,
+  HoldRoomsAnswer,
   ImportProgress,
   ImportReport,
   RetentionAnswer,
@@ -157,6 +160,33 @@ export async function setRetention({ room, days, hold }: RetentionRule, cid: str
   else await request(`api/v1/rooms/${room}/retention`, withBody("PUT", { cid, days, hold }));
 }
 
-export async function eraseAccount(id: UserId, body: { cid: string; messages: boolean }): Promise<void> {
+export function heldPeople(after = 0): Promise<HeldPeopleAnswer> {
+  return get(`api/v1/legal-holds/people?after=${after}`);
+}
+
+export interface HoldRoomFilter {
+  /** Only rooms with a hold of their own. */
+  held?: boolean;
+  person?: UserId | undefined;
+  name?: string;
+}
+
+export function holdRooms(filter: HoldRoomFilter, after = 0): Promise<HoldRoomsAnswer> {
+  const { held = false, person = 0, name = "" } = filter;
+  return get(
+    `api/v1/legal-holds/rooms?held=${held}&person=${person}&q=${encodeURIComponent(name)}&after=${after}`,
+  );
+}
+
+export async function setHold(
+  list: "people" | "rooms",
+  id: number,
+  hold: boolean,
+  cid: string,
+): Promise<void> {
+  await request(`api/v1/legal-holds/${list}/${id}`, withBody("PUT", { cid, hold }));
+}
+
+export async function eraseAccount(id: UserId, body: EraseAccount): Promise<void> {
   await request(`api/v1/people/${id}/erase`, withBody("POST", body));
 }

@@ -130,7 +130,10 @@ function Preview({ due, deletes, listsRooms }: { due: Due; deletes: boolean; lis
     ...due.rooms
       .slice(0, ROOMS_LISTED_MAX)
       .map((room): [string, number] => [titleOf(workspace, room), room.due]),
-    [text.otherRooms(rest.length), rest.reduce((sum, room) => sum + room.due, 0)],
+    [
+      text.otherRooms(rest.length + due.unlisted.rooms),
+      rest.reduce((sum, room) => sum + room.due, due.unlisted.due),
+    ],
     [text.elsewhere, due.elsewhere],
   ];
   return (

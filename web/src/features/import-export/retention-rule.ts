@@ -30,6 +30,8 @@ export interface Due {
   rooms: RetentionAnswer["rooms"];
   /** In rooms that the user cannot see. */
   elsewhere: number;
+  /** Visible rooms that the gateway has only counted, and their messages. */
+  unlisted: { rooms: number; due: number };
   /** The gateway has stopped counting. */
   hasMore: boolean;
 }
@@ -38,10 +40,13 @@ export interface Due {
 export function dueIn(answer: RetentionAnswer, room: RoomId | undefined): Due {
   const rooms = answer.rooms.filter(({ id, due }) => due > 0 && (room === undefined || id === room));
   const elsewhere = room === undefined ? answer.due_elsewhere : 0;
+  const { unlisted_rooms = 0, due_unlisted = 0 } =
+    room === undefined ? answer : ({} as Partial<RetentionAnswer>);
   return {
     total: rooms.reduce((sum, { due }) => sum + due, elsewhere),
     rooms: rooms.sort((a, b) => b.due - a.due),
-    elsewhere,
+    elsewhere: elsewhere - due_unlisted,
+    unlisted: { rooms: unlisted_rooms, due: due_unlisted },
     hasMore: answer.has_more,
   };
 }

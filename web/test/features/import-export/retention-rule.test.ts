@@ -32,13 +32,22 @@ test("counts all rooms for the team, also unseen ones, and one room for its own 
     rooms: [room(1, 2), room(2, 0), room(3, 5)],
     due_elsewhere: 10,
     has_more: false,
+    unlisted_rooms: 2,
+    due_unlisted: 4,
   };
   assert.deepEqual(dueIn(answer, undefined), {
     total: 17,
     rooms: [room(3, 5), room(1, 2)],
-    elsewhere: 10,
+    elsewhere: 6,
+    unlisted: { rooms: 2, due: 4 },
     hasMore: false,
   });
-  assert.deepEqual(dueIn(answer, 1), { total: 2, rooms: [room(1, 2)], elsewhere: 0, hasMore: false });
+  assert.deepEqual(dueIn(answer, 1), {
+    total: 2,
+    rooms: [room(1, 2)],
+    elsewhere: 0,
+    unlisted: { rooms: 0, due: 0 },
+    hasMore: false,
+  });
   assert.equal(dueIn(answer, 9).total, 0);
 });
