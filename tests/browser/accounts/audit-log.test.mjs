@@ -9,7 +9,7 @@ import { managePerson, openPeople, personRow, setRole } from "../src/administrat
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const SECTIONS = ["overview", "people", "groups", "invitations", "providers", "rooms", "hooks", "bots", "storage", "previews", "delivery", "import", "export", "retention", "audit", "settings"];
+const SECTIONS = ["overview", "people", "groups", "invitations", "providers", "rooms", "hooks", "bots", "storage", "previews", "delivery", "import", "export", "retention", "holds", "audit", "settings"];
 const SIZES = { phone: [360, 740], desktop: [1280, 800] };
 
 const { users } = await setUp({ users: ["Olga", "Ada", "=1+1"] });

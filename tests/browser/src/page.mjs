@@ -62,6 +62,7 @@ export const IN_MENU = {
   "open-import": "administration",
   "open-export": "administration",
   "open-retention": "administration",
+  "open-holds": "administration",
   "open-help": "open-account-menu",
   "sign-out": "open-account-menu",
   "copy-room-link": "open-room-menu",
