@@ -73,6 +73,7 @@ const required = (scene) => ({
   favourite: true,
   archived: false,
   days: 0,
+  hold: false,
   useq: 0,
   min_slot: 0,
   n: 0,
@@ -163,6 +164,7 @@ const slack = ({ view, room, ts, file, author, team, scheduled }) => ({
 const SPECIAL = {
   "GET /people": ({ author }) => [{}, { ids: `${author.id}` }, { q: " " }, { page_size: 500 }],
   "GET /rooms": ({ room }) => [{}, { ids: `${room}` }],
+  "GET /legal-holds/rooms": ({ room, author }) => [{ after: room - 1 }, { person: author.id }],
   "GET /files/{id}": (scene) => [
     {},
     { id: scene.previewImage },

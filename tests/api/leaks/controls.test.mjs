@@ -21,6 +21,7 @@ const VISIBLE = {
   "GET /files/{id}": "file filename previewimage scheduledfile",
   "GET /files/{id}/{name}": "file filename",
   "GET /later": "draft message preview scheduled",
+  "GET /legal-holds/rooms": "name",
   "GET /me/export": "draft name",
   "GET /mentions": "message name reply",
   "GET /people": "author",
@@ -172,6 +173,14 @@ test("with access", async (t) => {
   await t.test("only the author sees a scheduled message or a Home tab", () => {
     assert.deepEqual(
       markers.report(PERSONAL).filter((line) => !line.startsWith("author,")),
+      [],
+    );
+  });
+
+  await t.test("the list of rooms to hold shows names, but no content or topic", () => {
+    const shown = EVERYTHING.filter((kind) => markers.has({ channel: "GET /legal-holds/rooms", kind }));
+    assert.deepEqual(
+      shown.filter((kind) => !["name", "newname", "author"].includes(kind)),
       [],
     );
   });

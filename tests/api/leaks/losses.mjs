@@ -88,6 +88,15 @@ async function signInWithSso(scene) {
   scene.person = await sessionOf(team, browser);
 }
 
+/** A new member creates the private room, and adds the owner. @param {Scene} scene */
+async function createAsMember(scene) {
+  const { team, markers } = scene;
+  scene.creator = await signUp(team);
+  const socket = await connectIdle(scene.creator);
+  scene.room = (await socket.request({ t: "create", name: markers.of("name"), private: true })).room;
+  await scene.request({ t: "invite", user: team.owner.id }, socket);
+}
+
 /** Creates a private room that follows a new group. @param {Scene} scene */
 async function followGroup(scene) {
   const { team, markers } = scene;
@@ -219,6 +228,20 @@ export const ROUNDS = [
           team.owner.ok("POST", `/rooms/${room}/delete`, { name: markers.of("name") }),
       },
       {
+        name: "erasure of the room's creator with its rooms",
+        role: "owner",
+        endsRoom: true,
+        readers: ALL,
+        hidden: ROOM,
+        prepare: createAsMember,
+        async lose({ team, room, creator }) {
+          await team.owner.ok("POST", `/people/${creator.id}/erase`, { rooms: true });
+          await until("the room to be deleted", async () => {
+            return (await team.token.send("GET", `/rooms/${room}/events`)).status === 404;
+          });
+        },
+      },
+      {
         name: "removal from the group that the room follows",
         readers: ["session", "email"],
         hidden: ROOM,
@@ -266,7 +289,11 @@ export const ROUNDS = [
         isOutsider: true,
         readers: ["session"],
         hidden: ROOM,
-        lose: (scene) => scene.changePerson({ role: "admin" }),
+        async lose(scene) {
+          // The list of holds and the audit log name a held room, but only to owners.
+          await scene.team.owner.ok("PUT", `/legal-holds/rooms/${scene.room}`, { hold: true });
+          await scene.changePerson({ role: "admin" });
+        },
       },
       {
         name: "demotion of the admin who created a webhook",
