@@ -37,6 +37,8 @@ pub(crate) enum Goal {
     Identity(Occasion),
     /// A step that the oracle has judged has deleted a message.
     Expired,
+    /// A step has deleted a room of an erased account.
+    Purged,
     FindingAccepted,
     SkippedStepRefused,
     /// A token that another token has created was seen to work.
@@ -70,6 +72,7 @@ impl Coverage {
         goals.extend([
             Goal::LeaseTakenOver,
             Goal::Expired,
+            Goal::Purged,
             Goal::FindingAccepted,
             Goal::SkippedStepRefused,
             Goal::ChildWorks,

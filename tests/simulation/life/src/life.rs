@@ -6,7 +6,8 @@ use paxos::config::Seal;
 use paxos::entry::EntryKind;
 use paxos::ids::{Epoch, NodeId};
 use prost::Message as _;
-use proto::v1::Batch;
+use proto::v1::command::Body;
+use proto::v1::{Batch, ExpireMessages};
 
 use crate::coverage::{Coverage, Goal};
 use crate::oracle::retries::Answers;
@@ -95,8 +96,26 @@ impl Life {
             self.judge(batch, &applied)?;
         }
         self.team.learn_effects(&applied.effects);
+        if let Content::Batch(batch) = &proposal.content {
+            self.follow_purges(batch)?;
+        }
         if proposal.commits {
             self.replica.commit()?;
+        }
+        Ok(())
+    }
+
+    fn follow_purges(&mut self, batch: &Batch) -> Checked {
+        let step = Some(Body::ExpireMessages(ExpireMessages { room: 0 }));
+        let has_step = batch.commands.iter().any(|command| command.body == step);
+        if !has_step || self.team.history.purged.is_empty() {
+            return Ok(());
+        }
+        self.replica.commit()?;
+        let mut reader = self.replica.reader()?;
+        for room in history::purged_rooms(&self.team, &mut reader, batch.commands.len() == 1)? {
+            self.team.learn_room_deletion(room, "");
+            self.coverage.reach(Goal::Purged);
         }
         Ok(())
     }

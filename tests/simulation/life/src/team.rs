@@ -90,6 +90,7 @@ pub(crate) enum Purpose {
 pub(crate) struct Room {
     pub(crate) name: String,
     pub(crate) is_deleted: bool,
+    pub(crate) creator: u64,
     /// The bots of its webhooks.
     pub(crate) hooks: Vec<u64>,
     pub(crate) kind: RoomKind,
@@ -220,7 +221,8 @@ impl Team {
 
     pub(crate) fn may_read(&self, user: u64, room: u64) -> bool {
         let found = self.rooms.get(&room);
-        let is_member = found.is_some_and(|found| found.members.contains(&user));
+        let is_member =
+            found.is_some_and(|found| found.members.contains(&user) && !found.is_deleted);
         self.is_active(user) && (is_member || room == RoomId::CLUSTER.0)
     }
 

@@ -59,11 +59,22 @@ impl Draw<'_> {
     pub(super) fn set_retention(&mut self) -> (u64, Body) {
         let (author, room) = self.seat(Account::is_owner);
         let days = self.random.pick(&[0, 1, 1, 30]);
-        let rule = v1::SetRetention {
+        let mut rule = v1::SetRetention {
             room: if self.chance(500) { room } else { 0 },
             days: self.near_u32(days),
             hold: self.chance(200),
+            ..v1::SetRetention::default()
         };
+        if self.chance(300) {
+            rule = v1::SetRetention {
+                hold: self.chance(500),
+                ..v1::SetRetention::default()
+            };
+            match self.chance(500) {
+                true => rule.user = self.anybody(),
+                false => (rule.room, rule.hold_only) = (self.message().room, true),
+            }
+        }
         (author, Body::SetRetention(rule))
     }
 
@@ -82,12 +93,18 @@ impl Draw<'_> {
 
     pub(super) fn erase_account(&mut self) -> (u64, Body) {
         let author = self.account(Account::is_admin);
-        let user = self.target(author);
+        let rooms = self.chance(400);
+        let newest = self.team.rooms.values().rev().find(|room| room.creator > 1);
+        let user = match newest {
+            Some(room) if rooms => room.creator,
+            _ => self.target(author),
+        };
         let author = if self.chance(300) { user } else { author };
         let erase = v1::EraseAccount {
             user,
             messages: self.chance(600),
             session: self.session(author),
+            rooms,
         };
         (author, Body::EraseAccount(erase))
     }

@@ -64,9 +64,10 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
             let makes_owner = matches!(restore.change, Some(Change::MakeOwner(_)));
             author == GATEWAY || manages(restore.user) && restore.user != author && !makes_owner
         }
-        Body::EraseAccount(erase) => {
-            manages(erase.user) || erase.user == author && team.is_active(author)
-        }
+        Body::EraseAccount(erase) => match erase.user == author {
+            true => team.is_active(author) && !erase.rooms,
+            false => manages(erase.user),
+        },
         Body::Import(_) => author == GATEWAY || is_owner,
         Body::RecordTransfer(record) => {
             author == GATEWAY
@@ -77,7 +78,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
                 }
         }
         Body::SetRetention(rule) => {
-            is_owner && (rule.room == 0 || team.may_see_room(author, rule.room))
+            is_owner && (rule.room == 0 || rule.days == 0 || team.may_see_room(author, rule.room))
         }
         Body::ApplyIdentity(apply) if apply.occasion() != Occasion::Link => author == GATEWAY,
         Body::SetRole(_)

@@ -3,8 +3,12 @@
 use std::collections::BTreeSet;
 
 use machine::limits::{EXPIRED_FILES_MAX, EXPIRED_MESSAGES_MAX, UNREAD_MAX};
+use machine::{Reader, RoomId};
 use proto::v1::command::Body;
-use proto::v1::{Command, Effect, JoinedRoom, Outline, RoomEvent, effect, room_event};
+use proto::v1::{
+    Command, Effect, JoinedRoom, Outline, OutlineRequest, RoomEvent, TransferRequest, effect,
+    room_event, transfer_request, transfer_response,
+};
 
 use crate::team::{Message, Purpose, Team};
 use crate::violation::{Checked, require};
@@ -53,15 +57,17 @@ pub(crate) fn check_expiry(
             expired.extend(deleted.expired.iter().map(|seq| (event.room, *seq)));
         }
     }
-    let history = &team.history;
+    let is_certain = |(room, _): &(u64, u64)| !team.history.uncertain.contains(room);
+    expired.retain(is_certain);
     let is_due = |message: &&Message| match step.room {
         0 if team.rooms[&message.room].is_deleted => true,
-        0 => !history.is_held(message.room) && goes_with_an_account(team, message),
-        room => message.room == room && history.is_due(message, now_ms),
+        0 => !team.is_held(message.room) && goes_with_an_account(team, message),
+        room => message.room == room && team.is_due(message, now_ms),
     };
     let due: BTreeSet<_> = kept(team)
         .filter(is_due)
         .map(|one| (one.room, one.seq))
+        .filter(is_certain)
         .collect();
     let files = team.files.values().filter(|file| file.sent).count();
     let fits_a_step =
@@ -80,7 +86,34 @@ fn goes_with_an_account(team: &Team, message: &Message) -> bool {
     let is_reminder = is_service(&message.author)
         && members.len() == 2
         && members.iter().any(|user| erased.contains_key(user));
-    is_reminder || erased.get(&message.author) == Some(&true)
+    is_reminder
+        || erased.get(&message.author) == Some(&true)
+            && !team.history.is_account_held(message.author)
+}
+
+/// No event reports that a step has marked rooms as deleted, so this finds them in the outline. Holds are
+/// checked only if the step `is_alone` in its entry.
+pub(crate) fn purged_rooms(team: &Team, reader: &mut Reader, is_alone: bool) -> Checked<Vec<u64>> {
+    let kind = Some(transfer_request::Kind::Outline(OutlineRequest::default()));
+    let found = reader.transfer(TransferRequest { kind })?;
+    let Some(transfer_response::Kind::Outline(outline)) = found.kind else {
+        unreachable!("the answer has the kind of its request");
+    };
+    let mut gone = Vec::new();
+    for (&id, room) in &team.rooms {
+        let is_listed = outline.rooms.iter().any(|one| one.room == id);
+        if is_listed || room.is_deleted || id == RoomId::CLUSTER.0 {
+            continue;
+        }
+        let is_held = is_alone && team.is_held(id) && !team.history.uncertain.contains(&id);
+        let may =
+            team.history.purged.contains(&room.creator) && id != RoomId::GENERAL.0 && !is_held;
+        require(may, "as-due", || {
+            format!("the room {id} was deleted: {room:?}")
+        })?;
+        gone.push(id);
+    }
+    Ok(gone)
 }
 
 pub(super) fn check_unread(team: &Team, user: u64, room: &JoinedRoom) -> Checked {

@@ -12,9 +12,10 @@ use machine::{
 };
 use proto::v1::read_messages_request::Which;
 use proto::v1::{
-    ExportMessagesRequest, GetRetentionRequest, GetRoomTableRequest, ListMailAddressesRequest,
-    ListNewsRequest, MessageBound, MessageKey, OutlineRequest, ReadMessagesRequest, SetRetention,
-    TablePage, TransferRequest, transfer_request, transfer_response,
+    AuditAction, ExportMessagesRequest, GetRetentionRequest, GetRoomTableRequest, HoldRoomFilter,
+    ListHolds, ListMailAddressesRequest, ListNewsRequest, MessageBound, MessageKey, OutlineRequest,
+    ReadMessagesRequest, SetRetention, TablePage, TransferRequest, transfer_request,
+    transfer_response,
 };
 use simulator::environment::random::Random;
 
@@ -75,11 +76,15 @@ pub(crate) fn inspect(
     };
     let unknown = team.accounts.len() as u64 + 1;
     let users = team.accounts.keys().copied().chain([unknown]).collect();
-    for user in inspection.some_of(users, INSPECTED_ACCOUNTS_MAX) {
-        inspection.account(user)?;
+    let users: Vec<u64> = inspection.some_of(users, INSPECTED_ACCOUNTS_MAX);
+    for user in &users {
+        inspection.account(*user)?;
     }
     inspection.descendants()?;
     super::sign_in::compare_accounts(&mut inspection.reader, team)?;
+    for user in users {
+        inspection.holds(user)?;
+    }
     inspection.export()?;
     inspection.gateway()
 }
@@ -300,7 +305,18 @@ impl Inspection<'_> {
     fn administration(&mut self, user: u64) -> Checked {
         let id = UserId(user);
         let (before, limit) = (self.cursor().unwrap_or(0), self.limit());
-        let audit = self.reader.audit(id, before, limit)?.value;
+        let mut audit = self.reader.audit(id, before, limit)?.value;
+        let is_owner = self.team.is(user, Account::is_owner);
+        for entry in audit.iter_mut().flatten() {
+            let record = entry.record.clone().unwrap_or_default();
+            if let AuditAction::LegalHoldPlaced | AuditAction::LegalHoldLifted = record.action() {
+                allow(is_owner || record.user == 0, user, "audit", &record)?;
+                // Owners learn the name of any room through its hold.
+                if is_owner {
+                    entry.room_name.clear();
+                }
+            }
+        }
         self.shows_admins(user, "audit", audit.as_ref())?;
         let storage = self.reader.storage(id)?.value;
         self.shows_admins(user, "storage", storage.as_ref())?;
@@ -320,8 +336,9 @@ impl Inspection<'_> {
             preview: self.random.per_mille(500).then(|| SetRetention {
                 room: self.random.between(0, 4),
                 days: 1,
-                hold: false,
+                ..SetRetention::default()
             }),
+            holds: None,
         };
         let retention = self.reader.retention(&request)?.value;
         self.shows_admins(user, "retention", retention.as_ref())?;
@@ -482,6 +499,33 @@ impl Inspection<'_> {
                 },
             )?;
             self.coverage.reach(Goal::Shown(query));
+        }
+        Ok(())
+    }
+
+    fn holds(&mut self, user: u64) -> Checked {
+        let list = ListHolds {
+            after: self.cursor().unwrap_or(0),
+            limit: 50,
+            rooms: self.random.per_mille(700).then(HoldRoomFilter::default),
+        };
+        let request = GetRetentionRequest {
+            user,
+            holds: Some(list),
+            ..GetRetentionRequest::default()
+        };
+        let found = self.reader.retention(&request)?.value;
+        let Some(page) = found.and_then(|found| found.holds) else {
+            return Ok(());
+        };
+        allow(self.team.is(user, Account::is_owner), user, "holds", &page)?;
+        for one in &page.rooms {
+            let is_right = !self.team.rooms[&one.room].is_deleted
+                && (self.team.history.uncertain.contains(&one.room)
+                    || self.team.is_held(one.room) == (one.hold || one.person_hold));
+            require(is_right, "as-due", || {
+                format!("the list of holds has {one:?}")
+            })?;
         }
         Ok(())
     }

@@ -21,26 +21,83 @@ pub(crate) struct History {
     pub(crate) rules: BTreeMap<u64, SetRetention>,
     /// The erased accounts, and whether their messages go, too.
     pub(crate) erased: BTreeMap<u64, bool>,
+    /// The erased accounts whose rooms go, too.
+    pub(crate) purged: BTreeSet<u64>,
+    /// Rooms whose period or hold depends on the order of commands and departures within one entry.
+    pub(crate) uncertain: BTreeSet<u64>,
+    held: BTreeMap<u64, PersonHold>,
     /// The accounts that an import has created.
     created: BTreeSet<u64>,
     /// The keys of the imported rooms.
     room_keys: BTreeSet<String>,
 }
 
+/// A legal hold on an account.
+#[derive(Default, Debug)]
+struct PersonHold {
+    /// Where it was placed.
+    slot: u64,
+    /// The rooms that the account has left since.
+    left: BTreeSet<u64>,
+}
+
 impl History {
-    pub(crate) fn is_held(&self, room: u64) -> bool {
-        self.rules.get(&room).is_some_and(|rule| rule.hold)
+    pub(crate) fn is_account_held(&self, user: u64) -> bool {
+        self.held.contains_key(&user)
     }
 
-    pub(crate) fn is_due(&self, message: &Message, now_ms: u64) -> bool {
-        let rules = [message.room, 0].map(|room| self.rules.get(&room));
-        let rule = rules.into_iter().flatten().find(|rule| rule.days > 0);
-        !self.is_held(message.room)
-            && rule.is_some_and(|rule| message.at_ms + u64::from(rule.days) * DAY_MS < now_ms)
+    pub(super) fn learn_departure(&mut self, user: u64, room: u64, slot: u64) {
+        if let Some(hold) = self.held.get_mut(&user) {
+            hold.left.insert(room);
+            if hold.slot == slot {
+                self.uncertain.insert(room);
+            }
+        }
     }
 }
 
 impl Team {
+    pub(crate) fn is_held(&self, room: u64) -> bool {
+        let covers = |(user, hold): (&u64, &PersonHold)| {
+            hold.left.contains(&room) || self.rooms[&room].members.contains(user)
+        };
+        self.history.rules.get(&room).is_some_and(|rule| rule.hold)
+            || self.history.held.iter().any(covers)
+    }
+
+    pub(crate) fn is_due(&self, message: &Message, now_ms: u64) -> bool {
+        let rules = [message.room, 0].map(|room| self.history.rules.get(&room));
+        let rule = rules.into_iter().flatten().find(|rule| rule.days > 0);
+        !self.is_held(message.room)
+            && rule.is_some_and(|rule| message.at_ms + u64::from(rule.days) * DAY_MS < now_ms)
+    }
+
+    pub(super) fn learn_retention(&mut self, mut rule: SetRetention, slot: u64) {
+        if rule.user != 0 && rule.hold {
+            let left = BTreeSet::new();
+            self.history
+                .held
+                .entry(rule.user)
+                .or_insert(PersonHold { slot, left });
+        } else if rule.user != 0 {
+            self.history.held.remove(&rule.user);
+        } else {
+            let stored = self
+                .history
+                .rules
+                .get(&rule.room)
+                .map_or(0, |rule| rule.days);
+            if rule.hold_only {
+                rule.days = stored;
+            } else if rule.room != 0 && rule.days == 0 && stored > 0 {
+                // The period stays if the author cannot see the room, and members are known only between
+                // two entries.
+                self.history.uncertain.insert(rule.room);
+            }
+            self.history.rules.insert(rule.room, rule);
+        }
+    }
+
     /// For an accepted step. `owner`: the account that it names.
     pub(super) fn learn_import(&mut self, owner: u64, step: &Step, answer: &Answer) {
         match (step, answer) {
@@ -105,6 +162,9 @@ impl Team {
 
     pub(super) fn learn_erasure(&mut self, erase: &EraseAccount) {
         *self.history.erased.entry(erase.user).or_default() |= erase.messages;
+        if erase.rooms {
+            self.history.purged.insert(erase.user);
+        }
         self.sign_in.factors.remove(&erase.user);
         self.change(erase.user, |account| account.active = false);
     }

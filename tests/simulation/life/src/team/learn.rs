@@ -39,9 +39,7 @@ impl Team {
                 }),
                 _,
             ) => self.learn_import(*owner, step, answer),
-            (Body::SetRetention(rule), _) => {
-                self.history.rules.insert(rule.room, *rule);
-            }
+            (Body::SetRetention(rule), _) => self.learn_retention(*rule, outcome.slot),
             (Body::EraseAccount(erase), _) => self.learn_erasure(erase),
             (Body::ConvertToPrivate(change), _) => {
                 self.rooms.entry(change.room).or_default().kind = RoomKind::Private;
@@ -282,7 +280,7 @@ impl Team {
         }
     }
 
-    fn learn_room_deletion(&mut self, id: u64, name: &str) {
+    pub(crate) fn learn_room_deletion(&mut self, id: u64, name: &str) {
         self.history.rules.remove(&id);
         let room = self.rooms.entry(id).or_default();
         if room.kind == RoomKind::Public {
@@ -394,7 +392,10 @@ impl Team {
                 self.deleted
                     .extend(deleted.expired.iter().map(|seq| (room, *seq)));
             }
-            Some(room_event::Kind::Created(new)) => self.places.add(&new.name, Place::Room(room)),
+            Some(room_event::Kind::Created(new)) => {
+                self.rooms.entry(room).or_default().creator = author;
+                self.places.add(&new.name, Place::Room(room));
+            }
             Some(room_event::Kind::Renamed(new)) => self.places.add(&new.name, Place::Room(room)),
             Some(room_event::Kind::Topic(new)) => self.places.add(&new.topic, Place::Room(room)),
             _ => {}
@@ -413,6 +414,7 @@ impl Team {
                 room.members.insert(event.user);
             }
             Some(user_event::Kind::Left(room)) => {
+                self.history.learn_departure(event.user, *room, event.slot);
                 let room = self.rooms.entry(*room).or_default();
                 room.members.remove(&event.user);
             }
