@@ -148,7 +148,11 @@ impl Draw<'_> {
 
     pub(super) fn apply_identity(&mut self) -> (u64, Body) {
         let team = self.team;
-        let occasion = self.variant(&[0, 0, 1, 2, 3]);
+        // The occasions of a sync need a linked account, and few runs get that far.
+        let occasion = match team.sign_in.identities.is_empty() {
+            true => self.variant(&[0, 0, 0, 0, 1, 1, 2, 3]),
+            false => self.variant(&[0, 1, 2, 2, 3, 3]),
+        };
         let (provider, subject) = match self.one_of(&team.sign_in.identities) {
             Some((provider, subject, _)) if occasion > 1 || self.chance(300) => {
                 (*provider, subject.clone())
