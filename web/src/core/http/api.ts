@@ -61,8 +61,16 @@ export async function signOut(): Promise<void> {
   await request("api/v1/sign-out", withBody("POST", {}));
 }
 
+/** All rooms, however many pages that takes. Prefer `findRooms` wherever the user can search. */
 export async function rooms(): Promise<RoomSummary[]> {
-  return (await get<RoomsAnswer>("api/v1/rooms")).rooms;
+  const first = await get<RoomsAnswer>("api/v1/rooms");
+  const all = [...first.rooms];
+  for (let hasMore = first.has_more === true; hasMore; ) {
+    const page = await findRooms({ offset: all.length, limit: 500 });
+    all.push(...page.items);
+    hasMore = page.hasMore;
+  }
+  return all;
 }
 
 /** Selects a part of a list. An older gateway returns the whole list instead. */

@@ -300,7 +300,7 @@ command_refusals! {
     MailedInvitationUses = 133, BadRequest, "uses: an email invitation can be used only once";
     ImportInvalid = 134, BadRequest, "this import step is malformed or exceeds a limit";
     RetentionInvalid = 135, BadRequest,
-        "days: must be at most {}, and a legal hold can be placed only on a room", limits::RETENTION_DAYS_MAX;
+        "days: must be at most {}, and a legal hold can be placed only on a room or a person", limits::RETENTION_DAYS_MAX;
     AccountErased = 136, Forbidden, "the account has been permanently erased";
     BlocksTooLarge = 137, BadRequest, "blocks: must have at most {} bytes", limits::BLOCKS_BYTES_MAX;
     NoSuchImportedBot = 158, NotFound,
@@ -345,6 +345,8 @@ command_refusals! {
         "name: must be the current name of the room, to confirm its deletion";
     RoomOnHold = 156, Forbidden,
         "the room is under legal hold: ask an owner to lift the hold first";
+    OwnRoomsNotErased = 176, Forbidden,
+        "rooms: you cannot delete your rooms together with your own account: omit it, or ask an admin";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -432,7 +434,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=175).collect();
+        let expected: Vec<u64> = (1..=176).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -441,7 +443,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 176] {
+        for unknown in [0, 177] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

@@ -19,13 +19,14 @@ use crate::storage::sql::Sql as _;
 /// The ranges skip the keys of private and direct rooms, which begin with `+` and `@`. Blobs sort after all texts.
 const LISTED_ROOMS: &str = "SELECT r.id, r.name, r.name_folded
      FROM members m CROSS JOIN rooms r ON r.id = m.room WHERE m.user = ?1
+       AND r.name_folded NOT LIKE '+!%'
      UNION ALL
      SELECT id, name, name_folded FROM rooms r
      WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'
             OR name_folded BETWEEN 'A' AND x'') AND kind = 1 AND ?2
        AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)";
 const LISTED_ROOM: &str = "SELECT id, name, name_folded FROM rooms WHERE id = ?3
-       AND (kind = 1 AND ?2 OR EXISTS (SELECT 1 FROM members WHERE room = ?3 AND user = ?1))";
+       AND name_folded NOT LIKE '+!%' AND (kind = 1 AND ?2 OR EXISTS (SELECT 1 FROM members WHERE room = ?3 AND user = ?1))";
 
 /// What selecting and sorting need of a room.
 struct Listed {

@@ -75,7 +75,7 @@ impl Reader {
             let mut statement = connection.prepare_cached(
                 "SELECT r.id, r.name, r.head, r.members, r.kind, r.name_folded, r.topic, r.archived
                  FROM members m CROSS JOIN rooms r ON r.id = m.room
-                 WHERE m.user = ?1 AND m.room > ?2 ORDER BY m.room",
+                 WHERE m.user = ?1 AND m.room > ?2 AND r.name_folded NOT LIKE '+!%' ORDER BY m.room",
             )?;
             let mut found =
                 statement.query(params![user, to_sql_saturating(request.after_room)])?;
