@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 79] = [
+pub(crate) const TABLES: [Table; 85] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
