@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import http from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -84,6 +84,14 @@ export class LemonLdap {
       await sleep(200);
     }
     this.#process = server;
+  }
+
+  /** Restarts the portal with a changed configuration. @param {Json} changes */
+  async reconfigure(changes) {
+    const file = `${this.#folder}/lmConf-1.json`;
+    await this.down();
+    await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, "utf8")), ...changes }));
+    await this.up();
   }
 
   /** The `provider` of `POST /api/v1/providers`. @param {Json} [changes] */
