@@ -65,8 +65,9 @@ test("gives two people with one name, or one subject at two providers, an accoun
     await enter(other, "sam1"),
     await enter(one, "impostor", { name: "owner" }),
     await enter(one, "nameless", {}),
+    await enter(one, "parts", { given_name: "Pat", family_name: "Ng", preferred_username: "png" }),
   ].map(({ me }) => me.name);
-  assert.deepEqual(names, ["Sam Roy", "Sam Roy 2", "Sam Roy 3", "owner 2", "User"]);
+  assert.deepEqual(names, ["Sam Roy", "Sam Roy 2", "Sam Roy 3", "owner 2", "User", "Pat Ng"]);
 });
 
 test("never links an account by an address that is not verified", async (t) => {

@@ -44,7 +44,7 @@ test("understands each spelling of a verified address", async (t) => {
   }
 });
 
-test("a missing groups claim means no groups, except for Entra ID's overage", async (t) => {
+test("at a sign-in, a missing groups claim means no groups, except for Entra ID's overage", async (t) => {
   const provider = await add(t, {}, { roles: [{ group: "it", role: "admin" }] });
   const roleWith = async (/** @type {object} */ more) => {
     provider.server.alterToken = ({ claims }) => Object.assign(claims, more);

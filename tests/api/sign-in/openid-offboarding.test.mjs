@@ -63,6 +63,7 @@ test("follows a demotion and a rename, but never replaces a name with a username
   const provider = await addProvider(team, t, server, { roles });
   const dan = await enter(provider, "Dan", { groups: ["it"] });
   assert.equal((await dan.me()).role, "admin");
+  await sync(team, provider);
   for (const claims of [{ name: "Dan Roe" }, { preferred_username: "d123" }]) {
     server.accounts.Dan = claims;
     await sync(team, provider);
@@ -75,6 +76,7 @@ test("revokes a person who has left the allowed group, at a sign-in or at a sync
   const provider = await addProvider(team, t, server, { allowed_groups: ["staff"] });
   const staff = { groups: ["staff"] };
   const [eva, fay] = [await enter(provider, "Eva", staff), await enter(provider, "Fay", staff)];
+  await sync(team, provider);
   Object.assign(server.accounts, { Eva: {}, Fay: {} });
   assert.equal(await team.visitor().visit(provider, "Eva"), "not_admitted");
   assert.deepEqual([await eva.access(), await fay.access()], [REVOKED, KEPT]);
@@ -107,6 +109,7 @@ for (const [source, role] of [
     const provider = await addProvider(team, t, server, { roles });
     server.alterToken = ({ claims }) => Object.assign(claims, { groups: ["it"] });
     const max = await enter(provider, "Max", source === "userinfo" ? { groups: ["it"] } : {});
+    await sync(team, provider);
     server.accounts.Max = {};
     server.alterAnswer.token = ({ body }) => Object.assign(body, { id_token: undefined });
     await sync(team, provider);
@@ -159,17 +162,14 @@ for (const [what, fault, error] of [
 
 test("repeats rate-limited rechecks within the same sync", async (t) => {
   const provider = await addProvider(team, t, server, { roles });
-  const admins = [
-    await enter(provider, "Nia", { groups: ["it"] }),
-    await enter(provider, "Oli", { groups: ["it"] }),
-  ];
-  Object.assign(server.accounts, { Nia: {}, Oli: {} });
+  const people = [await enter(provider, "Nia"), await enter(provider, "Oli")];
+  Object.assign(server.accounts, { Nia: { groups: ["it"] }, Oli: { groups: ["it"] } });
   server.intercept = (_, response) => {
     server.behave();
     return response.writeHead(429).end();
   };
   await sync(team, provider);
-  for (const admin of admins) assert.equal((await admin.me()).role, "member");
+  for (const person of people) assert.equal((await person.me()).role, "admin");
 });
 
 test("asks for offline access in the provider's own way, and only for rechecks", async (t) => {

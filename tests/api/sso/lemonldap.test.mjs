@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
 import { LemonLdap, needLemonLdap } from "../../support/servers/lemonldap.mjs";
+import * as ldif from "../../support/servers/ldif.mjs";
 import { needSamba, Samba } from "../../support/servers/samba.mjs";
+import { department, heldSync } from "../sign-in/held-sync.mjs";
 import { entryOf, failSync, KEPT, poll, REVOKED, signInWithToken, sync } from "../sign-in/offboarding.mjs";
 import { addProvider, diagnose, startTeam } from "../sign-in/providers.mjs";
 
@@ -105,6 +107,48 @@ test("holds the sync while the portal rejects everyone because its LDAP server i
   await sync(team, provider);
   assert.equal((await entryOf(team, provider)).held_sync, undefined);
   for (const person of people) assert.deepEqual(await person.access(), KEPT);
+});
+
+/** Changes the claims that the portal sends. @param {object} more */
+const exportClaims = (more) =>
+  portal.reconfigure({ oidcRPMetaDataExportedVars: { chat: { name: "cn", email: "mail", ...more } } });
+
+test("holds the sync if groups are renamed or the portal omits them, until an owner approves", async (t) => {
+  const logins = Array.from({ length: 6 }, (_, index) => `sailor${index}`);
+  const { id, settings, counts } = await department(team);
+  const provider = await addProvider(team, t, portal, settings);
+  await hire(provider, logins);
+  await samba.setGroup("it", logins.slice(0, 3));
+  await samba.setGroup("crew", logins);
+  const unchanged = { admins: 3, group: 6, room: 6 };
+  const everything = {
+    affected: 6,
+    total: 6,
+    removed: 0,
+    roles: [{ role: "admin", affected: 3, total: 3 }],
+    groups: [{ id, affected: 6, total: 6 }],
+  };
+  const expectSync = async (/** @type {object | undefined} */ held) => {
+    await sync(team, provider);
+    assert.deepEqual(await heldSync(team, provider), held);
+    await poll(() => counts(logins)).toEqual(unchanged);
+  };
+  const rename = (/** @type {string} */ from, /** @type {string} */ to) =>
+    samba.modify(...["it", "crew"].map((name) => ldif.rename(samba.groupDn(name + from), `CN=${name}${to}`)));
+  await expectSync(undefined);
+
+  await rename("", "-new");
+  await expectSync(everything);
+  await signInWithToken(team, provider, logins[0]);
+  assert.deepEqual(await counts(logins), unchanged);
+  await rename("-new", "");
+  await expectSync(undefined);
+
+  t.after(() => exportClaims({ groups: "groups" }));
+  await exportClaims({});
+  await expectSync(everything);
+  await sync(team, provider, { approve: 6 });
+  await poll(() => counts(logins)).toEqual({ admins: 0, group: 0, room: 0 });
 });
 
 test("signs nobody out while the portal is down, and catches up afterwards", async (t) => {

@@ -10,6 +10,7 @@ import { PASSWORD } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import * as ldif from "../../support/servers/ldif.mjs";
 import { needSamba, Samba, SAMBA_ENV, SAMBA_PASSWORD } from "../../support/servers/samba.mjs";
+import { department, heldSync } from "../sign-in/held-sync.mjs";
 import { addProvider, startTeam } from "../sign-in/providers.mjs";
 import { Employee } from "./employee.mjs";
 
@@ -114,6 +115,33 @@ test("renaming an allowed group signs nobody out until an owner approves", async
   await sync({ approve: 6 });
   for (const clerk of clerks) await clerk.losesAccess();
   await seller.hasAccess();
+});
+
+test("renaming or emptying a mapped group changes nothing until an owner approves", async (t) => {
+  const logins = numbered("sailor", 3);
+  const { id: group, settings, counts } = await department(team, { it: "officers", crew: "deck" });
+  // Three of 16 is a plausible share of the team, but not of the admins or of the group.
+  const { id, sync } = await company(t, [...logins, ...numbered("docker", 13)], {
+    groups: { officers: logins, deck: logins },
+    settings,
+  });
+  const unchanged = { admins: 3, group: 3, room: 3 };
+  const all = { affected: 3, total: 3 };
+  const held = { affected: 3, total: 16, removed: 0, roles: [], groups: [] };
+
+  await samba.modify(ldif.rename(samba.groupDn("officers"), "CN=leaders"));
+  await sync();
+  assert.deepEqual(await heldSync(team, { id }), { ...held, roles: [{ role: "admin", ...all }] });
+  await signIn(t, logins[0]);
+  assert.deepEqual(await counts(logins), unchanged);
+
+  await samba.modify(ldif.rename(samba.groupDn("leaders"), "CN=officers"));
+  await samba.setGroup("deck", []);
+  await sync();
+  assert.deepEqual(await heldSync(team, { id }), { ...held, groups: [{ id: group, ...all }] });
+  assert.deepEqual(await counts(logins), unchanged);
+  await sync({ approve: 3 });
+  await expect.poll(() => counts(logins)).toEqual({ admins: 3, group: 0, room: 0 });
 });
 
 test("a sign-in rejected by the allowed groups revokes access before the next sync", async (t) => {

@@ -85,15 +85,44 @@ pub struct ProviderEntry {
     pub logout_url: Option<String>,
 }
 
-/// A sync that changed nothing, because it would have removed access from too many people.
+/// A sync that changed nothing, because it would have removed access, roles or groups from too
+/// many people.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct HeldSync {
+    /// The number of accounts that would lose their access, their role or a group.
     pub affected: u32,
     /// The number of accounts that the sync checked.
     pub total: u32,
     /// At most 20 of the affected accounts.
     pub users: Vec<UserId>,
+    /// The number of accounts that would lose all access.
+    #[serde(default)]
+    pub removed: u32,
+    /// The roles from which users would be demoted.
+    #[serde(default)]
+    pub roles: Vec<RoleLoss>,
+    /// The groups from which users would be removed.
+    #[serde(default)]
+    pub groups: Vec<GroupLoss>,
+}
+
+/// A held sync would demote `affected` of the `total` checked users who have this role.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct RoleLoss {
+    pub role: AccountRole,
+    pub affected: u32,
+    pub total: u32,
+}
+
+/// A held sync would remove `affected` of the `total` checked members from the group with this id.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct GroupLoss {
+    pub id: u64,
+    pub affected: u32,
+    pub total: u32,
 }
 
 /// Request body for `POST /api/v1/providers/{id}/sync`.

@@ -61,14 +61,18 @@ impl Person {
             .any(|named| is_group(group, named))
     }
 
-    /// The error is for admins.
-    pub(super) fn check_allowed(&self, provider: &Provider) -> Result<(), &'static str> {
-        let (domains, groups) = (&provider.allowed_domains, &provider.allowed_groups);
-        if !domains.is_empty()
-            && !domains
+    pub(super) fn has_allowed_domain(&self, provider: &Provider) -> bool {
+        let domains = &provider.allowed_domains;
+        domains.is_empty()
+            || domains
                 .iter()
                 .any(|one| one.eq_ignore_ascii_case(&self.domain))
-        {
+    }
+
+    /// The error is for admins.
+    pub(super) fn check_allowed(&self, provider: &Provider) -> Result<(), &'static str> {
+        let groups = &provider.allowed_groups;
+        if !self.has_allowed_domain(provider) {
             return Err("the user has no verified email address in an allowed domain");
         }
         match (

@@ -9,8 +9,8 @@ use reqwest::Url;
 use super::clients::certificates::certificates;
 use frames::ids::UserId;
 use frames::{
-    AccountRole, DirectorySettings, GroupMapping, HeldSync, OpenIdSettings, ProviderEntry,
-    ProviderSettings, RoleMapping,
+    AccountRole, DirectorySettings, GroupLoss, GroupMapping, HeldSync, OpenIdSettings,
+    ProviderEntry, ProviderSettings, RoleLoss, RoleMapping,
 };
 use gateway_core::errors::Error;
 
@@ -276,6 +276,16 @@ pub(super) fn to_json(provider: Provider) -> ProviderEntry {
         group: one.group,
         id: one.id,
     });
+    let role_loss = |one: &v1::SyncLoss| RoleLoss {
+        role: role(i32::try_from(one.id).unwrap_or_default()),
+        affected: one.affected,
+        total: one.total,
+    };
+    let group_loss = |one: &v1::SyncLoss| GroupLoss {
+        id: one.id,
+        affected: one.affected,
+        total: one.total,
+    };
     ProviderEntry {
         id: provider.id,
         has_secret,
@@ -284,6 +294,9 @@ pub(super) fn to_json(provider: Provider) -> ProviderEntry {
             affected: held.affected,
             total: held.total,
             users: held.users.into_iter().map(UserId).collect(),
+            removed: held.removed,
+            roles: held.roles.iter().map(role_loss).collect(),
+            groups: held.groups.iter().map(group_loss).collect(),
         }),
         unchecked_accounts: 0,
         logout_url: None,

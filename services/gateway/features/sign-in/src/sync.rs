@@ -4,6 +4,7 @@
 //! Must hold: an outage changes nothing, and an implausible result waits for an owner. The accounts are
 //! read before the provider, so that someone who signs in for the first time meanwhile is not missed.
 
+mod losses;
 mod plan;
 pub(super) mod recheck;
 
@@ -80,13 +81,14 @@ impl Kind for SyncJob {
                 });
             }
         };
-        let held = plan.held(provider.approved_removals);
+        let held = plan.losses.held(provider);
+        let refresh_groups = plan.refresh_groups;
         let mut problem = plan.problem(provider);
         match &held {
             None => self.0.apply(plan).await?,
             Some(held) => {
                 problem = Some(format!(
-                    "the sync would remove access from {} of {} people and needs an owner's approval. No account was changed.",
+                    "the sync would remove access, roles or groups from {} of {} people and needs an owner's approval. No account was changed.",
                     held.affected, held.total
                 ))
             }
@@ -96,6 +98,7 @@ impl Kind for SyncJob {
             version: provider.version,
             held: held.clone(),
             request: provider.sync_request,
+            refresh_groups,
         };
         self.0.submit_change(Body::FinishComparison(finish)).await?;
         if let (Some(held), None) = (&held, &provider.held_sync) {

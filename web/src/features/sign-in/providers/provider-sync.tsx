@@ -1,8 +1,10 @@
 // Starts a provider's sync, and shows what an owner must decide: a held sync, or accounts that cannot be rechecked.
 
-import type { ProviderEntry } from "../../../generated/api.ts";
+import type { HeldSync, ProviderEntry } from "../../../generated/api.ts";
 import { setPolicy, syncProvider } from "./http.ts";
 import { providerWords } from "./texts/words.ts";
+import { allWords } from "../../../core/i18n/on-demand/words.ts";
+import { groups } from "../../../core/store/names.ts";
 import { newCid } from "../../../core/store/session.ts";
 import { tell } from "../../../ui/toast.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
@@ -37,6 +39,25 @@ export function SyncButton({ entry, reload }: Pick<SyncProps, "entry" | "reload"
   );
 }
 
+/** What the held sync would do, one line for each kind of loss. */
+function Losses({ held }: { held: HeldSync }) {
+  const text = providerWords.value.sync;
+  const roleNames = allWords.value.people.account.roles;
+  const groupName = (id: number) => `@${groups.value?.find((one) => one.id === id)?.name ?? id}`;
+  const lines = [
+    ...(held.removed ? [text.losesAccess(held.removed)] : []),
+    ...(held.roles ?? []).map(({ role, ...share }) => text.losesRole({ role: roleNames[role], ...share })),
+    ...(held.groups ?? []).map(({ id, ...share }) => text.losesGroup({ group: groupName(id), ...share })),
+  ];
+  return (
+    <ul class="provider-losses" data-testid="provider-losses">
+      {lines.map((line) => (
+        <li key={line}>{line}</li>
+      ))}
+    </ul>
+  );
+}
+
 export function SyncNotices({ entry, settings, isOwner, reload }: SyncProps) {
   const text = providerWords.value.sync;
   const { userCache } = useWorkspace();
@@ -53,6 +74,7 @@ export function SyncNotices({ entry, settings, isOwner, reload }: SyncProps) {
             <bdi>{names.join(", ")}</bdi>
             {names.length < held.affected && " …"}
           </p>
+          <Losses held={held} />
           {isOwner && (
             <ConfirmButton
               action={text.approve}

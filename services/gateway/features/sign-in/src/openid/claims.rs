@@ -27,6 +27,16 @@ fn is_true(value: &Value) -> bool {
     value == true || value.as_u64() == Some(1) || text == "1" || text.eq_ignore_ascii_case("true")
 }
 
+/// Empty if the provider sends no part of the name.
+fn full_name(sources: Sources<'_>) -> String {
+    if let Some(name) = text(sources, "name") {
+        return name.to_owned();
+    }
+    let parts = ["given_name", "family_name"].into_iter();
+    let parts = parts.filter_map(|claim| text(sources, claim).map(str::trim));
+    parts.collect::<Vec<_>>().join(" ")
+}
+
 /// A substitute for a missing name; may be empty.
 pub(super) fn username(sources: Sources<'_>) -> &str {
     let login = text(sources, "preferred_username").or_else(|| text(sources, "email"));
@@ -42,6 +52,7 @@ pub(super) fn settle_domain(provider: &Provider, sources: Sources<'_>, person: &
         || sources.into_iter().all(Value::is_object)
 }
 
+/// The groups are unknown if neither source has the claim. The caller decides what that means.
 pub(super) fn person(
     provider: &Provider,
     settings: &OpenIdProvider,
@@ -54,14 +65,10 @@ pub(super) fn person(
         address.filter(|_| is_verified || provider.trusts_addresses)
     });
     let claim = settings.groups_claim.as_str();
-    let named = sources.into_iter().find_map(|claims| groups(claims, claim));
-    let has_none = sources
-        .into_iter()
-        .all(|claims| omits_groups(claims, claim));
     let person = Person {
         subject: text(sources, "sub").unwrap_or_default().to_owned(),
-        name: text(sources, "name").unwrap_or_default().to_owned(),
-        groups: named.or_else(|| has_none.then(Vec::new)),
+        name: full_name(sources),
+        groups: sources.into_iter().find_map(|claims| groups(claims, claim)),
         ..Person::default()
     };
     let mut person = person.with_verified_address(verified.unwrap_or_default());
@@ -74,14 +81,18 @@ pub(super) fn person(
     person
 }
 
-/// Most providers leave out an empty list. Entra ID also leaves out one that is too long, and says so
-/// (group overage).
-pub(super) fn omits_groups(claims: &Value, claim: &str) -> bool {
+/// Whether each source lacks the groups claim in the way in which many providers send an empty list.
+/// Entra ID also omits a list that is too long, and says so (group overage).
+pub(super) fn omit_groups(sources: Sources<'_>, claim: &str) -> [bool; 2] {
     let name = claim.trim_start_matches('/');
-    let is_overage = !claims["_claim_names"][name].is_null()
-        || (name == "groups" && is_true(&claims["hasgroups"]));
-    let found = claims.get(claim).or_else(|| claims.pointer(claim));
-    claims.is_object() && !is_overage && found.is_none_or(Value::is_null)
+    let is_overage = sources.into_iter().any(|claims| {
+        !claims["_claim_names"][name].is_null()
+            || (name == "groups" && is_true(&claims["hasgroups"]))
+    });
+    sources.map(|claims| {
+        let found = claims.get(claim).or_else(|| claims.pointer(claim));
+        claims.is_object() && !is_overage && found.is_none_or(Value::is_null)
+    })
 }
 
 pub(super) fn groups(claims: &Value, claim: &str) -> Option<Vec<String>> {
@@ -145,6 +156,21 @@ mod tests {
             ("hasgroups", None),
         ] {
             assert_eq!(groups(&token, claim), expected, "{claim}");
+        }
+    }
+
+    #[test]
+    fn joins_the_parts_of_a_name_if_the_whole_is_missing() {
+        for (userinfo, expected) in [
+            (
+                json!({"given_name": "Ann ", "family_name": "Lee"}),
+                "Ann Lee",
+            ),
+            (json!({"name": " ", "family_name": "Lee"}), "Lee"),
+            (json!({"name": "Lee Ann", "given_name": "Ann"}), "Lee Ann"),
+            (json!({"given_name": 1}), ""),
+        ] {
+            assert_eq!(full_name([&json!({}), &userinfo]), expected);
         }
     }
 

@@ -83,8 +83,6 @@ pub(crate) struct Published {
     keys: Mutex<Keys>,
     /// The last successful token request had the client secret in the form.
     pub(super) form_has_worked: AtomicBool,
-    /// Userinfo has had the groups claim for someone, so that claim is not confined to ID tokens.
-    pub(super) userinfo_has_groups: AtomicBool,
 }
 
 #[derive(Debug, Default)]

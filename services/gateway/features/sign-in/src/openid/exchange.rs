@@ -158,6 +158,11 @@ pub(super) async fn redeem(
     let userinfo = userinfo::read(client, &endpoints, settings, access, subject).await?;
     let sources = [&token.claims, &userinfo];
     let mut person = claims::person(provider, settings, sources);
+    // A sign-in is the provider's fullest answer. If a missing claim changed nothing here either, a user
+    // could keep the role of their last group for ever.
+    if claims::omit_groups(sources, &settings.groups_claim) == [true; 2] {
+        person.groups = Some(Vec::new());
+    }
     if person.name.is_empty() {
         claims::username(sources).clone_into(&mut person.name);
     }

@@ -3,9 +3,7 @@
 //! Must hold: only the provider's own verdict on the token rejects a person. An outage, a rate limit or
 //! a wrong client secret is an error, which signs nobody out.
 
-use std::sync::atomic::Ordering::Relaxed;
-
-use proto::v1::Provider;
+use proto::v1::{GroupSources, OpenIdProvider, Provider};
 use reqwest::StatusCode;
 use serde_json::Value;
 
@@ -27,9 +25,53 @@ const REJECTIONS: [&str; 4] = [
 
 #[derive(Debug)]
 pub(crate) enum Recheck {
-    /// `None`: the token is valid, but claims that decide on admission are unknown.
-    Active(Option<Person>),
+    Active(Refreshed),
     Rejected,
+}
+
+/// What a provider said about a person whose refresh token it accepted.
+#[derive(Debug, Default)]
+pub(crate) struct Refreshed {
+    /// `None`: the claims name nobody, or do not settle the allowed domains.
+    person: Option<Person>,
+    /// The sources that had the groups claim.
+    pub(crate) with_groups: GroupSources,
+    /// The sources that could be read and lacked the groups claim.
+    without_groups: GroupSources,
+}
+
+impl Refreshed {
+    fn read(
+        provider: &Provider,
+        settings: &OpenIdProvider,
+        subject: &str,
+        sources: [&Value; 2],
+    ) -> Self {
+        let person = claims::person(provider, settings, sources);
+        let is_usable =
+            person.subject == subject && claims::settle_domain(provider, sources, &person);
+        let claim = &settings.groups_claim;
+        let named = |[id_token, userinfo]: [bool; 2]| GroupSources { id_token, userinfo };
+        Self {
+            person: is_usable.then_some(person),
+            with_groups: named(sources.map(|one| claims::groups(one, claim).is_some())),
+            without_groups: named(claims::omit_groups(sources, claim)),
+        }
+    }
+
+    /// The person, or `None` if claims that decide on admission are unknown.
+    ///
+    /// Some providers omit an empty list of groups, and others send groups only at a sign-in. So a missing
+    /// claim means "no groups" only in a source that is `known` to carry the claim after a refresh.
+    pub(crate) fn into_person(self, provider: &Provider, known: GroupSources) -> Option<Person> {
+        let (mut person, missing) = (self.person?, self.without_groups);
+        let has_none = known.id_token && missing.id_token || known.userinfo && missing.userinfo;
+        // Outside the allowed domains, a person is excluded whatever their groups are.
+        if has_none || !person.has_allowed_domain(provider) {
+            person.groups.get_or_insert_default();
+        }
+        (person.groups.is_some() || provider.allowed_groups.is_empty()).then_some(person)
+    }
 }
 
 /// The refresh token in the response to a sign-in; empty if there is none that rechecks can use.
@@ -55,7 +97,7 @@ impl SignIn {
         refresh_token: &str,
     ) -> Result<Recheck, Trouble> {
         let Some(settings) = provider.openid() else {
-            return Ok(Recheck::Active(None));
+            return Ok(Recheck::Active(Refreshed::default()));
         };
         let client = self.clients.of(provider).await?;
         let endpoints = discovery::endpoints(&client, settings).await?;
@@ -93,17 +135,59 @@ impl SignIn {
             None => Value::Null,
         };
         let userinfo = userinfo::read(&client, &endpoints, settings, access, subject).await?;
-        let sources = [&token, &userinfo];
-        let mut person = claims::person(provider, settings, sources);
-        if token.is_null()
-            && client.published.userinfo_has_groups.load(Relaxed)
-            && claims::omits_groups(&userinfo, &settings.groups_claim)
-        {
-            person.groups = Some(Vec::new());
+        let refreshed = Refreshed::read(provider, settings, subject, [&token, &userinfo]);
+        Ok(Recheck::Active(refreshed))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn read(provider: &Provider, sources: [&Value; 2], known: [bool; 2]) -> Option<Person> {
+        let settings = OpenIdProvider {
+            groups_claim: "groups".to_owned(),
+            ..OpenIdProvider::default()
+        };
+        let [id_token, userinfo] = known;
+        Refreshed::read(provider, &settings, "ann", sources)
+            .into_person(provider, GroupSources { id_token, userinfo })
+    }
+
+    #[test]
+    fn takes_a_missing_claim_for_no_groups_only_in_a_source_that_has_had_it() {
+        let (bare, unread) = (json!({"sub": "ann"}), Value::Null);
+        let empty = json!({"sub": "ann", "groups": []});
+        let overage = json!({"sub": "ann", "hasgroups": true});
+        for (sources, known, has_no_groups) in [
+            ([&bare, &bare], [false, false], false),
+            ([&bare, &empty], [false, false], true),
+            ([&bare, &bare], [true, false], true),
+            ([&unread, &bare], [true, false], false),
+            ([&unread, &bare], [false, true], true),
+            ([&bare, &unread], [false, true], false),
+            ([&overage, &bare], [true, true], false),
+        ] {
+            let groups = read(&Provider::default(), sources, known).unwrap().groups;
+            assert_eq!(
+                groups,
+                has_no_groups.then(Vec::new),
+                "{sources:?} {known:?}"
+            );
         }
-        let is_decidable = person.subject == subject
-            && claims::settle_domain(provider, sources, &person)
-            && (person.groups.is_some() || provider.allowed_groups.is_empty());
-        Ok(Recheck::Active(is_decidable.then_some(person)))
+    }
+
+    #[test]
+    fn excludes_a_person_without_an_allowed_domain_although_the_groups_are_unknown() {
+        let provider = Provider {
+            allowed_domains: vec!["example.org".to_owned()],
+            ..Provider::default()
+        };
+        let bare = json!({"sub": "ann"});
+        let person = read(&provider, [&bare, &bare], [false; 2]).unwrap();
+        assert!(person.is_excluded(&provider));
+        assert!(read(&provider, [&bare, &Value::Null], [false; 2]).is_none());
     }
 }

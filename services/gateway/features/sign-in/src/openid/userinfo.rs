@@ -1,12 +1,9 @@
 //! Reads the userinfo endpoint, which is the only source of names and groups at some providers.
 
-use std::sync::atomic::Ordering::Relaxed;
-
 use proto::v1::OpenIdProvider;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
-use super::claims::groups;
 use super::discovery::{Endpoints, fetch};
 use super::jwt::Jwt;
 use crate::clients::Client;
@@ -37,9 +34,6 @@ pub(super) async fn read(
         _ if fetched.is_rejection() => return Ok(Value::Null),
         _ => return Err(fetched.unexpected("userinfo")),
     };
-    if groups(&claims, &settings.groups_claim).is_some() {
-        client.published.userinfo_has_groups.store(true, Relaxed);
-    }
     match claims["sub"] == subject {
         true => Ok(claims),
         false => Err(Trouble::bad_answer(

@@ -1,37 +1,44 @@
-//! The changes that one sync would make, and whether they are plausible.
+//! The changes that one sync would make.
 
 use std::collections::HashMap;
 
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
-use proto::v1::{ApplyIdentity, HeldSync, LinkedAccount, Provider, Role};
+use proto::v1::{ApplyIdentity, GroupSources, LinkedAccount, Provider, Role};
 
+use super::losses::{Losses, is_loss};
 use crate::admission::Person;
 use crate::trouble::Trouble;
-use frames::limits::HELD_SYNC_USERS_MAX;
 
 #[derive(Default)]
 pub(super) struct Plan {
-    /// The active accounts that the provider has answered for.
-    pub(super) checked: u32,
-    /// The accounts that lose access, each with its command.
-    pub(super) removals: Vec<(u64, Body)>,
+    pub(super) losses: Losses,
+    /// The commands for the accounts that lose access.
+    removals: Vec<Body>,
     updates: Vec<Body>,
     /// The names of the people for whom the provider gave no complete answer.
-    pub(super) unanswered: Vec<String>,
+    unanswered: Vec<String>,
     pub(super) failure: Option<Trouble>,
+    /// As in `Provider`, including what this sync has seen. `None` for a directory.
+    pub(super) refresh_groups: Option<GroupSources>,
 }
 
 impl Plan {
+    pub(super) fn new(provider: &Provider) -> Self {
+        Self {
+            losses: Losses::new(provider),
+            ..Self::default()
+        }
+    }
+
     /// Both maps are by subject.
     pub(super) fn for_directory(
         provider: &Provider,
         linked: &HashMap<String, LinkedAccount>,
         present: &HashMap<String, Person>,
     ) -> Self {
-        let mut plan = Self::default();
+        let mut plan = Self::new(provider);
         for (subject, account) in linked {
-            plan.checked += u32::from(account.active);
             plan.compare(provider, account, present.get(subject));
         }
         plan
@@ -44,30 +51,34 @@ impl Plan {
         account: &LinkedAccount,
         person: Option<&Person>,
     ) {
-        let Some(identity) = &account.identity else {
+        let (Some(identity), Some(has)) = (&account.identity, &account.grants) else {
             return;
         };
+        if let Some(person) = person {
+            self.losses.note_groups_of(person);
+        }
         match person.filter(|person| !person.is_excluded(provider)) {
             Some(person) => {
                 let command = person.command(provider, Occasion::Present);
-                let roles = [&account.grants, &command.grants].map(|grants| {
-                    grants
-                        .as_ref()
-                        .and_then(|one| Role::try_from(one.role).ok())
-                });
-                // A guest loses the public rooms, so a mass demotion needs approval too.
-                if account.active
-                    && matches!(
-                        roles,
-                        [
-                            Some(Role::Admin | Role::Moderator | Role::Member),
-                            Some(Role::Guest)
-                        ]
-                    )
-                {
-                    self.removals
-                        .push((identity.user, Body::ApplyIdentity(command)));
-                } else if differs(account, &command) {
+                match &command.grants {
+                    _ if !account.active => {}
+                    Some(gets) => self.losses.count_change(identity.user, has, gets),
+                    None => {
+                        self.losses.count_unknown();
+                        let without_groups = Person {
+                            groups: Some(Vec::new()),
+                            ..Person::default()
+                        };
+                        // Admins need to check only those who have something to lose.
+                        if without_groups
+                            .grants(provider)
+                            .is_some_and(|gets| is_loss(has, &gets))
+                        {
+                            self.add_unanswered(account);
+                        }
+                    }
+                }
+                if differs(account, &command) {
                     self.updates.push(Body::ApplyIdentity(command));
                 }
             }
@@ -76,26 +87,32 @@ impl Plan {
                     subject: identity.subject.clone(),
                     ..Person::default()
                 };
-                self.removals.push((
-                    identity.user,
-                    Body::ApplyIdentity(gone.command(provider, Occasion::Absent)),
-                ));
+                let command = Body::ApplyIdentity(gone.command(provider, Occasion::Absent));
+                self.add_removal(account, command, person.is_some());
             }
             None => {}
         }
     }
 
-    /// What to show an owner, if the plan needs more approval than it has.
-    pub(super) fn held(&self, approved: u32) -> Option<HeldSync> {
-        let (affected, total) = (self.removals.len() as u32, self.checked);
-        let mut users: Vec<u64> = self.removals.iter().map(|(user, _)| *user).collect();
-        users.sort_unstable();
-        users.truncate(HELD_SYNC_USERS_MAX);
-        (affected > approved && is_implausible(affected, total)).then_some(HeldSync {
-            affected,
-            total,
-            users,
-        })
+    /// `is_excluded`: the provider still has the person, who is no longer in an allowed group or domain.
+    pub(super) fn add_removal(
+        &mut self,
+        account: &LinkedAccount,
+        command: Body,
+        is_excluded: bool,
+    ) {
+        if let (Some(identity), Some(has)) = (&account.identity, &account.grants) {
+            self.losses.count_removal(identity.user, has, is_excluded);
+            self.removals.push(command);
+        }
+    }
+
+    /// Names the account in the error for admins.
+    pub(super) fn add_unanswered(&mut self, account: &LinkedAccount) {
+        let identity = account.identity.clone().unwrap_or_default();
+        let name = identity.state.unwrap_or_default().reported_name;
+        self.unanswered
+            .push(format!("{name} (id {})", identity.user));
     }
 
     /// Describes the failures for admins.
@@ -115,14 +132,8 @@ impl Plan {
 
     /// Removals come first, because they are urgent and free email addresses.
     pub(super) fn into_commands(self) -> Vec<Body> {
-        let removals = self.removals.into_iter().map(|(_, body)| body);
-        removals.chain(self.updates).collect()
+        self.removals.into_iter().chain(self.updates).collect()
     }
-}
-
-/// A renamed group or a wrong filter is more likely than a fifth of the team leaving between two syncs.
-const fn is_implausible(affected: u32, total: u32) -> bool {
-    affected >= 3 && affected > total / 5 || affected >= 2 && affected == total
 }
 
 fn differs(account: &LinkedAccount, wanted: &ApplyIdentity) -> bool {
@@ -154,65 +165,175 @@ fn differs(account: &LinkedAccount, wanted: &ApplyIdentity) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use proto::v1::{Grants, GroupMapping, HeldSync, Identity, RoleMapping, SyncLoss};
+
     use super::*;
 
-    #[test]
-    fn counts_a_demotion_to_guest_as_a_removal() {
-        let role = Role::Member.into();
-        let provider = Provider {
+    const CREW: u64 = 7;
+
+    /// That many people, their groups at the last sync, and their groups now. `None`: they have left.
+    type Cohort<'a> = (u32, &'a str, Option<&'a str>);
+
+    fn provider() -> Provider {
+        let role = |group: &str, role: Role| RoleMapping {
+            group: group.to_owned(),
+            role: role.into(),
+        };
+        let crew = |group: &str| GroupMapping {
+            group: group.to_owned(),
+            id: CREW,
+        };
+        Provider {
             default_role: Role::Guest.into(),
-            roles: vec![proto::v1::RoleMapping {
-                group: "staff".to_owned(),
-                role,
-            }],
+            allowed_groups: ["staff", "temps"].map(str::to_owned).into(),
+            roles: vec![
+                role("it", Role::Admin),
+                role("mods", Role::Moderator),
+                role("staff", Role::Member),
+                role("hired", Role::Member),
+            ],
+            groups: vec![crew("crew"), crew("pilots")],
             ..Provider::default()
+        }
+    }
+
+    /// The plan for these people and `others` unchanged members.
+    fn plan(provider: &Provider, others: u32, cohorts: &[Cohort<'_>]) -> Plan {
+        let person = |groups: &str| Person {
+            groups: Some(groups.split(' ').map(str::to_owned).collect()),
+            ..Person::default()
         };
-        let account = LinkedAccount {
-            identity: Some(Default::default()),
-            active: true,
-            grants: Some(proto::v1::Grants {
-                role,
-                ..Default::default()
-            }),
-            has_refresh_token: false,
-        };
-        for (group, removals) in [("staff", 0), ("renamed", 1)] {
-            let (mut plan, groups) = (Plan::default(), Some(vec![group.to_owned()]));
-            plan.compare(
-                &provider,
-                &account,
-                Some(&Person {
-                    groups,
-                    ..Person::default()
-                }),
-            );
-            assert_eq!(plan.removals.len(), removals);
+        let mut plan = Plan::new(provider);
+        for (count, before, now) in cohorts.iter().chain(&[(others, "staff", Some("staff"))]) {
+            let account = LinkedAccount {
+                identity: Some(Identity::default()),
+                active: true,
+                grants: person(before).grants(provider),
+                has_refresh_token: false,
+            };
+            for _ in 0..*count {
+                plan.compare(provider, &account, now.map(person).as_ref());
+            }
+        }
+        plan
+    }
+
+    fn held(others: u32, cohorts: &[Cohort<'_>]) -> Option<HeldSync> {
+        plan(&provider(), others, cohorts).losses.held(&provider())
+    }
+
+    const fn unchanged(count: u32, groups: &str) -> Cohort<'_> {
+        (count, groups, Some(groups))
+    }
+
+    #[test]
+    fn holds_an_implausible_share_of_leavers() {
+        for (left, others, is_held) in [
+            (1, 0, false),
+            (2, 0, true),
+            (2, 1, false),
+            (6, 1, true),
+            (200, 800, false),
+            (201, 799, true),
+        ] {
+            let found = held(others, &[(left, "staff", None)]);
+            assert_eq!(found.is_some(), is_held, "{left} and {others}");
         }
     }
 
     #[test]
-    fn holds_an_implausible_share_until_that_many_are_approved() {
-        for (affected, checked, approved, is_held) in [
-            (1, 1, 0, false),
-            (2, 2, 0, true),
-            (2, 3, 0, false),
-            (6, 7, 0, true),
-            (6, 7, 5, true),
-            (6, 7, 6, false),
-            (200, 1000, 0, false),
-            (201, 1000, 0, true),
+    fn holds_a_sweeping_loss_of_one_role_or_group_in_a_large_team() {
+        let cases: [&[Cohort<'_>]; 9] = [
+            &[(3, "staff it", Some("staff"))],
+            &[
+                (3, "staff it", Some("staff mods")),
+                unchanged(9, "staff it"),
+            ],
+            &[(3, "staff it", None)],
+            &[(2, "staff mods", Some("staff"))],
+            &[(6, "staff crew", Some("staff renamed"))],
+            &[
+                (21, "staff crew", Some("staff")),
+                unchanged(79, "staff crew"),
+            ],
+            // A renamed group that is only one of several ways to a group, a role or access.
+            &[
+                (2, "staff pilots", Some("staff")),
+                unchanged(90, "staff crew"),
+            ],
+            &[(9, "temps hired", Some("temps"))],
+            &[(9, "temps", Some("renamed"))],
+        ];
+        for cohorts in cases {
+            assert!(held(1000, cohorts).is_some(), "{cohorts:?}");
+        }
+    }
+
+    #[test]
+    fn applies_everyday_changes_without_approval() {
+        let cases: [&[Cohort<'_>]; 7] = [
+            &[(1, "staff it crew", Some("staff"))],
+            &[(2, "staff it", Some("staff")), unchanged(1, "staff it")],
+            &[
+                (20, "staff crew", Some("staff")),
+                unchanged(80, "staff crew pilots"),
+            ],
+            &[(6, "staff crew", Some("staff pilots"))],
+            &[(6, "staff", Some("staff it crew"))],
+            &[(9, "temps", Some("alumni")), unchanged(1, "temps")],
+            &[(9, "temps crew", None)],
+        ];
+        for cohorts in cases {
+            assert_eq!(held(1000, cohorts), None, "{cohorts:?}");
+        }
+    }
+
+    #[test]
+    fn lists_each_kind_of_loss_and_counts_a_person_once() {
+        let cohorts = [
+            (3, "staff it crew", Some("staff")),
+            unchanged(1, "staff crew"),
+            (1, "staff", None),
+        ];
+        let found = held(95, &cohorts).unwrap();
+        assert_eq!((found.affected, found.total, found.removed), (4, 100, 1));
+        let loss = |id, affected, total| {
+            vec![SyncLoss {
+                id,
+                affected,
+                total,
+            }]
+        };
+        assert_eq!(found.roles, loss(Role::Admin as u64, 3, 3));
+        assert_eq!(found.groups, loss(CREW, 3, 4));
+    }
+
+    #[test]
+    fn does_not_count_an_owner_as_demoted() {
+        let grants = |role: Role| Grants {
+            role: role.into(),
+            ..Grants::default()
+        };
+        assert!(!is_loss(&grants(Role::Owner), &grants(Role::Member)));
+        assert!(is_loss(&grants(Role::Moderator), &grants(Role::Member)));
+    }
+
+    #[test]
+    fn an_approval_covers_only_the_losses_that_the_owner_saw() {
+        let approved = Provider {
+            approved_removals: 6,
+            approved_sync: held(1, &[(6, "staff crew", Some("staff"))]),
+            ..provider()
+        };
+        for (cohort, is_held) in [
+            ((6, "staff crew", Some("staff")), false),
+            ((5, "staff crew", Some("staff")), false),
+            ((7, "staff crew", Some("staff")), true),
+            ((6, "staff crew it", Some("staff")), true),
+            ((6, "staff crew", None), true),
         ] {
-            let removals = vec![(1, Body::ApplyIdentity(ApplyIdentity::default())); affected];
-            let plan = Plan {
-                checked,
-                removals,
-                ..Plan::default()
-            };
-            assert_eq!(
-                plan.held(approved).is_some(),
-                is_held,
-                "{affected} of {checked}"
-            );
+            let found = plan(&approved, 1, &[cohort]).losses.held(&approved);
+            assert_eq!(found.is_some(), is_held, "{cohort:?}");
         }
     }
 }

@@ -11,7 +11,7 @@ use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
 use proto::v1::get_credentials_request::Of;
 use proto::v1::report_identity::Report;
-use proto::v1::{LinkedAccount, Provider, ProviderLogout, ReportIdentity, outcome};
+use proto::v1::{GroupSources, LinkedAccount, Provider, ProviderLogout, ReportIdentity, outcome};
 use ring::digest::{SHA256, digest};
 use tokio::sync::Mutex;
 use tokio::task::JoinHandle;
@@ -39,6 +39,9 @@ pub(crate) type Locks = Arc<[Mutex<()>; 32]>;
 /// The provider's answer, and the command that records a rejection. `None`: there is no token to use.
 type Checked = Option<(Result<Recheck, Trouble>, Body)>;
 
+/// An account, the provider's answer, and the command that records a rejection.
+type Answered<'a> = (&'a LinkedAccount, Recheck, Body);
+
 impl SignIn {
     /// The inner error says why the provider counts as down.
     pub(super) async fn recheck_all(
@@ -50,18 +53,21 @@ impl SignIn {
             .values()
             .filter(|one| one.active && one.has_refresh_token)
             .collect();
-        let mut plan = Plan::default();
+        let mut answers = Vec::new();
         // Failed rechecks are repeated for as long as each round makes progress.
         loop {
-            let before = plan.checked;
+            let before = answers.len();
             match self
-                .recheck_round(provider, &mut waiting, &mut plan)
+                .recheck_round(provider, &mut waiting, &mut answers)
                 .await?
             {
-                None => return Ok(Ok(plan)),
-                Some(trouble) if plan.checked == 0 => return Ok(Err(trouble)),
-                Some(trouble) if plan.checked == before => {
-                    plan.unanswered.extend(waiting.into_iter().map(label));
+                None => return Ok(Ok(plan_for(provider, answers))),
+                Some(trouble) if answers.is_empty() => return Ok(Err(trouble)),
+                Some(trouble) if answers.len() == before => {
+                    let mut plan = plan_for(provider, answers);
+                    for account in waiting {
+                        plan.add_unanswered(account);
+                    }
                     plan.failure = Some(trouble);
                     return Ok(Ok(plan));
                 }
@@ -73,44 +79,35 @@ impl SignIn {
     }
 
     /// Asks once about each waiting account, and queues it again if that fails. Returns the last failure.
-    async fn recheck_round(
+    async fn recheck_round<'a>(
         &self,
         provider: &Provider,
-        waiting: &mut VecDeque<&LinkedAccount>,
-        plan: &mut Plan,
+        waiting: &mut VecDeque<&'a LinkedAccount>,
+        answers: &mut Vec<Answered<'a>>,
     ) -> Result<Option<Trouble>, Error> {
         let (mut left, mut failures_in_a_row, mut failure) = (waiting.len(), 0, None);
         while left > 0 && failures_in_a_row < FAILURES_IN_A_ROW_MAX {
             let mut running = Vec::new();
             for account in waiting.drain(..left.min(PARALLEL_RECHECKS)) {
                 let user = account.identity.as_ref().map_or(0, |one| one.user);
-                running.push((account, user, self.start_recheck(provider, user)));
+                running.push((account, self.start_recheck(provider, user)));
             }
             left -= running.len();
-            for (account, user, task) in running {
+            for (account, task) in running {
                 let checked = task
                     .await
                     .map_err(|_| Error::internal("a recheck was cancelled"))??;
                 match checked {
-                    None => continue,
+                    None => {}
                     Some((Err(trouble), _)) => {
                         (failures_in_a_row, failure) = (failures_in_a_row + 1, Some(trouble));
                         waiting.push_back(account);
-                        continue;
                     }
-                    Some((Ok(Recheck::Rejected), rejection)) => {
-                        plan.removals.push((user, rejection))
+                    Some((Ok(answer), rejection)) => {
+                        failures_in_a_row = 0;
+                        answers.push((account, answer, rejection));
                     }
-                    Some((Ok(Recheck::Active(Some(person))), _)) => {
-                        if person.groups.is_none() && !provider.roles.is_empty() {
-                            plan.unanswered.push(label(account));
-                        }
-                        plan.compare(provider, account, Some(&person));
-                    }
-                    Some((Ok(Recheck::Active(None)), _)) => plan.unanswered.push(label(account)),
                 }
-                plan.checked += 1;
-                failures_in_a_row = 0;
             }
         }
         Ok(failure)
@@ -187,9 +184,16 @@ impl SignIn {
                         sleep(ROTATION_GRACE).await;
                         rejection
                     }
-                    Ok(Ok(Some((Ok(Recheck::Active(Some(person))), _))))
+                    Ok(Ok(Some((Ok(Recheck::Active(refreshed)), _))))
                         if provider.held_sync.is_none() =>
                     {
+                        // Only a sync can tell one person without groups from a provider that has
+                        // stopped sending them, so a missing claim is left to the next sync.
+                        let Some(person) =
+                            refreshed.into_person(&provider, GroupSources::default())
+                        else {
+                            return;
+                        };
                         let occasion = match person.is_excluded(&provider) {
                             true => Occasion::Absent,
                             false => Occasion::Present,
@@ -205,14 +209,31 @@ impl SignIn {
     }
 }
 
-/// Names an account in an error for admins.
-fn label(account: &LinkedAccount) -> String {
-    let identity = account.identity.clone().unwrap_or_default();
-    format!(
-        "{} (id {})",
-        identity.state.unwrap_or_default().reported_name,
-        identity.user
-    )
+/// Reads the answers only after all have arrived, because one person's groups claim shows what its absence
+/// means for the others.
+fn plan_for(provider: &Provider, answers: Vec<Answered<'_>>) -> Plan {
+    let mut known = provider.refresh_groups.unwrap_or_default();
+    for (_, answer, _) in &answers {
+        if let Recheck::Active(refreshed) = answer {
+            known.id_token |= refreshed.with_groups.id_token;
+            known.userinfo |= refreshed.with_groups.userinfo;
+        }
+    }
+    let mut plan = Plan::new(provider);
+    plan.refresh_groups = Some(known);
+    for (account, answer, rejection) in answers {
+        let Recheck::Active(refreshed) = answer else {
+            plan.add_removal(account, rejection, false);
+            continue;
+        };
+        if let Some(person) = refreshed.into_person(provider, known) {
+            plan.compare(provider, account, Some(&person));
+        } else {
+            plan.losses.count_unknown();
+            plan.add_unanswered(account);
+        }
+    }
+    plan
 }
 
 fn report(provider: &Provider, subject: &str, used_token: &str, report: Report) -> Body {

@@ -210,6 +210,12 @@ impl Context<'_> {
     ) -> Result<(), CommandError> {
         let user = UserId(identity.user);
         let about = at_provider(user, &provider.name);
+        // Otherwise the held sync would be applied after all, one sign-in at a time.
+        let only_adds = self.rules.has(Rule::SAFE_SYNCS)
+            && provider.held_sync.is_some()
+            && command.occasion() != Occasion::Present
+            && !is_new
+            && self.known_account(user)?.active;
         if !self.known_account(user)?.active {
             if !identity.is_absent {
                 return Err(CommandRefusal::AccountDeactivated.into());
@@ -230,22 +236,25 @@ impl Context<'_> {
         }
         self.follow_address(identity, &command.address, about.clone())?;
         match &command.grants {
-            Some(grants) => self.grant(user, provider, grants, about),
+            Some(grants) => self.grant(user, provider, grants, only_adds, about),
             None => Ok(()),
         }
     }
 
+    /// `only_adds`: the account is neither demoted nor removed from a group.
     fn grant(
         &mut self,
         user: UserId,
         provider: &Provider,
         grants: &Grants,
+        only_adds: bool,
         about: AuditRecord,
     ) -> Result<(), CommandError> {
         let before = self.known_account(user)?.role;
         if let Some(role) = mappable_role(grants.role)
             && role != before
             && before != Role::Owner
+            && !(only_adds && role > before)
             && !(before == Role::Guest && grants.is_default_role)
         {
             self.store_role(user, role)?;
@@ -262,7 +271,10 @@ impl Context<'_> {
             .map(|one| one.id)
             .collect::<BTreeSet<u64>>()
         {
-            has_changed |= self.set_group_member(group, user, grants.groups.contains(&group))?;
+            let is_member = grants.groups.contains(&group);
+            if is_member || !only_adds {
+                has_changed |= self.set_group_member(group, user, is_member)?;
+            }
         }
         if has_changed {
             self.team_changes.include(&TeamChanges {

@@ -57,6 +57,17 @@ pub(super) fn storable(token: &str) -> String {
     }
 }
 
+/// Whether the refresh tokens outlast a change of the settings. Another issuer must not see them, and
+/// another client could not use them. A token without a new scope would lack the claims of that scope.
+pub(super) fn keeps_tokens(stored: &Provider, new: &Provider) -> bool {
+    let clients = [stored, new].map(|one| one.openid().map(|one| (&one.issuer, &one.client_id)));
+    let [had, has] = [stored, new].map(|one| one.openid().map_or("", |one| one.scopes.as_str()));
+    let has_scopes = has
+        .split(' ')
+        .all(|scope| had.split(' ').any(|one| one == scope));
+    clients[0] == clients[1] && has_scopes && new.sync_minutes() > 0
+}
+
 impl Context<'_> {
     pub(crate) fn report_identity(
         &mut self,
@@ -251,26 +262,10 @@ impl Context<'_> {
         Ok(())
     }
 
-    /// Another issuer must not see the stored tokens, and another client could not use them. A token
-    /// without a new scope would make the claims of that scope look empty.
-    pub(super) fn discard_outdated_tokens(
-        &self,
-        stored: &Provider,
-        new: &Provider,
-    ) -> rusqlite::Result<()> {
-        let clients =
-            [stored, new].map(|one| one.openid().map(|one| (&one.issuer, &one.client_id)));
-        let [had, has] =
-            [stored, new].map(|one| one.openid().map_or("", |one| one.scopes.as_str()));
-        let has_scopes = has
-            .split(' ')
-            .all(|scope| had.split(' ').any(|one| one == scope));
-        if clients[0] == clients[1] && has_scopes && new.sync_minutes() > 0 {
-            return Ok(());
-        }
+    pub(super) fn discard_tokens(&self, provider: u64) -> rusqlite::Result<()> {
         self.connection.run(
             "UPDATE identity_states SET refresh_token = '' WHERE provider = ?1",
-            [to_sql(new.id)],
+            [to_sql(provider)],
         )
     }
 

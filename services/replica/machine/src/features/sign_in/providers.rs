@@ -9,7 +9,7 @@ use proto::v1::{AuditAction, AuditRecord, ChangeSignIn, Provider, SecondFactorRu
 use rusqlite::{Connection, params};
 
 use crate::features::settings::rows::policy;
-use crate::features::sign_in::at_provider;
+use crate::features::sign_in::{at_provider, offboarding};
 use crate::features::{groups, settings};
 use crate::limits;
 use crate::model::applied::Answer;
@@ -104,6 +104,8 @@ impl Context<'_> {
     }
 
     fn save_provider(&mut self, author: UserId, mut new: Provider) -> Result<(), CommandError> {
+        // Cleared before the size check, so that it agrees with replicas that do not know these fields.
+        (new.approved_sync, new.refresh_groups) = (None, None);
         if !is_valid(&new) {
             return Err(CommandRefusal::ProviderInvalid.into());
         }
@@ -128,7 +130,12 @@ impl Context<'_> {
             if !new.enabled {
                 self.require_way_in(&policy(self.connection)?, new.id)?;
             }
-            self.discard_outdated_tokens(&stored, &new)?;
+            let claims = [&stored, &new].map(|one| one.openid().map(|one| &one.groups_claim));
+            if !offboarding::keeps_tokens(&stored, &new) {
+                self.discard_tokens(new.id)?;
+            } else if claims[0] == claims[1] {
+                new.refresh_groups = stored.refresh_groups;
+            }
             let checks = |one: &Provider| one.openid().is_some_and(|one| one.checks_second_factor);
             if checks(&stored) && !checks(&new) {
                 self.distrust_second_factor_of(new.id)?;

@@ -10,6 +10,7 @@ use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{NO_ONE, UserId};
 use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 
@@ -24,9 +25,10 @@ impl Context<'_> {
             .filter(|one| one.enabled)
             .ok_or(CommandRefusal::NoSuchProvider)?;
         if request.approve != 0 {
-            if provider.held_sync.take().map(|held| held.affected) != Some(request.approve) {
-                return Err(CommandRefusal::HeldSyncChanged.into());
-            }
+            let held = provider.held_sync.take();
+            let held = held.filter(|held| held.affected == request.approve);
+            let held = held.ok_or(CommandRefusal::HeldSyncChanged)?;
+            provider.approved_sync = self.rules.has(Rule::SAFE_SYNCS).then_some(held);
             provider.approved_removals = request.approve;
             self.record(
                 author,
@@ -49,8 +51,16 @@ impl Context<'_> {
         if provider.sync_request > command.request {
             return Ok(Answer::done());
         }
+        if self.rules.has(Rule::SAFE_SYNCS) {
+            provider.refresh_groups = command.refresh_groups.or(provider.refresh_groups);
+        } else if let Some(held) = &mut command.held {
+            // A replica of release 1.0 does not know these fields, and stores the provider without them.
+            (held.removed, held.roles, held.groups) = (0, Vec::new(), Vec::new());
+        }
         if let Some(held) = &mut command.held {
             held.users.truncate(limits::HELD_SYNC_USERS_MAX);
+            held.roles.truncate(limits::PROVIDER_LIST_MAX);
+            held.groups.truncate(limits::PROVIDER_LIST_MAX);
             if provider.held_sync.is_none() {
                 self.record(
                     NO_ONE,
@@ -60,7 +70,7 @@ impl Context<'_> {
             }
         }
         provider.compared_ms = self.timestamp.0;
-        provider.held_sync = command.held;
+        (provider.held_sync, provider.approved_sync) = (command.held, None);
         (provider.approved_removals, provider.sync_request) = (0, 0);
         self.store_provider(provider.id, &provider)?;
         Ok(Answer::done())
