@@ -5,3 +5,4 @@ mod queries;
 pub(crate) mod revocation;
 pub(crate) mod terms;
 pub(crate) mod token_parents;
+pub(crate) mod unverified;

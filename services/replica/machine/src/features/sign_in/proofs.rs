@@ -69,6 +69,7 @@ impl Context<'_> {
             return Err(CommandRefusal::TokenHashUsed.into());
         }
         self.use_up(author, &accepted)?;
+        self.resume_emails(author)?;
         self.end_oldest_session(author)?;
         self.create_session(&command.token_hash, author, &command.device)?;
         self.begin_terms(&command.token_hash, accepted.strength)?;

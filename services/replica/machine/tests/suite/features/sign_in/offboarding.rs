@@ -1,5 +1,6 @@
 //! Offboarding through an identity provider: rejected refresh tokens, logouts, unlinking and held syncs.
 
+use prost::Message as _;
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
 use proto::v1::proof::{First, Second};
@@ -9,9 +10,11 @@ use sha2::{Digest as _, Sha256};
 
 use crate::features::sessions::revocation::{gets_push, subscribe};
 use crate::features::sessions::terms::access_token;
-use crate::support::sign_in::{ADMIN, ANN, Answer, NO_ONE, OWNER, Team, identity, passkey};
-use crate::support::token;
+use crate::support::sign_in::{
+    ADMIN, ANN, Answer, MINUTE_MS, NO_ONE, OWNER, Team, identity, passkey, sign_up, staff,
+};
 use crate::support::workspace::set_role;
+use crate::support::{Fixture, command, token};
 
 /// The user is linked, and has this refresh token.
 fn linked(user: u64, refresh_token: &str) -> (Team, Provider) {
@@ -61,6 +64,12 @@ fn blocks_every_sign_in_method_until_the_provider_accepts_the_person_again() {
     let (mut team, provider) = linked(ANN, "first");
     let other = team.add_provider();
     team.link(ANN, &other, "private").unwrap();
+    // With a token at both providers, only the rejection can stop the emails.
+    let at_other = ApplyIdentity {
+        refresh_token: "other".to_owned(),
+        ..identity(Occasion::SignIn, &other, "private")
+    };
+    team.apply(NO_ONE, at_other).unwrap();
     team.change_own(ANN, change_own_sign_in::Change::AddPasskey(passkey(1)))
         .unwrap();
     let personal = access_token(&mut team);
@@ -230,6 +239,7 @@ fn approves_one_sync_for_the_number_that_the_owner_saw() {
             version: provider.version,
             held,
             request,
+            refresh_groups: None,
         };
         team.send(NO_ONE, Body::FinishComparison(finish)).unwrap();
         team.providers().remove(0)
@@ -244,18 +254,22 @@ fn approves_one_sync_for_the_number_that_the_owner_saw() {
         affected: 6,
         total: 7,
         users: vec![ANN],
+        removed: 6,
+        ..HeldSync::default()
     });
     assert_eq!(finish(&mut team, held.clone(), 0).held_sync, held);
     assert_eq!(team.audit()[0].1.action(), AuditAction::SyncHeld);
     assert_eq!(team.change_team(approval(7)), Err(RefusalCode::BadRequest));
     team.change_team(approval(6)).unwrap();
     // A sync that began before the approval does not use it up.
-    let approved = finish(&mut team, held, 0);
+    let approved = finish(&mut team, held.clone(), 0);
+    assert_eq!(approved.approved_sync, held);
     assert_eq!(
         (approved.approved_removals, approved.next_sync_ms()),
         (6, Some(0))
     );
     let done = finish(&mut team, None, approved.sync_request);
+    assert_eq!(done.approved_sync, None);
     assert_eq!(
         (done.approved_removals, done.next_sync_ms()),
         (0, Some(team.now_ms() + 3_600_000))
@@ -287,4 +301,214 @@ fn discards_refresh_tokens_that_lack_a_new_scope() {
     })
     .unwrap();
     assert_eq!(team.reader().unchecked_accounts(1).unwrap().value, 1);
+}
+
+fn finish_sync(team: &mut Team, held: Option<HeldSync>, refresh_groups: Option<GroupSources>) {
+    let finish = FinishComparison {
+        provider: 1,
+        version: team.providers()[0].version,
+        held,
+        request: 0,
+        refresh_groups,
+    };
+    team.send(NO_ONE, Body::FinishComparison(finish)).unwrap();
+}
+
+#[test]
+fn remembers_where_a_refresh_has_groups_until_the_claim_or_the_client_changes() {
+    let known = Some(GroupSources {
+        id_token: false,
+        userinfo: true,
+    });
+    for (claim, client, remembered) in [("", "", known), ("roles", "", None), ("", "new", None)] {
+        let (mut team, provider) = linked(ANN, "first");
+        finish_sync(&mut team, None, known);
+        // A gateway of release 1.0 reports nothing.
+        finish_sync(&mut team, None, None);
+        let openid = OpenIdProvider {
+            groups_claim: claim.to_owned(),
+            client_id: client.to_owned(),
+            ..Default::default()
+        };
+        let saved = team.save(&provider, |one| {
+            one.kind = Some(provider::Kind::Openid(openid));
+        });
+        assert_eq!(saved.unwrap().refresh_groups, remembered, "{claim}{client}");
+    }
+}
+
+#[test]
+fn stores_a_sync_as_release_1_0_does_until_all_voters_are_upgraded() {
+    let mut team = Team {
+        fixture: Fixture::new(),
+    };
+    let send = |team: &mut Team, author, body| {
+        let batch = Batch {
+            version: 13,
+            commands: vec![command(team.fixture.fresh_cid(), author, body)],
+        };
+        let kind = paxos::entry::EntryKind::Batch;
+        let entry = team.fixture.log.push(kind, batch.encode_to_vec().into());
+        team.fixture.machine.apply(&[entry]).unwrap();
+        team.providers().pop().unwrap_or_default()
+    };
+    let change = |change| {
+        Body::ChangeSignIn(ChangeSignIn {
+            session: token(OWNER),
+            change: Some(change),
+        })
+    };
+    send(&mut team, NO_ONE, sign_up("Owner", OWNER));
+    let saved = send(
+        &mut team,
+        OWNER,
+        change(change_sign_in::Change::Provider(staff())),
+    );
+    let released = HeldSync {
+        affected: 3,
+        ..HeldSync::default()
+    };
+    let finish = FinishComparison {
+        provider: saved.id,
+        version: saved.version,
+        held: Some(HeldSync {
+            removed: 1,
+            roles: vec![SyncLoss::default()],
+            groups: vec![SyncLoss::default()],
+            ..released.clone()
+        }),
+        request: 0,
+        refresh_groups: Some(GroupSources::default()),
+    };
+    let held = send(&mut team, NO_ONE, Body::FinishComparison(finish));
+    assert_eq!(
+        (held.held_sync, held.refresh_groups),
+        (Some(released), None)
+    );
+    let approval = change_sign_in::Change::Sync(RequestSync {
+        provider: saved.id,
+        approve: 3,
+    });
+    let approved = send(&mut team, OWNER, change(approval));
+    assert_eq!(
+        (approved.approved_removals, approved.approved_sync),
+        (3, None)
+    );
+}
+
+#[test]
+fn a_sign_in_takes_no_role_or_group_away_while_a_sync_is_held() {
+    let mut team = Team::new();
+    for name in ["a", "b"] {
+        let group = CreateGroup {
+            name: name.to_owned(),
+            ..CreateGroup::default()
+        };
+        team.send(OWNER, Body::CreateGroup(group)).unwrap();
+    }
+    let mappings = [1, 2].map(|id| GroupMapping {
+        group: "crew".to_owned(),
+        id,
+    });
+    let provider = team
+        .save(&staff(), |one| one.groups = mappings.into())
+        .unwrap();
+    team.link(ANN, &provider, "subject").unwrap();
+    finish_sync(&mut team, Some(HeldSync::default()), None);
+    let mut grant = |occasion, role: Role, groups: &[u64]| {
+        let person = ApplyIdentity {
+            grants: Some(Grants {
+                role: role.into(),
+                groups: groups.to_vec(),
+                is_default_role: false,
+            }),
+            ..identity(occasion, &provider, "subject")
+        };
+        team.apply(NO_ONE, person).unwrap();
+        let account = team
+            .reader()
+            .linked_accounts(1, "")
+            .unwrap()
+            .value
+            .remove(0);
+        let grants = account.grants.unwrap();
+        (Role::try_from(grants.role).unwrap(), grants.groups)
+    };
+    assert_eq!(
+        grant(Occasion::SignIn, Role::Admin, &[1]),
+        (Role::Admin, vec![1])
+    );
+    assert_eq!(
+        grant(Occasion::SignIn, Role::Guest, &[2]),
+        (Role::Admin, vec![1, 2])
+    );
+    // The next sync applies its changes before it lifts the hold.
+    assert_eq!(
+        grant(Occasion::Present, Role::Moderator, &[2]),
+        (Role::Moderator, vec![2])
+    );
+    // A leaver who returns gets only what the provider grants now.
+    grant(Occasion::Absent, Role::Member, &[]);
+    assert_eq!(
+        grant(Occasion::SignIn, Role::Member, &[]),
+        (Role::Member, vec![])
+    );
+}
+
+fn gets_emails(team: &Team) -> bool {
+    let emailed = team.reader().mail_addresses(&Default::default()).unwrap();
+    emailed.value.iter().any(|one| one.user == ANN)
+}
+
+#[test]
+fn pauses_emails_and_push_between_the_sessions_of_a_person_who_cannot_be_rechecked() {
+    for (refresh_token, is_rechecked) in [("", false), ("first", true)] {
+        let (mut team, provider) = linked(ANN, refresh_token);
+        let personal = access_token(&mut team);
+        subscribe(&mut team, &token(ANN));
+        team.set_policy(|policy| policy.session_minutes = 60)
+            .unwrap();
+        assert!(gets_emails(&team) && gets_push(&team));
+
+        team.wait(61 * MINUTE_MS);
+        team.send(NO_ONE, Body::EndExpiredSessions(EndExpiredSessions {}))
+            .unwrap();
+        assert_eq!(gets_emails(&team), is_rechecked);
+        assert!(!gets_push(&team) && works(&team, &personal));
+        // The link that unsubscribes needs the address.
+        let settings = team.reader().notification_preferences(machine::UserId(ANN));
+        assert_eq!(settings.unwrap().value.mail_address, "me@x");
+
+        team.start(ANN, Some(First::Provider(provider.id)), None)
+            .unwrap();
+        assert!(gets_emails(&team));
+    }
+}
+
+#[test]
+fn pauses_the_emails_of_a_signed_out_ldap_user_only_if_the_sync_is_off() {
+    for (compare_minutes, enabled, is_emailed) in
+        [(0, true, false), (60, true, true), (0, false, true)]
+    {
+        let mut team = Team::new();
+        let directory = LdapDirectory {
+            compare_minutes,
+            ..Default::default()
+        };
+        let provider = team.save(&staff(), |one| {
+            one.kind = Some(provider::Kind::Directory(directory));
+        });
+        let provider = provider.unwrap();
+        team.link(ANN, &provider, "subject").unwrap();
+        arrive(&mut team, &provider, "");
+        team.save(&provider, |one| one.enabled = enabled).unwrap();
+        let token_hash = token(ANN);
+        team.send(ANN, Body::RevokeSession(RevokeSession { token_hash }))
+            .unwrap();
+        assert_eq!(
+            gets_emails(&team),
+            is_emailed,
+            "{compare_minutes} {enabled}"
+        );
+    }
 }
