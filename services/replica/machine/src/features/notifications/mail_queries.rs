@@ -6,6 +6,8 @@ use rusqlite::Connection;
 
 use crate::features::mentions::audience::Audiences;
 use crate::features::mentions::rows::WHOLE_ROOM;
+use crate::features::sessions::unverified::Unverified;
+use crate::features::sign_in::providers;
 use crate::features::threads::thread_states::with_news;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
@@ -22,7 +24,7 @@ impl Reader {
     ) -> Result<View<Vec<MailAddress>>, Error> {
         self.read(|connection| {
             let user = (request.user != 0).then_some(UserId(request.user));
-            let mut addresses = addresses(connection, user)?;
+            let mut addresses = recipients(connection, user)?;
             if request.only_unread {
                 let mut audiences = Audiences::default();
                 for address in &mut addresses {
@@ -34,6 +36,21 @@ impl Reader {
             Ok(addresses)
         })
     }
+}
+
+/// The addresses that get emails now. The others stay visible to their users, who can still unsubscribe.
+fn recipients(
+    connection: &Connection,
+    of: Option<UserId>,
+) -> Result<Vec<MailAddress>, StorageError> {
+    let unverified = Unverified::among(providers::all(connection)?);
+    let mut recipients = Vec::new();
+    for address in addresses(connection, of)? {
+        if !unverified.contains(connection, UserId(address.user))? {
+            recipients.push(address);
+        }
+    }
+    Ok(recipients)
 }
 
 /// All of them, or that of one user.
