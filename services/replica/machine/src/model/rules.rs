@@ -118,7 +118,8 @@ impl Rule {
     pub(crate) const EMOJI_PER_PERSON: Self = Self(14);
     /// An owner can hold any room, and all conversations of a person.
     pub(crate) const LEGAL_HOLDS: Self = Self(14);
-    /// A sync knows whether a provider sends groups when it refreshes a token.
+    /// A sync knows whether a provider sends groups when it refreshes a token. A held sync lists its
+    /// losses, and a sign-in does not apply them.
     pub(crate) const SAFE_SYNCS: Self = Self(14);
     /// A reminder for a past time is due now.
     pub(crate) const PAST_REMINDERS: Self = Self(14);

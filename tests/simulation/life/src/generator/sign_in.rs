@@ -213,6 +213,17 @@ impl Draw<'_> {
                 affected: 3,
                 total: 4,
                 users: vec![1],
+                removed: 1,
+                roles: Vec::new(),
+                groups: vec![v1::SyncLoss {
+                    id: 1,
+                    affected: 2,
+                    total: 2,
+                }],
+            }),
+            refresh_groups: self.chance(500).then_some(v1::GroupSources {
+                id_token: false,
+                userinfo: true,
             }),
             request: self.random.pick(&[0, u64::MAX]),
         };
