@@ -162,7 +162,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -1253,6 +1253,12 @@ export interface components {
             /** @description The group name, without the `@`. */
             name: string;
         };
+        /** @description A held sync would remove `affected` of the `total` checked members from the group with this id. */
+        GroupLoss: {
+            affected: number;
+            id: number;
+            total: number;
+        };
         GroupMapping: {
             /** @description A group at the identity provider. */
             group: string;
@@ -1284,9 +1290,16 @@ export interface components {
              */
             what: "heard";
         };
-        /** @description A sync that changed nothing, because it would have removed access from too many people. */
+        /** @description A sync that changed nothing, because it would have removed access, roles or groups from too  many people. */
         HeldSync: {
+            /** @description The number of accounts that would lose their access, their role or a group. */
             affected: number;
+            /** @description The groups from which users would be removed. */
+            groups: components["schemas"]["GroupLoss"][];
+            /** @description The number of accounts that would lose all access. */
+            removed: number;
+            /** @description The roles from which users would be demoted. */
+            roles: components["schemas"]["RoleLoss"][];
             /** @description The number of accounts that the sync checked. */
             total: number;
             /** @description At most 20 of the affected accounts. */
@@ -2665,6 +2678,12 @@ export interface components {
          * @enum {string}
          */
         Role: "leader" | "follower" | "candidate" | "unreachable";
+        /** @description A held sync would demote `affected` of the `total` checked users who have this role. */
+        RoleLoss: {
+            affected: number;
+            role: components["schemas"]["AccountRole"];
+            total: number;
+        };
         RoleMapping: {
             /** @description A group at the identity provider. */
             group: string;
@@ -3913,6 +3932,7 @@ export type ForgotPassword = components["schemas"]["ForgotPassword"];
 export type GapServerFrame = components["schemas"]["GapServerFrame"];
 export type GroupAnswer = components["schemas"]["GroupAnswer"];
 export type GroupEntry = components["schemas"]["GroupEntry"];
+export type GroupLoss = components["schemas"]["GroupLoss"];
 export type GroupMapping = components["schemas"]["GroupMapping"];
 export type GroupsAnswer = components["schemas"]["GroupsAnswer"];
 export type HeaderBlock = components["schemas"]["HeaderBlock"];
@@ -4049,6 +4069,7 @@ export type RestoredEvent = components["schemas"]["RestoredEvent"];
 export type ResumeClientFrame = components["schemas"]["ResumeClientFrame"];
 export type RetentionAnswer = components["schemas"]["RetentionAnswer"];
 export type Role = components["schemas"]["Role"];
+export type RoleLoss = components["schemas"]["RoleLoss"];
 export type RoleMapping = components["schemas"]["RoleMapping"];
 export type RoomControls = components["schemas"]["RoomControls"];
 export type RoomId = components["schemas"]["RoomId"];
