@@ -7,17 +7,26 @@ use proto::v1::Provider;
 use rusqlite::{Connection, params};
 
 use crate::features::credentials::identities;
+use crate::model::error::StorageError;
 use crate::model::ids::{UserId, to_sql};
 use crate::shared::context::Context;
+use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
 /// The enabled providers that decide who has access. Read once for all users of a query.
 pub(crate) struct Unverified(Vec<Provider>);
 
 impl Unverified {
-    pub(crate) fn among(mut providers: Vec<Provider>) -> Self {
-        providers.retain(|one| one.enabled && one.governs_accounts());
-        Self(providers)
+    /// Reads the rows itself, because the feature `sign_in` depends on this one and on `notifications`.
+    pub(crate) fn read(connection: &Connection) -> Result<Self, StorageError> {
+        let query = "SELECT id FROM providers WHERE provider <> x''";
+        let mut providers = Vec::new();
+        for id in connection.rows(query, [], |row| row.get::<_, i64>(0))? {
+            let query = "SELECT provider FROM providers WHERE id = ?1";
+            let provider: Option<Provider> = encoded::read(connection, query, [id])?;
+            providers.extend(provider.filter(|one| one.enabled && one.governs_accounts()));
+        }
+        Ok(Self(providers))
     }
 
     pub(crate) fn contains(&self, connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
