@@ -7,7 +7,6 @@ use rusqlite::Connection;
 use crate::features::mentions::audience::Audiences;
 use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::sessions::unverified::Unverified;
-use crate::features::sign_in::providers;
 use crate::features::threads::thread_states::with_news;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
@@ -43,7 +42,7 @@ fn recipients(
     connection: &Connection,
     of: Option<UserId>,
 ) -> Result<Vec<MailAddress>, StorageError> {
-    let unverified = Unverified::among(providers::all(connection)?);
+    let unverified = Unverified::read(connection)?;
     let mut recipients = Vec::new();
     for address in addresses(connection, of)? {
         if !unverified.contains(connection, UserId(address.user))? {
