@@ -221,7 +221,7 @@ impl Draw<'_> {
                     total: 2,
                 }],
             }),
-            refresh_groups: self.chance(500).then_some(v1::GroupSources {
+            refresh_groups: Some(v1::GroupSources {
                 id_token: false,
                 userinfo: true,
             }),
