@@ -1255,6 +1255,12 @@ export interface components {
             /** @description The group name, without the `@`. */
             name: string;
         };
+        /** @description A held sync would remove `affected` of the `total` checked members from the group with this id. */
+        GroupLoss: {
+            affected: number;
+            id: number;
+            total: number;
+        };
         GroupMapping: {
             /** @description A group at the identity provider. */
             group: string;
@@ -1300,7 +1306,14 @@ export interface components {
         };
         /** @description A sync that changed nothing, because it would have removed access from too many people. */
         HeldSync: {
+            /** @description The number of accounts that would lose their access, their role or a group. */
             affected: number;
+            /** @description The groups from which users would be removed. */
+            groups: components["schemas"]["GroupLoss"][];
+            /** @description The number of accounts that would lose all access. */
+            removed: number;
+            /** @description The roles from which users would be demoted. */
+            roles: components["schemas"]["RoleLoss"][];
             /** @description The number of accounts that the sync checked. */
             total: number;
             /** @description At most 20 of the affected accounts. */
@@ -2704,6 +2717,12 @@ export interface components {
          * @enum {string}
          */
         Role: "leader" | "follower" | "candidate" | "unreachable";
+        /** @description A held sync would demote `affected` of the `total` checked users who have this role. */
+        RoleLoss: {
+            affected: number;
+            role: components["schemas"]["AccountRole"];
+            total: number;
+        };
         RoleMapping: {
             /** @description A group at the identity provider. */
             group: string;
@@ -3959,6 +3978,7 @@ export type ForgotPassword = components["schemas"]["ForgotPassword"];
 export type GapServerFrame = components["schemas"]["GapServerFrame"];
 export type GroupAnswer = components["schemas"]["GroupAnswer"];
 export type GroupEntry = components["schemas"]["GroupEntry"];
+export type GroupLoss = components["schemas"]["GroupLoss"];
 export type GroupMapping = components["schemas"]["GroupMapping"];
 export type GroupsAnswer = components["schemas"]["GroupsAnswer"];
 export type HeaderBlock = components["schemas"]["HeaderBlock"];
@@ -4099,6 +4119,7 @@ export type RestoredEvent = components["schemas"]["RestoredEvent"];
 export type ResumeClientFrame = components["schemas"]["ResumeClientFrame"];
 export type RetentionAnswer = components["schemas"]["RetentionAnswer"];
 export type Role = components["schemas"]["Role"];
+export type RoleLoss = components["schemas"]["RoleLoss"];
 export type RoleMapping = components["schemas"]["RoleMapping"];
 export type RoomControls = components["schemas"]["RoomControls"];
 export type RoomId = components["schemas"]["RoomId"];
