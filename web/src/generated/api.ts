@@ -313,6 +313,13 @@ export interface components {
             /** @description Each `value` is valid for a day. Its part before the dot identifies the option across responses. */
             options: components["schemas"]["BlockOption"][];
         };
+        /** @description Request body of `PUT /api/v1/me/blocked/{user}`. */
+        BlockPerson: {
+            /** @description `false` unblocks the person. */
+            blocked: boolean;
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+        };
         /** @description A confirmation dialog to show before sending an action. The client supplies its own wording for  empty strings. */
         BlockQuestion: {
             confirm: string;
@@ -320,6 +327,11 @@ export interface components {
             /** @description Markdown. */
             text: string;
             title: string;
+        };
+        /** @description Response to `GET /api/v1/me/blocked`. */
+        BlockedAnswer: {
+            /** @description At most 1,000. */
+            people: components["schemas"]["UserId"][];
         };
         /** @description An active bot with an access token. */
         BotEntry: {
@@ -1304,7 +1316,7 @@ export interface components {
             /** @description When the hold was placed, in milliseconds since 1970. */
             since_ms: number;
         };
-        /** @description A sync that changed nothing, because it would have removed access from too many people. */
+        /** @description A sync that changed nothing, because it would have removed access, roles or groups from too  many people. */
         HeldSync: {
             /** @description The number of accounts that would lose their access, their role or a group. */
             affected: number;
@@ -1350,6 +1362,13 @@ export interface components {
             trace_ppm?: number;
             /** @description Version of the protocol. */
             v: number;
+        };
+        /** @description Request body of `PUT /api/v1/rooms/{room}/hidden`. */
+        HideRoom: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description `true` also marks the conversation as read. `false` shows it again. */
+            hidden: boolean;
         };
         /** @description A room that an owner can put on legal hold, even without being a member. */
         HoldRoom: {
@@ -1623,6 +1642,8 @@ export interface components {
             favourite?: boolean;
             /** @description The `seq` of the room's latest event. */
             head: components["schemas"]["Seq"];
+            /** @description The user has hidden this direct conversation. */
+            hidden?: boolean;
             id: components["schemas"]["RoomId"];
             /** @description Defaults to `public`. */
             kind: components["schemas"]["RoomKind"];
@@ -1631,7 +1652,6 @@ export interface components {
             /** @description Which messages notify the user. */
             level?: components["schemas"]["NotificationLevel"];
             members: number;
-            hidden?: boolean;
             /** @description The number of unread messages that mention the user or the whole room. Capped at 100. */
             mentions?: number;
             /** @description The room is muted until this time, in Unix milliseconds. */
@@ -1926,7 +1946,7 @@ export interface components {
             kind: "message";
             /** @description The subject of a message from the reminder bot. */
             later?: components["schemas"]["LaterNote"];
-            /** @description The mentioned users. 0 means the whole room. */
+            /** @description The mentioned users. 0 means the whole room, or more than 500 members including the reader. */
             mentions?: components["schemas"]["UserId"][];
             /** @description Attachments whose content was missing from the import. */
             missing_files?: components["schemas"]["MissingFile"][];
@@ -2068,6 +2088,7 @@ export interface components {
         /** @description A user's settings for a room. */
         NotificationSettings: {
             favourite: boolean;
+            /** @description The user has hidden this direct conversation. A `wish` frame does not change it. */
             hidden?: boolean;
             level: components["schemas"]["NotificationLevel"];
             /** @description The room is muted until this time, in Unix milliseconds. */
@@ -3655,7 +3676,7 @@ export interface components {
             later?: boolean;
             /** @description The user left this room. */
             left?: components["schemas"]["RoomId"];
-            /** @description The user's notification preferences or sidebar sections changed. Reload them with  `GET /me/notifications` and `GET /me/sections`. */
+            /** @description The user's notification preferences, sidebar sections or blocked people changed. Reload them  with `GET /me/notifications`, `GET /me/sections` and `GET /me/blocked`. */
             preferences?: boolean;
             /** @description The user's name, colour, role or password changed. Reload the profile with `GET /me`. */
             profile?: boolean;
@@ -3829,6 +3850,8 @@ export interface components {
             /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             favourite: boolean;
+            /** @description The user has hidden this direct conversation. A `wish` frame does not change it. */
+            hidden?: boolean;
             /**
              * @description Which messages in a room notify the user. `mentions`: Direct messages, and messages that mention the user or the whole room.
              * @enum {string}
@@ -3890,7 +3913,9 @@ export type BlockFieldKind = components["schemas"]["BlockFieldKind"];
 export type BlockImage = components["schemas"]["BlockImage"];
 export type BlockOption = components["schemas"]["BlockOption"];
 export type BlockOptionsAnswer = components["schemas"]["BlockOptionsAnswer"];
+export type BlockPerson = components["schemas"]["BlockPerson"];
 export type BlockQuestion = components["schemas"]["BlockQuestion"];
+export type BlockedAnswer = components["schemas"]["BlockedAnswer"];
 export type BotEntry = components["schemas"]["BotEntry"];
 export type BotEventKind = components["schemas"]["BotEventKind"];
 export type BotPermission = components["schemas"]["BotPermission"];
@@ -3987,6 +4012,7 @@ export type HeldPeopleAnswer = components["schemas"]["HeldPeopleAnswer"];
 export type HeldPerson = components["schemas"]["HeldPerson"];
 export type HeldSync = components["schemas"]["HeldSync"];
 export type HelloServerFrame = components["schemas"]["HelloServerFrame"];
+export type HideRoom = components["schemas"]["HideRoom"];
 export type HoldRoom = components["schemas"]["HoldRoom"];
 export type HoldRoomsAnswer = components["schemas"]["HoldRoomsAnswer"];
 export type HookAnswer = components["schemas"]["HookAnswer"];

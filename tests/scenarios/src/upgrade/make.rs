@@ -37,6 +37,7 @@ const PATHS: &[&str] = &[
     "me",
     "me/notifications",
     "me/sections",
+    "me/blocked",
     "me/sessions",
     "mentions",
     "people",
@@ -57,6 +58,7 @@ const OWNER_PATHS: &[&str] = &[
     "bots",
     "hooks",
     "invitations",
+    "legal-holds/people",
     "link-previews",
     "outgoing-hooks",
     "retention",
@@ -95,6 +97,7 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     let assistant = slack_bot::add(&base, &people[0].1).await?;
     working_day::add(&base, &people).await?;
     rooms[0].extend(history::add(&cluster, programs, &people[0].1).await?);
+    working_day::restrict(&base, &people, emil.user).await?;
     let mut seen = Seen {
         people: Vec::new(),
         files,

@@ -53,6 +53,31 @@ pub(super) async fn add(base: &str, people: &[(Client, Account)]) -> Result<()> 
     fail_to_send_later(base, ben, ben_client).await
 }
 
+/// Ben blocks `stranger` and hides their conversation, and the owner puts Ben under legal hold.
+pub(super) async fn restrict(
+    base: &str,
+    people: &[(Client, Account)],
+    stranger: u64,
+) -> Result<()> {
+    let (owner, ben) = (&people[0].1, &people[1].1);
+    let mut socket = Client::with(base, ben.clone());
+    socket.connect().await?;
+    let direct = json!({"t": "direct", "people": [stranger]});
+    let room = socket.change(direct).await?["room"].take();
+    for (token, path, field) in [
+        (&ben.token, format!("rooms/{room}/hidden"), "hidden"),
+        (&ben.token, format!("me/blocked/{stranger}"), "blocked"),
+        (
+            &owner.token,
+            format!("legal-holds/people/{}", ben.user),
+            "hold",
+        ),
+    ] {
+        ask(base, token, "PUT", &path, json!({field: true})).await?;
+    }
+    Ok(())
+}
+
 async fn post(base: &str, author: &Account, message: serde_json::Value) -> Result<u64> {
     let posted = ask(base, &author.token, "POST", "rooms/1/messages", message).await?;
     posted["seq"].as_u64().context("a seq")

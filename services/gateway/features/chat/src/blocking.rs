@@ -10,7 +10,7 @@ use frames::ids::UserId;
 use frames::{BlockPerson, BlockedAnswer, HideRoom};
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
-use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin, WRITE, path_id};
 use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::rooms::room_id;
 
@@ -55,7 +55,7 @@ async fn block(
 async fn hide(
     State(replicas): State<Replicas>,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    Caller(caller): Caller<WRITE>,
     Path(room): Path<String>,
     JsonBody(HideRoom { cid, hidden }): JsonBody<HideRoom>,
 ) -> Result<NoContent, Error> {
