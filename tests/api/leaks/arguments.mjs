@@ -74,6 +74,8 @@ const required = (scene) => ({
   archived: false,
   days: 0,
   hold: false,
+  hidden: false,
+  blocked: false,
   useq: 0,
   min_slot: 0,
   n: 0,

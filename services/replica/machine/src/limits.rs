@@ -226,7 +226,7 @@ pub const MEMBERS_LISTED_MAX: usize = 50_000;
 /// the limit is cleared, which costs one lookup per row.
 pub const CACHED_ROWS_MAX: usize = 32_768;
 /// Per connection; more than there are (query_plans.rs). Only those that were used take memory.
-pub const STATEMENTS_CACHED_MAX: usize = 768;
+pub const STATEMENTS_CACHED_MAX: usize = 1024;
 /// For rows of messages this is 15 % faster than 4 KiB.
 pub const SQLITE_PAGE_BYTES: u32 = 8 * 1024;
 /// Page cache of the writer. A larger transaction spills to the WAL early. Rows are appended to a

@@ -92,8 +92,10 @@ fn encode_without_mentions(kind: &mut room_event::Kind) -> Vec<u8> {
     encoded
 }
 
-/// The event's `mentions` and `audience`.
-pub(crate) const fn mentions_of(kind: &mut room_event::Kind) -> Option<[&mut Vec<u64>; 2]> {
+/// An event's `mentions` and `audience`.
+pub(crate) type MentionLists<'e> = [&'e mut Vec<u64>; 2];
+
+pub(crate) const fn mentions_of(kind: &mut room_event::Kind) -> Option<MentionLists<'_>> {
     match kind {
         room_event::Kind::Message(message) => Some([&mut message.mentions, &mut message.audience]),
         room_event::Kind::Edited(edited) => Some([&mut edited.mentions, &mut edited.audience]),

@@ -61,11 +61,11 @@ impl Reader {
     }
 }
 
-/// The message whose present mentions belong in this event, and the event's `mentions` and `audience`.
+/// The message whose present mentions belong in this event, and the event's lists for them.
 fn mentions_in<'e>(
     connection: &Connection,
     event: &'e mut RoomEvent,
-) -> rusqlite::Result<Option<(Seq, [&'e mut Vec<u64>; 2])>> {
+) -> rusqlite::Result<Option<(Seq, event_rows::MentionLists<'e>)>> {
     let message = match &event.kind {
         Some(room_event::Kind::Message(message)) if message.body.contains('@') => Some(event.seq),
         Some(room_event::Kind::Edited(edited)) if edited.body.contains('@') => {

@@ -362,10 +362,14 @@ fn keeps_the_last_error_of_each_kind_for_admins() {
 fn reports_when_the_next_reminder_is_due() {
     let mut f = team();
     assert_eq!(read(&f).next_reminder_ms, 0);
-    for (user, at_ms, next_ms) in [(ANN, 500, 500), (BEN, 900, 500), (BEN, 0, 1)] {
+    let soon_ms = 1_800_000_000_000;
+    for (user, at_ms) in [(ANN, soon_ms), (BEN, soon_ms + 1)] {
         run(&mut f, user, reminder(at_ms)).unwrap();
-        assert_eq!(read(&f).next_reminder_ms, next_ms);
+        assert_eq!(read(&f).next_reminder_ms, soon_ms);
     }
+    run(&mut f, BEN, reminder(0)).unwrap();
+    let now_ms = f.log.entries.last().unwrap().timestamp.0;
+    assert_eq!(read(&f).next_reminder_ms, now_ms);
 }
 
 #[test]
