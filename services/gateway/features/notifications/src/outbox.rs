@@ -177,7 +177,7 @@ impl Outbox {
     /// `None`: nothing waits for the browser.
     pub(super) fn user_of(&self, browser: &BrowserId) -> Option<UserId> {
         let queue = self.browsers.get(browser)?;
-        let item = queue.current.as_ref().or(queue.waiting.front())?;
+        let item = queue.current.as_ref().or_else(|| queue.waiting.front())?;
         Some(item.user)
     }
 
