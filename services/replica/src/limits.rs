@@ -316,6 +316,12 @@ pub(crate) const SEARCH_CATCH_UP_TIMEOUT: Duration = Duration::from_millis(250);
 /// How long a search waits for a batch that it has begun. A full batch can take seconds on a slow
 /// machine, and the search must still answer within [`READ_TIMEOUT`].
 pub(crate) const SEARCH_BATCH_TIMEOUT: Duration = Duration::from_millis(1500);
+/// How long a search keeps a connection before it lets other searches go first.
+pub(crate) const SEARCH_SLICE: Duration = Duration::from_millis(25);
+/// The same for a search by relevance, which can rank only what one slice has found.
+pub(crate) const SEARCH_RANKING_SLICE: Duration = Duration::from_millis(250);
+/// After this time a search begins no further slice, and returns its hits so far with a cursor.
+pub(crate) const SEARCH_DEADLINE: Duration = Duration::from_millis(1500);
 /// The pause between two batches while the index is behind. It leaves the disk to commits.
 pub(crate) const SEARCH_BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// The delay before the index is opened again after a failure.

@@ -58,6 +58,7 @@ pub(crate) struct Metrics {
     elections: Counter,
     snapshot_bytes: Counter,
     snapshot_missing: Gauge,
+    search_backlog: Gauge,
     clock_difference: Gauge,
 }
 
@@ -70,6 +71,7 @@ pub(crate) static METRICS: LazyLock<Metrics> = LazyLock::new(|| Metrics {
     elections: Counter::default(),
     snapshot_bytes: Counter::default(),
     snapshot_missing: Gauge::default(),
+    search_backlog: Gauge::default(),
     clock_difference: Gauge::default(),
 });
 
@@ -113,6 +115,10 @@ impl Metrics {
     /// Records how far the clock of this machine is ahead of the other replicas'.
     pub(crate) fn clock_differs(&self, seconds: i64) {
         self.clock_difference.set(seconds);
+    }
+
+    pub(crate) fn search_backlog(&self, events: u64) {
+        self.search_backlog.set(gauge(events));
     }
 
     pub(crate) fn campaigned(&self) {
@@ -186,6 +192,11 @@ fn register_counters(registry: &mut Registry) {
         "How far this machine's clock is ahead of the other replicas' clocks; 0 if it is close",
         Unit::Seconds,
         metrics.clock_difference.clone(),
+    );
+    registry.register(
+        "search_backlog_events",
+        "Events that the search index has yet to read during a rebuild or after an import",
+        metrics.search_backlog.clone(),
     );
     registry.register_with_unit(
         "snapshot_missing",

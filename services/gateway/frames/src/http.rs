@@ -121,13 +121,16 @@ pub struct FileAnswer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SearchAnswer {
-    /// Newest first.
+    /// In the requested order. A page can be short or empty although `next` is present.
     pub hits: Vec<SearchHit>,
     /// Pass this value as `cursor` to get the next page. Omitted on the last page.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub next: Option<u64>,
-    /// The search index is catching up, so the latest messages may be missing.
+    /// The search index is catching up, so messages may be missing.
     pub lags: bool,
+    /// While the index is being built, newest messages first: the share of the history that it covers.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub indexed_percent: Option<u32>,
     /// Parts of the query that look like filters but are not, such as `is:red`. They were searched as text.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub unknown_filters: Vec<String>,

@@ -1,5 +1,5 @@
-//! The query language of the search field: words, "phrases", `-excluded`, and filters such as
-//! `from:ann`. docs/use/search.md describes it.
+//! The query language of the search field: words, "phrases", `OR`, `-excluded`, and filters such
+//! as `from:ann`. docs/use/search.md describes it.
 //!
 //! In: the text that a user entered. Out: the query for a replica. Unknown operators are treated as
 //! words; a query needs a word or a filter.
@@ -25,6 +25,9 @@ use gateway_core::errors::Error;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct SearchQuery {
     pub(crate) words: Vec<String>,
+    /// The indexes of the `words` in quotes, and of those after `OR`.
+    pub(crate) exact: Vec<u32>,
+    pub(crate) alternatives: Vec<u32>,
     pub(crate) excluded: Vec<String>,
     /// Only messages with files.
     pub(crate) has_file: bool,
@@ -49,8 +52,13 @@ impl SearchQuery {
         if token.negated {
             self.excluded.push(token.text);
         } else {
+            self.exact.extend(token.quoted.then_some(self.next_index()));
             self.words.push(token.text);
         }
+    }
+
+    fn next_index(&self) -> u32 {
+        u32::try_from(self.words.len()).unwrap_or(u32::MAX)
     }
 
     fn add_filter(&mut self, operator: &str, text: &str, now: &ZonedDateTime) -> Result<(), Error> {
@@ -115,7 +123,28 @@ pub(crate) fn parse(input: &str, now: &ZonedDateTime) -> Result<SearchQuery, Err
         ));
     }
     let mut query = SearchQuery::default();
-    for token in tokens(input, now) {
+    let mut tokens = tokens(input, now).into_iter().peekable();
+    // Whether the previous token can be one side of `OR`. `None` at the start and after `OR`.
+    let mut follows_word = None;
+    while let Some(token) = tokens.next() {
+        let is_or = token.is_word() && !token.quoted && token.text == "OR";
+        if is_or && let (Some(left), Some(right)) = (follows_word, tokens.peek()) {
+            match (left, right.is_word()) {
+                (true, true) => {
+                    query.alternatives.push(query.next_index());
+                    follows_word = None;
+                    continue;
+                }
+                (false, false) => {
+                    return Err(Error::bad_request(
+                        "q: OR joins words or phrases, not filters; search for each separately",
+                    ));
+                }
+                // As in `Portland OR from:ann`.
+                _ => {}
+            }
+        }
+        follows_word = Some(token.is_word());
         match token.operator {
             Some(_) if token.negated => {
                 return Err(Error::bad_request(
@@ -178,6 +207,13 @@ struct Token {
     quoted: bool,
     operator: Option<&'static str>,
     text: String,
+}
+
+impl Token {
+    /// Whether it is a word or phrase to find.
+    fn is_word(&self) -> bool {
+        self.operator.is_none() && !self.negated && self.text.contains(is_searchable)
+    }
 }
 
 const OPERATORS: [&str; 9] = [
@@ -260,6 +296,8 @@ pub fn request(
     let request = SearchRequest {
         user: user.0,
         words: query.words.iter().map(|word| with_emoji(word)).collect(),
+        exact: query.exact,
+        alternatives: query.alternatives,
         without: query.excluded.iter().map(|word| with_emoji(word)).collect(),
         filters: query.filters.into_iter().map(i32::from).collect(),
         with: query.with.unwrap_or_default(),
@@ -312,6 +350,20 @@ mod tests {
             words(&["http://x", "a:b"])
         );
         assert_eq!(parse("- a").unwrap().words, words(&["-", "a"]));
+    }
+
+    #[test]
+    fn takes_or_as_an_operator_only_between_words() {
+        let query = parse(r#"bug "slot 48" OR crash OR hang* or "OR" x"#).unwrap();
+        let all = words(&["bug", "slot 48", "crash", "hang*", "or", "OR", "x"]);
+        assert_eq!(query.words, all);
+        assert_eq!((query.exact, query.alternatives), (vec![1, 5], vec![2, 3]));
+        for input in ["OR gate", "Portland OR", "Portland OR from:ann"] {
+            let query = parse(input).unwrap();
+            assert!(query.words.contains(&"OR".to_owned()) && query.alternatives.is_empty());
+        }
+        let error = parse("from:ann OR from:ben").unwrap_err();
+        assert!(error.message.starts_with("q: OR joins words"));
     }
 
     /// Property: a query means the same with the signs that phones and word processors put in.

@@ -104,12 +104,15 @@ pub const SEARCH_MERGED_SEGMENTS: i64 = 8;
 pub const SEARCH_CHECKPOINT_PAGES: u32 = 4096;
 /// Page cache of the connection that writes the search index.
 pub const SEARCH_CACHE_KIB: i64 = 4 * 1024;
-/// Rooms that a search names to the index. Each costs a look-up, so with more of them it is cheaper to
-/// check the room of each match.
-pub const SEARCH_ROOMS_MAX: usize = 32;
-/// Messages that a search checks against its filters, per requested result. The page then ends with a
-/// cursor, so a filter that rarely matches cannot make one request read the whole history.
-pub const SEARCH_EXAMINED_PER_HIT: usize = 2000;
+/// New events that the search index adds to its backlog in one step.
+pub const SEARCH_LISTED_EVENTS: i64 = 200_000;
+/// Rooms or authors that a search names to the index. Each costs a lookup per period, so with more of them
+/// it is cheaper to check each match.
+pub const SEARCH_MARKS_MAX: usize = 512;
+/// Messages that a search rejects before it gives the index another condition.
+pub const SEARCH_REJECTED_MAX: usize = 100;
+/// The newest matches that a search sorts by relevance. Later pages rank the next ones.
+pub const SEARCH_RANKED_MATCHES: usize = 500;
 /// Messages in one page of search results.
 pub const SEARCH_HITS_MAX: usize = 50;
 /// Characters of the message that are shown around a match: three lines of the search panel.

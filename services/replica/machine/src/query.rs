@@ -134,7 +134,7 @@ impl Reader {
             Request::ListMessages(request) => {
                 Response::ListMessages(messages::queries::related(self, &request)?)
             }
-            Request::Search(request) => Response::Search(activity::queries::search(self, request)?),
+            Request::Search(request) => Response::Search(self.search_page(request, None)?),
             Request::ListMentions(request) => {
                 Response::ListMentions(activity::queries::mentions(self, &request)?)
             }

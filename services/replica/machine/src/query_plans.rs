@@ -31,13 +31,14 @@ const SKIPPED_FILES: [&str; 8] = [
 ];
 
 /// Tables that stay small, whatever users do.
-const SMALL_TABLES: [&str; 13] = [
+const SMALL_TABLES: [&str; 14] = [
     "applied",
     "emoji",
     "hooks",
     "link_preview_jobs",
     "nodes",
     "outgoing_hooks",
+    "periods",
     "progress",
     "providers",
     "push",
@@ -53,7 +54,8 @@ const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
     ("", "{BOT_IS_ENTITLED}", &[BOT_IS_ENTITLED]),
     ("", "{CREATOR_IS_ENTITLED}", &[CREATOR_IS_ENTITLED]),
     ("", "{comma}{set}", &["", ", pinned_seq = NULL"]),
-    ("", "{counted}", &["", "AND r.kind = 3"]),
+    ("", "{scope}", &["", "AND r.kind = 3"]),
+    ("", "{period}", &["1"]),
     (
         "",
         "{conditions}",
@@ -100,6 +102,17 @@ const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
 
 /// Accepted problems: a part of the statement, a part of the problem, the reason.
 const EXCEPTIONS: &[(&str, &str, &str)] = &[
+    ("INSERT INTO backlog", "SCAN r", "once per search index"),
+    (
+        "FROM backlog",
+        "SCAN backlog",
+        "the first row, or the progress of a search index",
+    ),
+    (
+        "sum(head), 0) FROM state.rooms",
+        "SCAN state.rooms",
+        "the progress of a search index that is being built",
+    ),
     (
         "DELETE FROM push_subscriptions WHERE NOT EXISTS",
         "SCAN push_subscriptions",
@@ -438,6 +451,7 @@ fn connect(directory: &Path) -> Connection {
     let _machine = Machine::open(&state).unwrap();
     let _index = Index::open(&state).unwrap();
     let connection = Connection::open(directory.join("search.db")).unwrap();
+    crate::search::periods::create(&connection, 1).unwrap();
     connection
         .execute("ATTACH DATABASE ?1 AS state", [state.to_str().unwrap()])
         .unwrap();

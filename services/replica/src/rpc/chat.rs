@@ -1,6 +1,7 @@
 //! The service for gateways: commands of clients, reads, and the applied log.
 
 pub(super) mod query;
+mod search;
 mod slots;
 pub(super) mod submit;
 mod tail;

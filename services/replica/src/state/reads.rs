@@ -28,7 +28,7 @@ use crate::state::search::SearchIndex;
 pub(crate) struct Reads {
     /// For reads that need a few lookups.
     lookups: Arc<Pool>,
-    /// For searches, which may scan the whole index. They have connections of their own.
+    /// For searches, which take longer.
     searches: Arc<Pool>,
     index: Arc<SearchIndex>,
 }
@@ -92,6 +92,15 @@ impl Reads {
             self.searches.run(work).await
         };
         within(READ_TIMEOUT, search).await
+    }
+
+    /// Runs the next slice of a search, after those of the other searches that wait.
+    pub(crate) async fn continue_search<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut Reader) -> Result<T, machine::Error> + Send + 'static,
+    ) -> Result<T, RpcError> {
+        let _queued = self.searches.enqueue()?;
+        self.searches.run(work).await
     }
 
     /// Like [`Reads::read`], without a deadline. For work in portions that has to finish however

@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 use std::time::Instant;
 
-use machine::search::Index;
+use machine::search::{Index, Progress};
 use ops::background::lower_priority;
 use ops::shutdown::Token;
 use paxos::ids::Slot;
@@ -29,6 +29,7 @@ use crate::limits::{
     SEARCH_BATCH_PAUSE, SEARCH_BATCH_TIMEOUT, SEARCH_CATCH_UP_TIMEOUT, SEARCH_RETRY_DELAY,
     WIPE_RETRY_DELAY,
 };
+use crate::metrics::METRICS;
 
 /// The index of a member, shared by its thread, the searches and the apply thread.
 #[derive(Debug)]
@@ -159,9 +160,18 @@ impl SearchIndex {
         }
     }
 
-    /// Empties the write-ahead log of an index that has the deletions up to `slot`.
+    /// Removes erased words from the files of an index that has the deletions up to `slot`.
     async fn wipe(&self, slot: Slot) {
-        let is_wiped = self.with_index(&mut *self.writer.lock().await, Index::truncate_wal);
+        // Searches index new messages between the steps.
+        let is_wiped = loop {
+            let mut writer = self.writer.lock().await;
+            match self.with_index(&mut writer, Index::compact) {
+                Some(true) => drop(writer),
+                Some(false) => break self.with_index(&mut writer, Index::truncate_wal),
+                None => break None,
+            }
+            sleep(SEARCH_BATCH_PAUSE).await;
+        };
         match is_wiped {
             Some(true) => _ = self.signals.wipes.search.send_replace(slot),
             Some(false) => sleep(WIPE_RETRY_DELAY).await,
@@ -175,7 +185,10 @@ impl SearchIndex {
             return true;
         }
         let added = self.with_index(writer, |index| {
-            let indexed = index.catch_up()?.indexed;
+            let Progress {
+                indexed, backlog, ..
+            } = index.catch_up()?;
+            METRICS.search_backlog(backlog);
             self.indexed.store(indexed.0, Ordering::Release);
             if indexed >= target {
                 index.release_memory()?;

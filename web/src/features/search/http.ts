@@ -2,23 +2,30 @@
 
 import type { SearchAnswer } from "../../generated/api.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
+import { language } from "../../core/i18n/language.ts";
 import { get } from "../../core/http/api.ts";
+
+export type SearchOrder = "newest" | "relevance";
 
 /** `cursor`: the `next` of the page before. Days in the query are those of the device's time zone. */
 export async function search(
   query: string,
+  order: SearchOrder,
   cursor: number | undefined,
   minSlot: number,
 ): Promise<SearchAnswer> {
   const page = cursor === undefined ? "" : `&cursor=${cursor}`;
-  const path = `api/v1/search?q=${encodeURIComponent(query)}${page}&min_slot=${minSlot}`;
-  if (!/(before|after|on|during)[:：]/i.test(query)) return get(path);
-  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
+  const sort = order === "newest" ? "" : `&sort=${order}`;
+  const path = `api/v1/search?q=${encodeURIComponent(query)}${sort}${page}&min_slot=${minSlot}`;
+  let locale = language.peek() === "en" ? "" : `&language=${language.peek()}`;
+  if (/(before|after|on|during)[:：]/i.test(query))
+    locale += `&time_zone=${encodeURIComponent(new Intl.DateTimeFormat().resolvedOptions().timeZone)}`;
+  if (locale === "") return get(path);
   try {
-    return await get(`${path}&time_zone=${encodeURIComponent(timeZone)}`);
+    return await get(`${path}${locale}`);
   } catch (error) {
-    // An older gateway refuses the parameter, and any gateway a zone that it does not know. Days in
-    // UTC are better than no search then.
+    // An older gateway rejects these parameters, and any gateway a zone that it does not know. English
+    // word forms and days in UTC are better than no search then.
     if (error instanceof RequestFailed && error.code === "bad_request") return get(path);
     throw error;
   }

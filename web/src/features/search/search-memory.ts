@@ -5,11 +5,13 @@
 // Tests: tests/browser/page/back.test.mjs
 
 import type { Workspace } from "../../core/store/workspace.ts";
+import type { SearchOrder } from "./http.ts";
 import type { SearchFilters } from "./search-query.ts";
 
 export interface Search {
   words: string;
   filters?: SearchFilters;
+  order?: SearchOrder;
 }
 
 const searches = new WeakMap<Workspace, Map<number, Search>>();

@@ -25,7 +25,7 @@ const NAMES_MAX = 30;
 /** The index of a server follows within moments. */
 const LAG_RETRIES = 4;
 const LAG_RETRY_MS = 300;
-/** A server examines a limited number of messages per page. After this many empty pages, the user decides. */
+/** A server ends a page at its deadline. After this many empty pages, the user decides. */
 const EMPTY_PAGES_MAX = 10;
 
 export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" }> }) {
@@ -35,6 +35,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
   const recalled = recallSearch(workspace, shown.last ?? shown.first);
   const typed = useSignal(recalled?.words ?? "");
   const filters = useSignal(recalled?.filters ?? NO_FILTERS);
+  const order = useSignal(recalled?.order ?? "newest");
   const searched = useSignal("");
   const hits = useSignal<readonly SearchHit[]>([]);
   const last = useSignal<SearchAnswer | undefined>(undefined);
@@ -60,7 +61,8 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
   };
   const find = async (query: string, cursor?: number) => {
     // Pressing Enter again does not start the same search twice.
-    const search = `${cursor} ${query}`;
+    const sort = order.value;
+    const search = `${sort} ${cursor} ${query}`;
     if (running.current === search) return;
     running.current = search;
     const number = (latest.current += 1);
@@ -68,14 +70,15 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
     try {
       let answer: SearchAnswer;
       for (let attempt = 1; ; attempt += 1) {
-        answer = await api.search(query, cursor, workspace.engine.seen_slot);
+        answer = await api.search(query, sort, cursor, workspace.engine.seen_slot);
         if (number !== latest.current) return;
-        if (answer.hits.length > 0 || !answer.lags || attempt > LAG_RETRIES) break;
+        const follows_soon = answer.lags && answer.indexed_percent === undefined;
+        if (answer.hits.length > 0 || !follows_soon || attempt > LAG_RETRIES) break;
         await new Promise((resolve) => setTimeout(resolve, LAG_RETRY_MS));
         if (number !== latest.current) return;
       }
       for (let page = 1; answer.hits.length === 0 && answer.next !== undefined && page < EMPTY_PAGES_MAX; page += 1) {
-        answer = await api.search(query, answer.next, workspace.engine.seen_slot);
+        answer = await api.search(query, sort, answer.next, workspace.engine.seen_slot);
         if (number !== latest.current) return;
       }
       hits.value = cursor === undefined ? answer.hits : [...hits.value, ...answer.hits];
@@ -97,7 +100,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
     const query = searchQuery(typed.value, filters.value, new Date());
     // A filter reports its change when it loses the focus, which a closing panel takes from it.
     if (panel.peek()?.kind !== "search") return;
-    const search = { words: typed.value, filters: filters.value };
+    const search = { words: typed.value, filters: filters.value, order: order.value };
     panel.value = { ...shown, last: rememberSearch(workspace, search, shown.last) };
     if (query !== "") return void find(query);
     latest.current += 1;
@@ -179,7 +182,25 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
             <p class="panel-note">{text.operators}</p>
           </>
         ) : (
-          <p class="panel-note">{summary()}</p>
+          <div class="search-summary">
+            <p class="panel-note">{summary()}</p>
+            {(hits.value.length > 1 || order.value !== "newest") && (
+              <select
+                data-testid="search-order"
+                aria-label={notes.order}
+                value={order.value}
+                onChange={(event) => {
+                  order.value = event.currentTarget.value === "relevance" ? "relevance" : "newest";
+                  // A cursor belongs to one order.
+                  last.value = last.value && { hits: [], lags: false };
+                  start();
+                }}
+              >
+                <option value="newest">{notes.newest}</option>
+                <option value="relevance">{notes.relevant}</option>
+              </select>
+            )}
+          </div>
         )}
         {unknownFilters().length > 0 && (
           <p class="panel-note search-excerpt" data-testid="search-unknown">
@@ -193,7 +214,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
         )}
         {last.value?.lags === true && (
           <p class="panel-note" data-testid="search-lags">
-            {text.lags}
+            {last.value.indexed_percent === undefined ? text.lags : notes.indexing(last.value.indexed_percent)}
           </p>
         )}
         {hits.value.map((hit) => (

@@ -7,6 +7,7 @@ export function refusalText(message: string, text: PanelWords["search"]): string
   // The name of the parameter means nothing to the user.
   const reason = message.replace(/^q: /, "");
   if (reason.startsWith("only words can be excluded")) return text.excludedFilter;
+  if (reason.startsWith("OR joins words")) return text.orFilter;
   const unknown = /^(has:.*) is not a filter/.exec(reason)?.[1];
   if (unknown !== undefined) return text.unknownHas(unknown);
   if (reason.startsWith("must have at least one word")) return text.noWord;

@@ -14,7 +14,7 @@ use proto::Query;
 use proto::v1::get_history_request::Range;
 use proto::v1::{
     GetHistoryRequest, GetSessionRequest, GetSessionResponse, GetTeamChangesRequest,
-    ListPeopleRequest, TeamChanges, query_request, query_response,
+    ListPeopleRequest, SearchResponse, TeamChanges, query_request, query_response,
 };
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status};
@@ -103,6 +103,8 @@ impl Reads {
         let view = self.cluster.view();
         let mut candidates = candidates(&view, min_slot).into_iter().peekable();
         let mut last = Status::unavailable("no replica is reachable");
+        // The result of the most complete search index so far. Another replica may have a better one.
+        let mut incomplete: Option<SearchResponse> = None;
         while let Some(address) = candidates.next() {
             let Some(replica) = self.channels.get(&address) else {
                 continue;
@@ -115,6 +117,11 @@ impl Reads {
                 () = self.wait_until_unfit(&address, min_slot), if !is_last => continue,
             };
             match answer {
+                Ok(Ok(query_response::Kind::Search(page))) if page.missing_percent > 0 => {
+                    let pages = incomplete.into_iter().chain([page]);
+                    incomplete = pages.min_by_key(|page| page.missing_percent);
+                    continue;
+                }
                 Ok(Ok(answer)) => return Ok(answer),
                 Ok(Err(status)) if !another_replica_may_answer(&status) => return Err(status),
                 Ok(Err(status)) => last = status,
@@ -126,6 +133,9 @@ impl Reads {
             }
             tracing::debug!(address, %last, "a replica did not respond to a read");
             self.cluster.poll_now();
+        }
+        if let Some(page) = incomplete {
+            return Ok(query_response::Kind::Search(page));
         }
         // Expected during an upgrade.
         if last.code() != Code::Unimplemented && self.failure_log.due() {

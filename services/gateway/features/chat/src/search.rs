@@ -37,6 +37,11 @@ struct SearchParams {
     /// The time zone for date filters, such as `Europe/Berlin`. Defaults to UTC.
     #[serde(default)]
     time_zone: String,
+    /// A language tag such as `de`. Words also match their other forms in this language and in English.
+    #[serde(default)]
+    language: String,
+    #[serde(default)]
+    sort: SearchOrder,
     /// The `next` value from the previous page.
     #[serde(default, deserialize_with = "number")]
     cursor: u64,
@@ -48,6 +53,16 @@ struct SearchParams {
     min_slot: Slot,
 }
 
+/// The order of search results.
+#[derive(Debug, Default, Deserialize, PartialEq, Eq)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+enum SearchOrder {
+    #[default]
+    Newest,
+    Relevance,
+}
+
 async fn search(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
@@ -57,6 +72,8 @@ async fn search(
     let request = SearchRequest {
         cursor: params.cursor,
         with_public_rooms: true,
+        language: params.language,
+        by_relevance: params.sort == SearchOrder::Relevance,
         limit: params.limit.get()?,
         ..parsed
     };

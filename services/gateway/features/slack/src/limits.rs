@@ -37,6 +37,8 @@ pub(crate) const SEARCH_COUNT_DEFAULT: usize = 20;
 pub(crate) const SEARCH_COUNT_MAX: usize = 100;
 /// Slack's pages are numbered, so each call repeats the search for all earlier pages.
 pub(crate) const SEARCH_MATCHES_MAX: usize = 500;
+/// How long `search.messages` continues a search from cursor to cursor.
+pub(crate) const SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
 /// Suggested prompts per call, as in Slack.
 pub(crate) const PROMPTS_MAX: usize = 4;
 /// The files of one call, which become messages of ten.

@@ -150,7 +150,7 @@ methods! {
     "reactions.add", Write, marks::react, "channel timestamp name", "";
     "reactions.get", Read, marks::reactions, "channel timestamp", "";
     "reactions.remove", Write, marks::unreact, "channel timestamp name", "";
-    "search.messages", Read, search::messages, "query count page",
+    "search.messages", Read, search::messages, "query count page sort",
         "Searches the caller's rooms with [Chatterbox's syntax](../use/search.md), and finds at most 500 \
          messages, newest first. `total` is a lower bound until the last page. During and shortly \
          after a large import, results may be incomplete, and the response does not indicate this.";

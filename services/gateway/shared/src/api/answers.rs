@@ -23,6 +23,8 @@ pub fn search(found: v1::SearchResponse, unknown_filters: Vec<String>) -> Search
     SearchAnswer {
         unknown_filters,
         lags: found.indexed < found.applied,
+        indexed_percent: (found.missing_percent > 0)
+            .then(|| 100_u32.saturating_sub(found.missing_percent)),
         next: cursor(found.next),
         hits: found.hits.into_iter().map(hit).collect(),
     }

@@ -80,6 +80,7 @@ mod tests {
             typed.extend(has_file.then(|| format!("has{colon}file")));
             let typed = typed.join(" ");
             let expected = SearchQuery {
+                exact: (0..).zip(&words).filter(|(_, word)| word.contains(' ')).map(|one| one.0).collect(),
                 words,
                 excluded,
                 has_file,

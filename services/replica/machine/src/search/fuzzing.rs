@@ -2,7 +2,9 @@
 //! tests check it.
 
 use crate::limits::SEARCH_SNIPPET_CHARS;
-use crate::search::snippet::{Phrase, snippet};
+use crate::search::Search;
+use crate::search::snippet::snippet;
+use crate::search::terms::Terms;
 use crate::search::words::{indexed, words};
 
 /// A search, a line break, and the text of a message. Panics if a result breaks an invariant.
@@ -10,12 +12,12 @@ pub fn search_text(input: &[u8]) {
     let input = String::from_utf8_lossy(input);
     let (search, text) = input.split_once('\n').unwrap_or(("", &input));
     check_words(text);
-    let phrase = |typed: &str| Phrase {
-        words: words(typed).into_iter().map(|word| word.folded).collect(),
-        is_prefix: typed.ends_with('*'),
+    let search = Search {
+        words: search.split(',').map(str::to_owned).collect(),
+        language: "de".to_owned(),
+        ..Search::default()
     };
-    let phrases: Vec<Phrase> = search.split(',').map(phrase).collect();
-    check_snippet(text, &phrases);
+    check_snippet(text, &Terms::of(&search));
 }
 
 fn check_words(text: &str) {
@@ -30,8 +32,8 @@ fn check_words(text: &str) {
     assert_eq!(indexed(text), folded.join(" "));
 }
 
-fn check_snippet(text: &str, phrases: &[Phrase]) {
-    let pieces = snippet(text, phrases);
+fn check_snippet(text: &str, terms: &Terms) {
+    let pieces = snippet(text, terms);
     assert!(pieces.iter().all(|piece| !piece.text.is_empty()));
     let shown: String = pieces.into_iter().map(|piece| piece.text).collect();
     if text.chars().count() <= SEARCH_SNIPPET_CHARS {
@@ -74,9 +76,12 @@ mod tests {
             let text = format!("{text} end");
             let all = words(&text);
             let wanted = index.get(&all).folded.as_str();
-            let phrases = [Phrase { words: vec![wanted.to_owned()], is_prefix: false }];
-            check_snippet(&text, &phrases);
-            let pieces = snippet(&text, &phrases);
+            let typed = text[index.get(&all).range.clone()].to_owned();
+            // Signs are a word only behind another word.
+            prop_assume!(!words(&typed).is_empty());
+            let terms = Terms::of(&Search { words: vec![typed], exact: vec![0], ..Search::default() });
+            check_snippet(&text, &terms);
+            let pieces = snippet(&text, &terms);
             let hits = pieces.iter().filter(|piece| piece.hit);
             let hits: Vec<&str> = hits.map(|piece| piece.text.as_str()).collect();
             let places = all.iter().filter(|word| word.folded == wanted);

@@ -4,31 +4,24 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use paxos::ids::Slot;
-use proto::v1::room_event;
-use rusqlite::types::ValueRef;
 use rusqlite::{Connection, params};
 
 use crate::limits;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{EventId, RoomId, Seq, from_sql, to_sql};
-use crate::search::words::indexed;
+use crate::model::ids::{from_sql, to_sql};
+use crate::search::backlog::{self, Batch};
+use crate::search::periods;
 use crate::storage::durable::with_suffix;
-use crate::storage::event_kind::room_event_kind;
 use crate::storage::sql::Sql as _;
-use crate::storage::{checkpoint, durable, event_rows, import_runs, lookup, schema};
+use crate::storage::{checkpoint, durable, schema};
 
 /// `PRAGMA user_version` of `search.db`. An index with another version is rebuilt.
-const FORMAT: i32 = 6;
+const FORMAT: i32 = 7;
 
-/// A word that no text contains: the index has letters, digits, emoji and a few signs.
-pub(super) const FILE_MARK: &str = "\u{e000}";
-
-/// Such a word for messages that contain a URL.
-pub(super) const LINK_MARK: &str = "\u{e002}";
-
-/// Such a word for all messages of a room, with which a search skips those of other rooms.
-pub(super) fn room_mark(room: i64) -> String {
-    format!("\u{e001}{room}")
+pub(super) fn has_format(connection: &Connection) -> rusqlite::Result<bool> {
+    connection.pragma_query_value(None, "user_version", |row| {
+        Ok(row.get::<_, i32>(0)? == FORMAT)
+    })
 }
 
 pub(super) fn path_of(state: &Path) -> PathBuf {
@@ -41,6 +34,8 @@ pub struct Progress {
     pub indexed: Slot,
     /// The last applied slot of the state at that time.
     pub applied: Slot,
+    /// The events that the index has listed but not read yet.
+    pub backlog: u64,
 }
 
 impl Progress {
@@ -55,7 +50,7 @@ impl Progress {
 pub struct Index {
     connection: Connection,
     path: PathBuf,
-    /// The `eid` of the last event that was read.
+    /// The `eid` of the last event that was added to the backlog.
     last: i64,
 }
 
@@ -84,24 +79,10 @@ impl Index {
     fn create(state: &Path, path: PathBuf) -> Result<Self, Error> {
         Self::discard(state)?;
         let wrong = |source: rusqlite::Error| failed(source.into(), &path);
-        let connection = Connection::open(&path).map_err(wrong)?;
-        connection
-            .pragma_update(None, "journal_mode", "WAL")
-            .and_then(|()| {
-                connection.execute_batch(
-                    // The texts are folded and split before (words.rs); this tokenizer keeps their
-                    // words. Without column sizes, which only a ranking by relevance needs: results
-                    // are sorted by age.
-                    "CREATE VIRTUAL TABLE texts USING fts5(
-                       body, columnsize = 0, tokenize = \"ascii tokenchars '+#'\");
-                     INSERT INTO texts (texts, rank) VALUES ('secure-delete', 1);
-                     CREATE TABLE progress (id INTEGER PRIMARY KEY CHECK (id = 1), eid INTEGER NOT NULL,
-                                            slot INTEGER NOT NULL, mark TEXT NOT NULL) STRICT;
-                     INSERT INTO progress (id, eid, slot, mark) VALUES (1, 0, 0, '');",
-                )
-            })
-            .and_then(|()| connection.pragma_update(None, "user_version", FORMAT))
-            .map_err(wrong)?;
+        let mut connection = Connection::open(&path).map_err(wrong)?;
+        let settings = "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL";
+        connection.execute_batch(settings).map_err(wrong)?;
+        initialise(&mut connection, state).map_err(|error| failed(error, &path))?;
         drop(connection);
         Self::try_open(state, &path)?.ok_or(Error::SearchIndex {
             path,
@@ -116,10 +97,7 @@ impl Index {
         }
         let wrong = |source: rusqlite::Error| failed(source.into(), path);
         let connection = Connection::open(path).map_err(wrong)?;
-        let format: i32 = connection
-            .pragma_query_value(None, "user_version", |row| row.get(0))
-            .map_err(wrong)?;
-        if format != FORMAT {
+        if !has_format(&connection).map_err(wrong)? {
             return Ok(None);
         }
         let prepared = || -> Result<i64, StorageError> {
@@ -133,13 +111,6 @@ impl Index {
             )?;
             connection.busy_timeout(Duration::from_millis(limits::BUSY_TIMEOUT_MS))?;
             connection.set_prepared_statement_cache_capacity(limits::STATEMENTS_CACHED_MAX);
-            // The file stores these, and one that an earlier release has created lacks them.
-            for setting in [
-                ("hashsize", limits::SEARCH_PENDING_BYTES),
-                ("automerge", limits::SEARCH_MERGED_SEGMENTS),
-            ] {
-                connection.execute("INSERT INTO texts (texts, rank) VALUES (?1, ?2)", setting)?;
-            }
             attach(&connection, state)?;
             let last = "SELECT eid FROM progress WHERE id = 1";
             Ok(connection.query_row(last, [], |row| row.get(0))?)
@@ -151,11 +122,9 @@ impl Index {
             path,
             last,
         };
-        let found = index.progress();
-        let found = found.map_err(|error| failed(error, &index.path))?;
-        let is_same = index.belongs_to_state();
-        let is_same = is_same.map_err(|error| failed(error, &index.path))?;
-        Ok((is_same && found.indexed <= found.applied).then_some(index))
+        let fits = || Ok(index.belongs_to_state()? && !index.is_ahead()?);
+        let fits = fits().map_err(|error| failed(error, &index.path))?;
+        Ok(fits.then_some(index))
     }
 
     /// Whether the state contains the last indexed event. If not, the index belongs to another
@@ -169,23 +138,27 @@ impl Index {
         Ok(stored == fingerprint_of(&self.connection, self.last)?)
     }
 
-    fn progress(&self) -> Result<Progress, StorageError> {
-        let indexed: i64 =
-            self.connection
-                .query_row("SELECT slot FROM progress WHERE id = 1", [], |row| {
-                    row.get(0)
-                })?;
-        Ok(Progress {
-            indexed: Slot(indexed.unsigned_abs()),
-            applied: schema::read_applied(&self.connection)?.slot,
-        })
+    /// Whether the index has events that the state lacks.
+    fn is_ahead(&self) -> Result<bool, StorageError> {
+        Ok(indexed_slot(&self.connection)? > schema::read_applied(&self.connection)?.slot)
     }
 
-    /// Adds the next events in one transaction, up to [`limits::SEARCH_BATCH_EVENTS`] and
+    /// Adds the newest missing events in one transaction, up to [`limits::SEARCH_BATCH_EVENTS`] and
     /// [`limits::SEARCH_BATCH_BYTES`]. Never blocks the writer of the state. After an error, open the
     /// index again.
     pub fn catch_up(&mut self) -> Result<Progress, Error> {
         self.batch().map_err(|error| failed(error, &self.path))
+    }
+
+    /// Does one step of removing erased words from the file and shrinking it. Returns whether more steps
+    /// are needed.
+    pub fn compact(&mut self) -> Result<bool, Error> {
+        let mut step = || {
+            let transaction = self.connection.transaction()?;
+            let has_more = periods::compact(&transaction)?;
+            transaction.commit().map(|()| has_more)
+        };
+        step().map_err(|error| failed(error.into(), &self.path))
     }
 
     /// Empties the WAL, so that no deleted word stays there. Returns `false` if a search prevents that.
@@ -203,65 +176,49 @@ impl Index {
         // A deferred transaction: an immediate one would lock the state, too.
         let transaction = self.connection.transaction()?;
         let applied = schema::read_applied(&transaction)?.slot;
-        let (mut count, mut bytes, mut last) = (0, 0, self.last);
-        {
-            let mut statement = transaction.prepare_cached(
-                "SELECT eid, kind, room, reply_to, event FROM state.events
-                 WHERE eid > ?1 ORDER BY eid LIMIT ?2",
-            )?;
-            let mut found = statement.query(params![last, limits::SEARCH_BATCH_EVENTS])?;
-            while let Some(row) = found.next()? {
-                count += 1;
-                bytes += match row.get_ref(4)? {
-                    ValueRef::Blob(event) => event.len(),
-                    _ => 0,
-                };
-                last = row.get(0)?;
-                match row.get(1)? {
-                    room_event_kind::MESSAGE => {
-                        let (body, files) = text_of(row.get_ref(4)?)?;
-                        set_text(&transaction, row.get(2)?, last, &body, &files, true)?
-                    }
-                    room_event_kind::EDITED => {
-                        let (body, _) = text_of(row.get_ref(4)?)?;
-                        replace_text(&transaction, row.get(2)?, row.get(3)?, &body)?;
-                    }
-                    room_event_kind::DELETED => {
-                        replace_text(&transaction, row.get(2)?, row.get(3)?, "")?;
-                        if let Some(room_event::Kind::Deleted(deleted)) =
-                            event_rows::kind_of(row.get_ref(4)?)?
-                        {
-                            for seq in deleted.expired.into_iter().skip(1) {
-                                count += 1;
-                                replace_text(&transaction, row.get(2)?, to_sql(seq), "")?;
-                            }
-                        }
-                    }
-                    room_event_kind::REACTION_REMOVED => {
-                        reindex_imported(&transaction, row.get(2)?, row.get_ref(4)?)?;
-                    }
-                    _ => {}
-                }
-                if bytes >= limits::SEARCH_BATCH_BYTES || count >= limits::SEARCH_BATCH_EVENTS {
-                    break;
-                }
-            }
+        let mut last = self.last;
+        // Until all events are listed, the newest ones are unknown.
+        let is_listed = backlog::add_new(&transaction, &mut last)?;
+        if is_listed {
+            periods::write(&transaction, &Batch::take(&transaction)?)?;
         }
-        let is_last = count < limits::SEARCH_BATCH_EVENTS && bytes < limits::SEARCH_BATCH_BYTES;
-        let indexed = if is_last {
-            applied
-        } else {
-            // More events of this slot may follow.
-            Slot(EventId::from_sql(last).slot().0.saturating_sub(1))
+        let (backlog, missing_percent) = backlog::size(&transaction)?;
+        let indexed = match backlog {
+            0 => applied,
+            _ => indexed_slot(&transaction)?,
         };
+        let mark = fingerprint_of(&transaction, last)?;
         transaction.run(
-            "UPDATE progress SET eid = ?1, slot = ?2, mark = ?3 WHERE id = 1",
-            params![last, to_sql(indexed.0), fingerprint_of(&transaction, last)?],
+            "UPDATE progress SET eid = ?1, slot = ?2, mark = ?3, missing_percent = ?4 WHERE id = 1",
+            params![last, to_sql(indexed.0), mark, to_sql(missing_percent)],
         )?;
         transaction.commit()?;
         self.last = last;
-        Ok(Progress { indexed, applied })
+        Ok(Progress {
+            indexed,
+            applied,
+            backlog,
+        })
     }
+}
+
+/// Creates the tables, with the whole history in the backlog.
+fn initialise(connection: &mut Connection, state: &Path) -> Result<(), StorageError> {
+    attach(connection, state)?;
+    let transaction = connection.transaction()?;
+    transaction.execute_batch(include_str!("schema.sql"))?;
+    let last = backlog::add_everything(&transaction)?;
+    transaction.run(
+        "INSERT INTO progress (id, eid, slot, mark, missing_percent) VALUES (1, ?1, 0, ?2, 100)",
+        params![last, fingerprint_of(&transaction, last)?],
+    )?;
+    transaction.pragma_update(None, "user_version", FORMAT)?;
+    Ok(transaction.commit()?)
+}
+
+fn indexed_slot(connection: &Connection) -> rusqlite::Result<Slot> {
+    let slot = connection.value("SELECT slot FROM progress WHERE id = 1", [])?;
+    Ok(Slot(from_sql(slot)))
 }
 
 /// The fields of an event that never change; empty if there is no such event.
@@ -288,112 +245,6 @@ pub(super) fn attach(connection: &Connection, state: &Path) -> Result<(), Storag
         .replace('#', "%23");
     let address = format!("file:{escaped}?mode=ro");
     connection.execute("ATTACH DATABASE ?1 AS state", [address])?;
-    Ok(())
-}
-
-/// The text of a message or an edit, and the names of a message's files. Empty if it was deleted.
-fn text_of(event: ValueRef<'_>) -> Result<(String, Vec<String>), StorageError> {
-    Ok(match event_rows::kind_of(event)? {
-        Some(room_event::Kind::Message(message)) => {
-            let names = message.files.into_iter().map(|file| file.name);
-            (message.body, names.collect())
-        }
-        Some(room_event::Kind::Edited(edited)) => (edited.body, Vec::new()),
-        _ => Default::default(),
-    })
-}
-
-fn replace_text(
-    connection: &Connection,
-    room: i64,
-    seq: i64,
-    body: &str,
-) -> Result<(), StorageError> {
-    let Some((message, deleted)) = message_at(connection, room, seq)? else {
-        return Ok(());
-    };
-    // Edits of a deleted message may still have their texts (erasure.rs).
-    let body = if deleted { "" } else { body };
-    let files = file_names(connection, room, seq)?;
-    set_text(connection, room, message, body, &files, false)
-}
-
-/// An import reports a corrected text or a late file by a removed reaction without an emoji.
-fn reindex_imported(
-    connection: &Connection,
-    room: i64,
-    event: ValueRef<'_>,
-) -> Result<(), StorageError> {
-    let Some(room_event::Kind::ReactionRemoved(change)) = event_rows::kind_of(event)? else {
-        return Ok(());
-    };
-    let seq = to_sql(change.target);
-    if !change.emoji.is_empty()
-        || !import_runs::contain(connection, RoomId(from_sql(room)), Seq(change.target))?
-    {
-        return Ok(());
-    }
-    let text = lookup::newest_text(connection, RoomId(from_sql(room)), Seq(change.target))?;
-    replace_text(connection, room, seq, &text.unwrap_or_default())
-}
-
-/// The `eid` of a message, and whether it is deleted.
-fn message_at(
-    connection: &Connection,
-    room: i64,
-    seq: i64,
-) -> Result<Option<(i64, bool)>, StorageError> {
-    Ok(connection.find_row(
-        "SELECT eid, deleted FROM state.events WHERE room = ?1 AND seq = ?2",
-        params![room, seq],
-        |row| Ok((row.get(0)?, row.get(1)?)),
-    )?)
-}
-
-/// The names of a message's files.
-pub(super) fn file_names(
-    connection: &Connection,
-    room: i64,
-    seq: i64,
-) -> rusqlite::Result<Vec<String>> {
-    connection.rows(
-        "SELECT name FROM state.files WHERE room = ?1 AND seq = ?2 AND room > 0 ORDER BY id",
-        [room, seq],
-        |row| row.get(0),
-    )
-}
-
-/// Replaces what is found of a message: its text and the names of its files. Both are empty if it was
-/// deleted meanwhile.
-fn set_text(
-    connection: &Connection,
-    room: i64,
-    message: i64,
-    body: &str,
-    files: &[String],
-    is_new: bool,
-) -> Result<(), StorageError> {
-    if !is_new {
-        connection.run("DELETE FROM texts WHERE rowid = ?1", [message])?;
-    }
-    let mut text = match files {
-        [] if body.is_empty() => return Ok(()),
-        [] => indexed(body),
-        _ => {
-            let text = indexed(&format!("{body}\n{}", files.join("\n")));
-            format!("{text} {FILE_MARK}")
-        }
-    };
-    if body.contains("://") {
-        text.push(' ');
-        text.push_str(LINK_MARK);
-    }
-    text.push(' ');
-    text.push_str(&room_mark(room));
-    connection.run(
-        "INSERT INTO texts (rowid, body) VALUES (?1, ?2)",
-        params![message, text],
-    )?;
     Ok(())
 }
 

@@ -5,45 +5,14 @@ use std::ops::Range;
 use proto::v1::SnippetPiece;
 
 use crate::limits;
-use crate::search::words::{Word, words};
+use crate::search::terms::{Match, Terms, Text};
+use crate::search::words::Word;
 
-/// Words that must follow each other.
-#[derive(Debug)]
-pub(super) struct Phrase {
-    pub(super) words: Vec<String>,
-    /// The last word may continue.
-    pub(super) is_prefix: bool,
-}
-
-impl Phrase {
-    fn matches(&self, text: &[Word]) -> bool {
-        let Some((last, others)) = self.words.split_last() else {
-            return false;
-        };
-        let is_last = |word: &str| {
-            if self.is_prefix {
-                word.starts_with(last.as_str())
-            } else {
-                word == last
-            }
-        };
-        text.get(others.len())
-            .is_some_and(|word| is_last(&word.folded))
-            && others
-                .iter()
-                .zip(text)
-                .all(|(one, word)| *one == word.folded)
-    }
-}
-
-/// A match: its place, and the number of its phrase.
-type Match = (Range<usize>, usize);
-
-/// Shortens the text to the place with most of the phrases, and marks them.
-pub(super) fn snippet(text: &str, phrases: &[Phrase]) -> Vec<SnippetPiece> {
-    let words = words(text);
-    let matches = matches(&words, phrases);
-    let shown = shown(text, &words, &matches, phrases.len());
+/// Shortens the text to the place with most of the terms, and marks them.
+pub(super) fn snippet(text: &str, terms: &Terms) -> Vec<SnippetPiece> {
+    let split = Text::new(text);
+    let matches = terms.find(&split);
+    let shown = shown(text, &split.words, &matches, terms.groups());
     let mut pieces = Vec::new();
     let mut push = |text: &str, hit: bool| {
         if !text.is_empty() {
@@ -55,7 +24,7 @@ pub(super) fn snippet(text: &str, phrases: &[Phrase]) -> Vec<SnippetPiece> {
     if shown.start > 0 {
         push("…", false);
     }
-    for (place, _) in matches {
+    for Match { range: place, .. } in matches {
         if place.start >= end && place.start < shown.end {
             push(text.get(end..place.start).unwrap_or_default(), false);
             end = place.end.min(shown.end);
@@ -69,23 +38,8 @@ pub(super) fn snippet(text: &str, phrases: &[Phrase]) -> Vec<SnippetPiece> {
     pieces
 }
 
-fn matches(text: &[Word], phrases: &[Phrase]) -> Vec<Match> {
-    let mut matches = Vec::new();
-    for (at, first) in text.iter().enumerate() {
-        let rest = text.get(at..).unwrap_or_default();
-        for (number, phrase) in phrases.iter().enumerate() {
-            if phrase.matches(rest)
-                && let Some(last) = rest.get(phrase.words.len() - 1)
-            {
-                matches.push((first.range.start..last.range.end, number));
-            }
-        }
-    }
-    matches
-}
-
 /// A part of the text with at most [`limits::SEARCH_SNIPPET_CHARS`].
-fn shown(text: &str, words: &[Word], matches: &[Match], phrases: usize) -> Range<usize> {
+fn shown(text: &str, words: &[Word], matches: &[Match], groups: usize) -> Range<usize> {
     const MAX: usize = limits::SEARCH_SNIPPET_CHARS;
     let after = |start: usize, chars: usize| {
         let rest = text.get(start..).unwrap_or_default();
@@ -94,14 +48,14 @@ fn shown(text: &str, words: &[Word], matches: &[Match], phrases: usize) -> Range
             .map_or(text.len(), |(at, _)| start + at)
     };
     let mut best = (0, 0);
-    for (index, (place, _)) in matches.iter().enumerate() {
+    for (index, Match { range: place, .. }) in matches.iter().enumerate() {
         let end = after(place.start, MAX / 2);
-        let mut found = vec![false; phrases];
-        for (place, number) in matches.iter().skip(index) {
-            if place.end > end {
+        let mut found = vec![false; groups];
+        for later in matches.iter().skip(index) {
+            if later.range.end > end {
                 break;
             }
-            if let Some(found) = found.get_mut(*number) {
+            if let Some(found) = found.get_mut(later.group) {
                 *found = true;
             }
         }
@@ -109,7 +63,7 @@ fn shown(text: &str, words: &[Word], matches: &[Match], phrases: usize) -> Range
         if count > best.0 {
             best = (count, place.start);
         }
-        if count == phrases {
+        if count == groups {
             break;
         }
     }
@@ -138,16 +92,11 @@ mod tests {
     use super::*;
 
     fn marked(text: &str, phrases: &[&str]) -> String {
-        let last = phrases.len() - 1;
-        let phrases: Vec<Phrase> = phrases
-            .iter()
-            .enumerate()
-            .map(|(number, phrase)| Phrase {
-                words: words(phrase).into_iter().map(|word| word.folded).collect(),
-                is_prefix: number == last,
-            })
-            .collect();
-        snippet(text, &phrases)
+        let search = crate::search::Search {
+            words: phrases.iter().map(|one| (*one).to_owned()).collect(),
+            ..Default::default()
+        };
+        snippet(text, &Terms::of(&search))
             .into_iter()
             .map(|piece| match piece.hit {
                 true => format!("[{}]", piece.text),
@@ -169,6 +118,11 @@ mod tests {
             ("明天下午开会", &["开会"], "明天下午[开会]"),
             ("C++ and C", &["c++"], "[C++] and C"),
             ("one two", &["one", "t"], "[one] [two]"),
+            (
+                "Deployed a TypeError",
+                &["deploy", "error"],
+                "[Deployed] a [TypeError]",
+            ),
             ("edited since", &["nothing"], "edited since"),
         ] {
             assert_eq!(marked(text, phrases), wanted);

@@ -11,6 +11,9 @@ use crate::model::fold::{fold_for_search, is_invisible, is_letter, is_mark, is_u
 /// Signs that belong to names such as `c++` and `f#`.
 pub(super) const SIGNS: [char; 2] = ['+', '#'];
 
+/// Longer words are encoded data rather than names.
+const CAMEL_CASE_BYTES_MAX: usize = 80;
+
 #[derive(Debug)]
 pub(super) struct Word {
     /// Its place in the text, in bytes.
@@ -28,6 +31,37 @@ pub(super) fn words(text: &str) -> Vec<Word> {
         }
     });
     words
+}
+
+/// The parts of all words in camelCase: `http`, `server` and `error` for `HTTPServerError`.
+pub(super) fn camel_case_parts(text: &str) -> Vec<Word> {
+    let mut parts = Vec::new();
+    let mut pairs = text.chars().zip(text.chars().skip(1));
+    if !pairs.any(|(last, next)| next.is_uppercase() && last.is_alphanumeric()) {
+        return parts;
+    }
+    split(text, |range| {
+        let word = text.get(range.clone()).unwrap_or_default();
+        if word.len() > CAMEL_CASE_BYTES_MAX {
+            return;
+        }
+        let pairs = word.chars().zip(word.char_indices().skip(1));
+        let starts = pairs.filter(|(last, (at, next))| {
+            // `URLs` is one part.
+            let after = word.get(*at..).unwrap_or_default().chars().skip(1);
+            let lower = after.take_while(|c| c.is_lowercase()).count();
+            next.is_uppercase() && (last.is_lowercase() || lower > 1)
+        });
+        let mut ends: Vec<usize> = starts.map(|(_, (at, _))| range.start + at).collect();
+        ends.extend((!ends.is_empty()).then_some(range.end));
+        let mut start = range.start;
+        for end in ends {
+            let folded = fold_for_search(text.get(start..end).unwrap_or_default());
+            let range = std::mem::replace(&mut start, end)..end;
+            parts.extend((!folded.is_empty()).then_some(Word { range, folded }));
+        }
+    });
+    parts
 }
 
 /// Reports the place of each word, in bytes.
@@ -155,6 +189,19 @@ mod tests {
             ("\u{301} !? \u{ad}", ""),
         ] {
             assert_eq!(indexed(text), wanted, "{text}");
+        }
+    }
+
+    #[test]
+    fn splits_camel_case() {
+        for (text, wanted) in [
+            ("a NullPointerException!", "null pointer exception"),
+            ("HTTPServer getURL", "http server get url"),
+            ("utf8String größeÄnderung", "utf8 string grosse anderung"),
+            ("Plain URLs in ALLCAPS", ""),
+        ] {
+            let parts = camel_case_parts(text).into_iter().map(|part| part.folded);
+            assert_eq!(Vec::from_iter(parts).join(" "), wanted);
         }
     }
 

@@ -1,6 +1,8 @@
 //! The search: results, permissions, and the life of the index.
 
 mod filters;
+mod history;
+mod model;
 
 use crate::support::{Fixture, command, create_room, delete, edit, join, leave, post};
 use machine::UserId;
@@ -236,15 +238,6 @@ fn follows_edits_and_deletions() {
     let now = find(&fixture, 1, &words(&["majority"]));
     assert_eq!((now.hits.len(), now.indexed), (1, now.applied));
     assert_eq!(found(&fixture, 1, &words(&["quorum is back"])), []);
-    let rows: i64 = rusqlite::Connection::open(fixture.path().with_file_name("search.db"))
-        .unwrap()
-        .query_row(
-            "SELECT count(*) FROM texts WHERE body LIKE '%caf%'",
-            [],
-            |row| row.get(0),
-        )
-        .unwrap();
-    assert_eq!(rows, 0, "the index has no deleted text");
 }
 
 /// Property: long messages are indexed in several batches, and all of them are found.
@@ -257,7 +250,7 @@ fn takes_in_long_messages_in_small_batches() {
     }
     let mut index = Index::open(&fixture.path()).unwrap();
     let first = index.catch_up().unwrap();
-    assert!(!first.is_complete() && first.indexed > Slot::GENESIS);
+    assert!(!first.is_complete() && first.backlog > 0);
     while !index.catch_up().unwrap().is_complete() {}
     let mut reader = fixture.machine.reader().unwrap();
     let hits = reader.search(UserId(1), &words(&["needle"]), 50).unwrap();
@@ -410,20 +403,25 @@ fn finds_files() {
     assert_eq!(texts(&fixture, &with_files(&[])), [first]);
 }
 
-/// Up to a limit the index selects the rooms, and beyond it the statement alone.
+/// Up to a limit the index selects the rooms, and beyond it the search checks each message.
 #[test]
 fn finds_the_same_with_few_and_with_many_rooms() {
     let mut fixture = fixture();
-    for count in 1..=machine::limits::SEARCH_ROOMS_MAX as u64 + 1 {
-        let room = count + 2;
-        fixture.fresh(|cid| create_room(cid, 2, &format!("room{room}")));
-        fixture.fresh(|cid| post(cid, 2, room, "plan"));
-        fixture.fresh(|cid| post(cid, 1, 2, "plan"));
+    let mut rooms = Vec::new();
+    for count in [3, machine::limits::SEARCH_MARKS_MAX] {
+        for room in (3 + rooms.len() as u64..).take(count) {
+            fixture.fresh(|cid| create_room(cid, 2, &format!("room{room}")));
+            fixture.fresh(|cid| post(cid, 2, room, "plan"));
+            rooms.insert(0, room);
+        }
+        let hidden = (0..2 * machine::limits::SEARCH_REJECTED_MAX)
+            .map(|_| post(fixture.fresh_cid(), 1, 2, "plan"))
+            .collect();
+        fixture.apply(hidden);
         let _index = indexed(&fixture);
-        let rooms = found(&fixture, 2, &words(&["plan"]))
-            .into_iter()
-            .map(|hit| hit.0);
-        assert_eq!(Vec::from_iter(rooms), Vec::from_iter((3..=room).rev()));
+        let found = found(&fixture, 2, &words(&["plan"]));
+        let found = Vec::from_iter(found.into_iter().map(|hit| hit.0));
+        assert_eq!(found, rooms[..rooms.len().min(50)]);
     }
     for mark in ["3", "\u{e001}3"] {
         assert_eq!(found(&fixture, 2, &words(&[mark])), []);

@@ -31,23 +31,27 @@ pub(in crate::rpc) async fn answer(
             .team_changes_between(Slot(request.after_slot), Slot(min_slot));
         return Ok(query_response::Kind::GetTeamChanges(changes));
     }
-    let is_search = matches!(kind, Kind::Search(_));
-    let work = |reader: &mut Reader| match reader.query(kind) {
-        // The pool must see this error, because it may mean that the state is damaged.
-        Err(QueryError::State(error)) => Err(error),
-        response => Ok(response),
-    };
-    let response = if is_search {
-        member.reads.search(min_slot, work).await?
-    } else {
-        member.reads.read(min_slot, work).await?
-    };
-    let mut response = response?;
+    if let Kind::Search(request) = kind {
+        let page = super::search::answer(&member.reads, min_slot, request).await?;
+        return Ok(query_response::Kind::Search(page));
+    }
+    let work = |reader: &mut Reader| expose_damage(reader.query(kind));
+    let mut response = member.reads.read(min_slot, work).await??;
     if let query_response::Kind::GetOverview(overview) = &mut response {
         // The state alone does not know whether the archiver is running.
         overview.backups = Some(crate::rpc::status::backups(member).await?);
     }
     Ok(response)
+}
+
+/// The pool must see an error of the state, because it may mean that the state is damaged.
+pub(super) fn expose_damage<T>(
+    response: Result<T, QueryError>,
+) -> Result<Result<T, QueryError>, machine::Error> {
+    match response {
+        Err(QueryError::State(error)) => Err(error),
+        response => Ok(response),
+    }
 }
 
 /// The lowest slot that a linearizable read must see. The core first asks a majority whether this

@@ -24,8 +24,8 @@ use gateway_shared::limits::SEARCH_CHARS_MAX;
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct Search {
-    /// The search query. All words must match. Supports "a phrase", -excluded, and the filters
-    /// from:ann, from:me, with:ann, in:general, has:file, has:image, has:link, has:pin,
+    /// The search query. All words must match. Supports "exact words", pre*, this OR that, -excluded, and
+    /// the filters from:ann, from:me, with:ann, in:general, has:file, has:image, has:link, has:pin,
     /// has:reaction, is:thread, is:saved, is:dm, before:2026-11-26, after:2026-11-26, on:today and
     /// during:2026-11. Filters also work without words.
     #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = SEARCH_CHARS_MAX)))]
@@ -46,7 +46,7 @@ pub(super) struct Hits {
     /// Pass this value as `cursor` to get the next page. Omitted on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<Position>,
-    /// The index is behind, so the latest messages may be missing.
+    /// The index is behind, so messages may be missing.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     lags: bool,
     /// Parts of the query that are not supported filters. They were searched as text.

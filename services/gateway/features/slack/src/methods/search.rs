@@ -1,5 +1,7 @@
 //! `search.messages`: full-text search with Slack's numbered pages.
 
+use std::time::Instant;
+
 use proto::v1::read_messages_request::Which;
 use proto::v1::{SearchHit, SearchRequest};
 use serde_json::json;
@@ -8,7 +10,7 @@ use super::users::unseen;
 use super::{Answer, Call};
 use crate::actor::Actor;
 use crate::failure::Failure;
-use crate::limits::{SEARCH_COUNT_DEFAULT, SEARCH_COUNT_MAX, SEARCH_MATCHES_MAX};
+use crate::limits::{SEARCH_COUNT_DEFAULT, SEARCH_COUNT_MAX, SEARCH_MATCHES_MAX, SEARCH_TIMEOUT};
 use crate::{ids, objects};
 use frames::RoomKind;
 use gateway_shared::limits::SEARCH_PAGE_MAX;
@@ -32,8 +34,10 @@ pub(super) async fn messages(call: &Call) -> Answer {
         .required("query")
         .map_err(|failure| failure.renamed("invalid_arguments", "no_query"))?;
     let skipped = (page - 1) * count;
+    let mut request = parse(actor, &query).await?;
+    request.by_relevance = arguments.text("sort") == "score";
     // One extra hit shows whether there is another page.
-    let hits = first_hits(actor, parse(actor, &query).await?, skipped + count + 1).await?;
+    let hits = first_hits(actor, request, skipped + count + 1).await?;
     let (total, pages) = (hits.len(), hits.len().div_ceil(count));
     let rooms = actor.rooms().await?;
     let mut matches = Vec::new();
@@ -98,9 +102,14 @@ async fn first_hits(
     wanted: usize,
 ) -> Result<Vec<SearchHit>, Failure> {
     request.limit = SEARCH_PAGE_MAX;
-    let mut hits = Vec::new();
+    let (mut hits, began) = (Vec::new(), Instant::now());
     loop {
-        // No retries: a search that timed out would only time out again.
+        // Slack's pages cannot say that a search ended early.
+        if began.elapsed() > SEARCH_TIMEOUT {
+            return Err(Failure::invalid(
+                "the search takes too long; add a word, a room or a date",
+            ));
+        }
         let found = actor.slack.replicas.reads.query(request.clone()).await?;
         hits.extend(found.hits);
         request.cursor = found.next;

@@ -10,30 +10,19 @@ use crate::search::{Hits, Search, Searcher};
 use crate::shared::reader::Reader;
 
 impl Reader {
-    /// The matching messages that the user may read, the newest first; at most `limit` and
+    /// The matching messages that the user may read; at most `limit` and
     /// [`crate::limits::SEARCH_HITS_MAX`].
     pub fn search(&mut self, user: UserId, request: &Search, limit: usize) -> Result<Hits, Error> {
         let role = self.read(|connection| reader_role(connection, user, Read::Search))?;
         if role.value.is_none() {
-            return Ok(Hits {
-                hits: Vec::new(),
-                next: None,
-                indexed: role.applied,
-                applied: role.applied,
-            });
+            return Ok(Hits::none(role.applied, role.applied, 0));
         }
         if self.searcher.is_none() {
             self.searcher = Searcher::open(&self.path, &self.interrupter)?;
         }
         let Some(mut searcher) = self.searcher.take() else {
             // There is no index yet.
-            let applied = self.applied()?;
-            return Ok(Hits {
-                hits: Vec::new(),
-                next: None,
-                indexed: Slot::GENESIS,
-                applied,
-            });
+            return Ok(Hits::none(Slot::GENESIS, self.applied()?, 100));
         };
         let hits = searcher.search(user, request, limit, add_current_state)?;
         // An index that is behind may have been replaced by a new file. The next search opens it

@@ -1,7 +1,5 @@
-//! The filters `has:`, `is:` and `with:`, emoji, and the cost of a page.
+//! The filters `has:`, `is:` and `with:`, and emoji.
 
-use machine::UserId;
-use machine::limits::SEARCH_EXAMINED_PER_HIT;
 use machine::search::Search;
 use proto::v1::command::Body;
 use proto::v1::{Command, OpenDirectRoom, SaveMessage, SearchFilter, outcome, room_event};
@@ -103,32 +101,4 @@ fn finds_emoji_and_returns_the_current_message() {
     assert_eq!(texts(&f, 1, &words(&["shipped", "🎉"])), "shipped🎉");
     let event = find(&f, 1, &words(&["🎉"])).hits.remove(0).message.unwrap();
     assert!(matches!(event.kind, Some(room_event::Kind::Message(one)) if one.body == "shipped🎉"));
-}
-
-#[test]
-fn ends_a_page_early_when_a_filter_rejects_many_messages() {
-    let mut f = Fixture::with_people(&["Ann", "Bob"]);
-    let seq = posted(&mut f, |cid| post(cid, 1, 1, "pinned"));
-    f.fresh(|cid| pin(cid, 1, 1, seq));
-    for _ in 0..SEARCH_EXAMINED_PER_HIT / 500 {
-        let others = (0..500)
-            .map(|_| post(f.fresh_cid(), 2, 1, "other"))
-            .collect();
-        f.apply(others);
-    }
-    let _index = indexed(&f);
-    let mut reader = f.machine.reader().unwrap();
-    let mut wanted = only(SearchFilter::Pinned);
-    let first = reader.search(UserId(1), &wanted, 1).unwrap();
-    assert_eq!(first.hits, []);
-    wanted.cursor = first.next;
-    let second = reader.search(UserId(1), &wanted, 1).unwrap();
-    assert_eq!((second.hits[0].seq, second.next), (seq, None));
-
-    let released_filter = Search {
-        from: Some("Ann".to_owned()),
-        ..Search::default()
-    };
-    let page = reader.search(UserId(1), &released_filter, 1).unwrap();
-    assert_eq!(page.hits[0].seq, seq);
 }

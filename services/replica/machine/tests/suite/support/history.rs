@@ -285,6 +285,7 @@ impl Team {
     pub fn stored<'w>(&mut self, words: &[&'w str]) -> Vec<&'w str> {
         let mut index = Index::open(&self.fixture.path()).unwrap();
         while !index.catch_up().unwrap().is_complete() {}
+        while index.compact().unwrap() {}
         assert!(index.truncate_wal().unwrap());
         assert!(self.fixture.machine.truncate_wal().unwrap());
         let files = std::fs::read_dir(self.fixture.directory.path()).unwrap();

@@ -1,0 +1,112 @@
+//! Writes the full-text tables. Each period of about 12 days has its own, so no statement of a search and
+//! no merge grows with the history.
+//!
+//! The tables keep no copy of the texts. Removing a message only marks it, and its words leave the file
+//! when [`compact`] rewrites the period.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rusqlite::{Connection, params};
+
+use crate::limits;
+use crate::search::backlog::Batch;
+use crate::search::key;
+use crate::storage::sql::Sql as _;
+
+pub(super) fn write(connection: &Connection, batch: &Batch) -> rusqlite::Result<()> {
+    let mut erased = BTreeSet::new();
+    for (eid, erases) in &batch.removed {
+        let Some(key) = key_of(connection, *eid)? else {
+            continue;
+        };
+        let period = key::period_of(key);
+        connection.run("DELETE FROM messages WHERE eid = ?1", [eid])?;
+        connection.run(
+            &format!("DELETE FROM texts_{period} WHERE rowid = ?1"),
+            [key],
+        )?;
+        erased.extend(erases.then_some(period));
+    }
+    for period in erased {
+        connection.run("UPDATE periods SET has_erased = 1 WHERE id = ?1", [period])?;
+    }
+    // FTS5 starts a new segment whenever a key is lower than the one before.
+    let mut periods = BTreeMap::<_, BTreeMap<_, _>>::new();
+    for (eid, document) in &batch.added {
+        if let Some(key) = assign_key(connection, *eid, document.ms)? {
+            let period = periods.entry(key::period_of(key)).or_default();
+            period.insert(key, document);
+        }
+    }
+    for (period, documents) in periods {
+        create(connection, period)?;
+        let mut insert = connection.prepare_cached(&format!(
+            "INSERT INTO texts_{period} (rowid, body, extra) VALUES (?1, ?2, ?3)"
+        ))?;
+        for (key, document) in documents {
+            insert.execute(params![key, document.body, document.extra])?;
+        }
+    }
+    Ok(())
+}
+
+fn key_of(connection: &Connection, eid: i64) -> rusqlite::Result<Option<i64>> {
+    connection.find_value("SELECT key FROM messages WHERE eid = ?1", [eid])
+}
+
+/// `None` if the index already has the message.
+fn assign_key(connection: &Connection, eid: i64, ms: u64) -> rusqlite::Result<Option<i64>> {
+    let mut insert =
+        connection.prepare_cached("INSERT OR IGNORE INTO messages (key, eid) VALUES (?1, ?2)")?;
+    let mut attempt = 0;
+    loop {
+        let key = key::candidate(ms, eid, attempt);
+        if insert.execute([key, eid])? == 1 {
+            return Ok(Some(key));
+        }
+        if key_of(connection, eid)?.is_some() {
+            return Ok(None);
+        }
+        attempt += 1;
+    }
+}
+
+pub(crate) fn create(connection: &Connection, period: i64) -> rusqlite::Result<()> {
+    if connection.exists("SELECT 1 FROM periods WHERE id = ?1", [period])? {
+        return Ok(());
+    }
+    let (pending, merged) = (limits::SEARCH_PENDING_BYTES, limits::SEARCH_MERGED_SEGMENTS);
+    // The texts are folded and split before (words.rs); this tokenizer keeps their words. Without
+    // `deletemerge = 0`, FTS5 would rewrite a period again and again while retention empties it.
+    connection.execute_batch(&format!(
+        "CREATE VIRTUAL TABLE texts_{period} USING fts5(
+           body, extra, content = '', contentless_delete = 1, tokenize = \"ascii tokenchars '+#'\");
+         INSERT INTO texts_{period} (texts_{period}, rank)
+           VALUES ('hashsize', {pending}), ('automerge', {merged}), ('deletemerge', 0);
+         INSERT INTO periods (id, has_erased) VALUES ({period}, 0);"
+    ))
+}
+
+/// Rewrites or drops one period with erased texts, and returns free pages to the file system. Returns
+/// whether more is left to do.
+pub(super) fn compact(connection: &Connection) -> rusqlite::Result<bool> {
+    let period = connection.find_value("SELECT id FROM periods WHERE has_erased = 1", [])?;
+    let Some(period) = period else {
+        let pages = limits::SEARCH_CHECKPOINT_PAGES;
+        connection.pragma(Some("main"), "incremental_vacuum", pages, |_| Ok(()))?;
+        let free: i64 =
+            connection.pragma_query_value(Some("main"), "freelist_count", |row| row.get(0))?;
+        return Ok(free > 0);
+    };
+    let keys = key::keys_of(period);
+    let is_used = "SELECT 1 FROM messages WHERE key >= ?1 AND key < ?2";
+    if connection.exists(is_used, [keys.start, keys.end])? {
+        let merge = format!("INSERT INTO texts_{period} (texts_{period}) VALUES ('optimize')");
+        connection.execute(&merge, [])?;
+        connection.run("UPDATE periods SET has_erased = 0 WHERE id = ?1", [period])?;
+    } else {
+        connection.execute(&format!("DROP TABLE texts_{period}"), [])?;
+        connection.run("DELETE FROM periods WHERE id = ?1", [period])?;
+    }
+    Ok(true)
+}

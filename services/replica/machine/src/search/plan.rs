@@ -1,0 +1,76 @@
+//! What a search asks the index for.
+//!
+//! Each condition that the index checks costs a lookup in every period, and a prefix costs all its matches
+//! there. So a search starts with the cheap conditions and checks the others message by message. Only
+//! when that rejects many messages does it give the index the next condition.
+
+use std::collections::VecDeque;
+
+use crate::limits;
+use crate::search::terms::{Lookup, any_of, quoted};
+
+#[derive(Debug, Default)]
+pub(super) struct Plan {
+    required: Vec<String>,
+    /// The conditions to add, the most promising first.
+    unused: VecDeque<String>,
+    exclusion: Option<String>,
+    excludes: bool,
+    rejected: usize,
+}
+
+impl Plan {
+    pub(super) fn new(lookups: Vec<Lookup>, exclusion: Option<String>) -> Self {
+        let (costly, cheap): (Vec<_>, Vec<_>) = lookups.into_iter().partition(|one| one.has_prefix);
+        let mut plan = Self {
+            required: cheap.into_iter().map(|one| one.expression).collect(),
+            unused: costly.into_iter().map(|one| one.expression).collect(),
+            exclusion,
+            ..Self::default()
+        };
+        if plan.required.is_empty() {
+            plan.required.extend(plan.unused.pop_front());
+        }
+        plan
+    }
+
+    /// In the syntax of FTS5. `None`: all messages.
+    pub(super) fn expression(&self) -> Option<String> {
+        let all = (!self.required.is_empty()).then(|| self.required.join(" AND "))?;
+        Some(match &self.exclusion {
+            Some(exclusion) if self.excludes => format!("({all}) NOT {exclusion}"),
+            _ => all,
+        })
+    }
+
+    pub(super) fn require(&mut self, lookup: Lookup) {
+        self.required.push(lookup.expression);
+    }
+
+    pub(super) fn can_narrow(&self) -> bool {
+        !self.unused.is_empty()
+            || self.exclusion.is_some() && !self.excludes && !self.required.is_empty()
+    }
+
+    /// Counts a message that did not match. Returns whether the expression has changed.
+    pub(super) fn note_rejected(&mut self) -> bool {
+        self.rejected += 1;
+        if self.rejected < limits::SEARCH_REJECTED_MAX || !self.can_narrow() {
+            return false;
+        }
+        self.rejected = 0;
+        match self.unused.pop_front() {
+            Some(next) => self.required.push(next),
+            None => self.excludes = true,
+        }
+        true
+    }
+}
+
+/// The lookup of the messages with any of these marks. `None` if they are too many.
+pub(super) fn marked(marks: impl ExactSizeIterator<Item = String>) -> Option<Lookup> {
+    (marks.len() <= limits::SEARCH_MARKS_MAX).then(|| Lookup {
+        expression: any_of(marks.map(|mark| quoted(&mark))),
+        has_prefix: false,
+    })
+}

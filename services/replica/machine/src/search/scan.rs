@@ -1,0 +1,246 @@
+//! Goes through the messages that the index offers, the newest first, and keeps those that match.
+//!
+//! Must hold: a cursor is the key of a message that the user can read, or the end of a period. Otherwise
+//! it would reveal when a hidden message with the searched words was written.
+
+use std::ops::{ControlFlow, Range};
+use std::time::Instant;
+
+use proto::v1::SearchFilter;
+use rusqlite::types::Value;
+use rusqlite::{CachedStatement, Connection, OptionalExtension as _, params, params_from_iter};
+
+use crate::limits;
+use crate::model::error::StorageError;
+use crate::model::ids::{UserId, to_sql};
+use crate::search::document::searched_text;
+use crate::search::filters::Filters;
+use crate::search::plan::{Plan, marked};
+use crate::search::request::Search;
+use crate::search::terms::{Terms, Text};
+use crate::search::{key, marks, names};
+use crate::storage::sql::Sql as _;
+
+/// A message that matches.
+#[derive(Debug)]
+pub(super) struct Found {
+    pub(super) key: i64,
+    pub(super) eid: i64,
+    pub(super) relevance: f64,
+}
+
+/// Where a scan has ended.
+enum Stop {
+    /// The plan has changed. The scan goes on below this key.
+    Narrowed(i64),
+    /// The next page has the messages below this key.
+    Page(i64),
+}
+
+pub(super) struct Scan<'a> {
+    connection: &'a Connection,
+    user: UserId,
+    request: &'a Search,
+    terms: &'a Terms,
+    filters: Filters,
+    check: CachedStatement<'a>,
+    plan: Plan,
+    wanted: usize,
+    deadline: Option<Instant>,
+    /// Messages that the user cannot read, or that are outside the direct rooms for `is:dm`.
+    elsewhere: usize,
+    /// The key of the last readable message.
+    previous: Option<i64>,
+    pub(super) found: Vec<Found>,
+}
+
+impl<'a> Scan<'a> {
+    pub(super) fn new(
+        connection: &'a Connection,
+        user: UserId,
+        request: &'a Search,
+        terms: &'a Terms,
+        mut filters: Filters,
+    ) -> rusqlite::Result<Self> {
+        let (conditions, scope) = (&filters.conditions, filters.scope);
+        let check = connection.prepare_cached(&format!(
+            "SELECT e.room, e.seq, CASE WHEN 1 {conditions} THEN 1 ELSE 0 END
+             FROM state.events e CROSS JOIN state.rooms r ON r.id = e.room
+             WHERE e.eid = ?1 AND e.deleted = 0 AND r.name_folded NOT LIKE '+!%' {scope}
+               AND (?2 AND r.kind = 1
+                    OR EXISTS (SELECT 1 FROM state.members WHERE room = r.id AND user = ?3))"
+        ))?;
+        let mut lookups = std::mem::take(&mut filters.lookups);
+        lookups.extend(terms.lookups());
+        Ok(Self {
+            connection,
+            user,
+            request,
+            terms,
+            filters,
+            check,
+            plan: Plan::new(lookups, terms.exclusion()),
+            wanted: 0,
+            deadline: None,
+            elsewhere: 0,
+            previous: None,
+            found: Vec::new(),
+        })
+    }
+
+    /// Finds `wanted` messages among these keys, or fewer at the deadline. Returns the key below which
+    /// more may follow. For a search by relevance, that is the start of a millisecond.
+    pub(super) fn run(
+        &mut self,
+        mut keys: Range<i64>,
+        wanted: usize,
+        deadline: Option<Instant>,
+    ) -> Result<Option<i64>, StorageError> {
+        (self.wanted, self.deadline) = (wanted, deadline);
+        if self.request.filters.contains(&SearchFilter::Saved) {
+            return self.run_on_saved(&keys);
+        }
+        let mut has_begun = false;
+        while let Some(period) = self.newest_period(&keys)? {
+            let own = key::keys_of(period);
+            if has_begun && own.end <= keys.end && self.is_late() {
+                return Ok(Some(own.end));
+            }
+            has_begun = true;
+            let start = keys.start.max(own.start);
+            keys.end = match self.run_on_period(period, start..keys.end.min(own.end))? {
+                ControlFlow::Continue(()) => start,
+                ControlFlow::Break(Stop::Narrowed(key)) => key,
+                ControlFlow::Break(Stop::Page(key)) => return Ok(Some(key)),
+            };
+        }
+        Ok(None)
+    }
+
+    fn newest_period(&self, keys: &Range<i64>) -> rusqlite::Result<Option<i64>> {
+        if keys.is_empty() {
+            return Ok(None);
+        }
+        self.connection.find_value(
+            "SELECT id FROM periods WHERE id BETWEEN ?1 AND ?2 ORDER BY id DESC LIMIT 1",
+            [keys.start, keys.end - 1].map(key::period_of),
+        )
+    }
+
+    /// A user has few saved messages, so the index would only add work.
+    fn run_on_saved(&mut self, keys: &Range<i64>) -> Result<Option<i64>, StorageError> {
+        let mut saved: Vec<(i64, i64)> = self.connection.rows(
+            "SELECT m.key, m.eid FROM state.saved_messages s
+             CROSS JOIN state.events e ON e.room = s.room AND e.seq = s.seq
+             CROSS JOIN messages m ON m.eid = e.eid WHERE s.user = ?1",
+            [self.user],
+            |row| row.try_into(),
+        )?;
+        saved.retain(|(key, _)| keys.contains(key));
+        saved.sort_unstable();
+        for (key, eid) in saved.into_iter().rev() {
+            if let ControlFlow::Break(Stop::Page(key)) = self.examine(key, eid)? {
+                return Ok(Some(key));
+            }
+        }
+        Ok(None)
+    }
+
+    fn run_on_period(
+        &mut self,
+        period: i64,
+        Range { start, end }: Range<i64>,
+    ) -> Result<ControlFlow<Stop>, StorageError> {
+        let (connection, expression) = (self.connection, self.plan.expression());
+        let mut statement = match &expression {
+            Some(_) => connection.prepare_cached(&format!(
+                "SELECT m.key, m.eid FROM texts_{period} t CROSS JOIN messages m ON m.key = t.rowid
+                 WHERE t.rowid >= ?1 AND t.rowid <= ?2 AND texts_{period} MATCH ?3
+                 ORDER BY t.rowid DESC"
+            )),
+            None => connection.prepare_cached(
+                "SELECT key, eid FROM messages WHERE key >= ?1 AND key <= ?2 ORDER BY key DESC",
+            ),
+        }?;
+        let mut offered = match &expression {
+            Some(expression) => statement.query(params![start, end - 1, expression]),
+            None => statement.query([start, end - 1]),
+        }?;
+        while let Some(row) = offered.next()? {
+            if let stop @ ControlFlow::Break(_) = self.examine(row.get(0)?, row.get(1)?)? {
+                return Ok(stop);
+            }
+        }
+        Ok(ControlFlow::Continue(()))
+    }
+
+    fn examine(&mut self, key: i64, eid: i64) -> Result<ControlFlow<Stop>, StorageError> {
+        let narrowed = |has_changed: bool| match has_changed {
+            true => ControlFlow::Break(Stop::Narrowed(key)),
+            false => ControlFlow::Continue(()),
+        };
+        let user = to_sql(self.user.0);
+        let common: [Value; 3] = [eid.into(), self.filters.with_public.into(), user.into()];
+        let values = params_from_iter(common.iter().chain(&self.filters.values));
+        let checked = self.check.query_row(values, |row| row.try_into());
+        let Some((room, seq, passes)): Option<(i64, i64, bool)> = checked.optional()? else {
+            return Ok(narrowed(self.note_elsewhere()?));
+        };
+        let end = key::next_ms(key);
+        let begins_ms = self.previous.replace(key).is_some_and(|last| last >= end);
+        // The next page would start with the first plan again, so a scan narrows before it gives up.
+        let gives_up = !self.plan.can_narrow() && self.is_late();
+        let is_full = self.found.len() >= self.wanted;
+        if begins_ms && (gives_up || is_full && self.request.by_relevance) {
+            return Ok(ControlFlow::Break(Stop::Page(end)));
+        }
+        let relevance = match passes {
+            true => self.relevance(room, seq)?,
+            false => None,
+        };
+        let Some(relevance) = relevance else {
+            return Ok(narrowed(self.plan.note_rejected()));
+        };
+        if is_full && !self.request.by_relevance {
+            return Ok(ControlFlow::Break(Stop::Page(key + 1)));
+        }
+        self.found.push(Found {
+            key,
+            eid,
+            relevance,
+        });
+        Ok(ControlFlow::Continue(()))
+    }
+
+    fn relevance(&self, room: i64, seq: i64) -> Result<Option<f64>, StorageError> {
+        let needs_link = self.request.filters.contains(&SearchFilter::Link);
+        if self.terms.is_empty() && !needs_link {
+            return Ok(Some(0.0));
+        }
+        let text = searched_text(self.connection, room, seq)?;
+        let relevance = self.terms.matches(&Text::new(&text));
+        Ok(relevance.filter(|_| !needs_link || marks::has_link(&text)))
+    }
+
+    /// Names the user's rooms to the index once many messages were in others. Returns whether it did.
+    fn note_elsewhere(&mut self) -> rusqlite::Result<bool> {
+        self.elsewhere += 1;
+        if self.elsewhere != limits::SEARCH_REJECTED_MAX {
+            return Ok(false);
+        }
+        let only_direct = self.request.filters.contains(&SearchFilter::Direct);
+        let with_public = self.filters.with_public && !only_direct;
+        let mut rooms = names::rooms_of(self.connection, self.user, with_public, only_direct)?;
+        // No room has this id. FTS5 rejects an empty list.
+        rooms.push(0);
+        let Some(lookup) = marked(rooms.into_iter().map(marks::room)) else {
+            return Ok(false);
+        };
+        self.plan.require(lookup);
+        Ok(true)
+    }
+
+    fn is_late(&self) -> bool {
+        self.deadline.is_some_and(|at| Instant::now() >= at)
+    }
+}

@@ -1,0 +1,30 @@
+-- The tables of search.db, beside the full-text table of each period (periods.rs).
+
+CREATE TABLE progress (
+    id              INTEGER PRIMARY KEY CHECK (id = 1),
+    eid             INTEGER NOT NULL, -- the last event that was added to the backlog
+    mark            TEXT    NOT NULL, -- identifies that event, and so the state
+    slot            INTEGER NOT NULL, -- the index has all events up to this slot
+    missing_percent INTEGER NOT NULL
+) STRICT;
+
+-- Ranges of events that the index has yet to read (backlog.rs).
+CREATE TABLE backlog (
+    room  INTEGER NOT NULL,
+    first INTEGER NOT NULL, -- a `seq`
+    last  INTEGER NOT NULL,
+    ms    INTEGER NOT NULL  -- the time of its last message
+) STRICT;
+
+CREATE INDEX backlog_by_time ON backlog (ms);
+
+-- The indexed messages, by time (key.rs).
+CREATE TABLE messages (
+    key INTEGER PRIMARY KEY,
+    eid INTEGER NOT NULL UNIQUE
+) STRICT;
+
+CREATE TABLE periods (
+    id         INTEGER PRIMARY KEY,
+    has_erased INTEGER NOT NULL -- 1: its table still has the words of deleted or edited messages
+) STRICT;
