@@ -100,7 +100,11 @@ export const REQUESTS = {
   ],
   "PATCH /later/scheduled/{id}": async (scene) => [await scheduled(scene), { body: longText(scene) }],
   "POST /later/scheduled/{id}/send": async (scene) => [`${await scheduled(scene)}/send`, {}],
-  "DELETE /later/scheduled/{id}": async (scene) => [await scheduled(scene)],
+  "DELETE /later/scheduled/{id}": async (scene) => {
+    // The request before has sent the one that was scheduled.
+    await scene.client.send("POST", ...REQUESTS["POST /later/scheduled"](scene));
+    return [await scheduled(scene)];
+  },
 };
 
 /** The operations that are left out, by reason. */
