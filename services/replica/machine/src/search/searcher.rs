@@ -16,7 +16,7 @@ use crate::search::filters::Filters;
 use crate::search::index::{attach, failed, has_format, path_of};
 use crate::search::key;
 use crate::search::request::{Hits, Search};
-use crate::search::scan::Scan;
+use crate::search::scan::{Found, Scan};
 use crate::search::snippet::snippet;
 use crate::search::terms::Terms;
 use crate::storage::interrupt::Interrupter;
@@ -140,20 +140,17 @@ fn rank(
     let shown = keys.end % key::KEYS_PER_MS;
     let (keys, shown) = (keys.start..keys.end - shown, shown as usize);
     let deadline = deadline.filter(|_| shown == 0);
-    let mut next = scan.run(keys, limits::SEARCH_RANKED_MATCHES, deadline)?;
-    let found = &mut scan.found;
-    // The next page could not repeat a window that the deadline has ended, so that gets a single page.
-    let is_cut = next.is_some() && found.len() < limits::SEARCH_RANKED_MATCHES;
-    let most = match is_cut {
-        true => limit,
-        false => key::KEYS_PER_MS as usize,
-    };
-    if let Some(end) = found.get(most).map(|first| key::next_ms(first.key))
-        && found.first().is_some_and(|newest| newest.key >= end)
+    let mut next = scan.run(keys.clone(), limits::SEARCH_RANKED_MATCHES, deadline)?;
+    // The next page could not repeat a window that the deadline has ended, so that window shrinks to one
+    // page. If its newest millisecond alone needs more, it is completed instead.
+    if let Some(end) = next
+        && scan.found.len() < limits::SEARCH_RANKED_MATCHES
+        && !shrink(&mut scan.found, limit, &mut next)
     {
-        found.retain(|one| one.key >= end);
-        next = Some(end);
+        next = scan.run(keys.start..end, limits::SEARCH_RANKED_MATCHES, None)?;
     }
+    let found = &mut scan.found;
+    shrink(found, key::KEYS_PER_MS as usize, &mut next);
     let above = found.first().map_or(0, |newest| key::next_ms(newest.key));
     found.sort_by(|one, other| other.relevance.total_cmp(&one.relevance));
     if found.len() > shown + limit {
@@ -162,6 +159,20 @@ fn rank(
     found.truncate(shown + limit);
     found.drain(..shown.min(found.len()));
     Ok(next)
+}
+
+/// Leaves the oldest milliseconds to the next window, until at most `most` messages remain. Returns `false`
+/// if none would.
+fn shrink(found: &mut Vec<Found>, most: usize, next: &mut Option<i64>) -> bool {
+    let Some(end) = found.get(most).map(|first| key::next_ms(first.key)) else {
+        return true;
+    };
+    let remaining = found.partition_point(|one| one.key >= end);
+    if remaining > 0 {
+        found.truncate(remaining);
+        *next = Some(end);
+    }
+    remaining > 0
 }
 
 fn hit(

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use machine::search::{Hits, Index, Search};
-use machine::{UserId, limits};
+use machine::limits;
 use proto::v1::ImportEntry;
 
 use super::{find, found, indexed, words};
@@ -156,8 +156,8 @@ fn sorts_by_relevance() {
     let mut team = Team::new();
     let best_first = [
         "deploy invoice",
-        "invoice: deploy",
         "deployed invoices",
+        "invoices deployed",
         "we deployed a lot of other things before we got to the invoices at last",
     ];
     for body in best_first {

@@ -96,7 +96,7 @@ fn members_read_public_rooms_only_while_the_setting_is_on() {
 fn searches_more_public_rooms_than_the_index_can_filter() {
     let mut f = fixture();
     f.accept(OWNER, readable(true));
-    for number in 0..=limits::SEARCH_ROOMS_MAX {
+    for number in 0..=limits::SEARCH_MARKS_MAX {
         f.fresh(|cid| create_room(cid, OWNER, &format!("empty-{number}")));
     }
     assert_eq!(found(&f, true), [PUBLIC]);
