@@ -135,7 +135,10 @@ impl Job {
 
     async fn download_from(&self, address: &str) -> anyhow::Result<State> {
         let work = WorkDirectory::create(self.settings.work.as_deref())?;
-        let (header, pieces) = request_from(address, self.at_least).await?;
+        let (header, pieces) = request_from(address, self.at_least, |progress| {
+            tracing::info!("waiting for a base backup: {address} is {progress}")
+        })
+        .await?;
         let manifest = Manifest::from_wire(&header, self.made_ms)?;
         ensure!(
             manifest.cluster_id == self.cluster.id,

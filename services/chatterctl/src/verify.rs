@@ -38,8 +38,8 @@ const MEASURE_INTERVAL: Duration = Duration::from_millis(250);
 /// How many such intervals ahead the slot is chosen, so that no replica has passed it when it is
 /// asked.
 const INTERVALS_AHEAD: u64 = 3;
-/// Hashing takes about a second per million messages.
-const HASH_TIMEOUT: Duration = Duration::from_secs(600);
+/// How often a replica that is still working is named.
+const WAITING_INTERVAL: Duration = Duration::from_secs(30);
 /// A log row has at most 256 KiB of commands and some overhead.
 const ROW_BYTES_MAX: usize = 1024 * 1024;
 
@@ -209,14 +209,27 @@ async fn highest(members: &[Member]) -> anyhow::Result<u64> {
         .context("no active replica responds; see chatterbox status")
 }
 
+/// Waits without a timeout, because the work grows with the history. The connection's keepalive detects a
+/// silent replica, and a replica with a stalled disk returns an error.
+async fn wait_for<T>(name: &str, work: &str, answer: impl Future<Output = T>) -> T {
+    let (mut answer, began) = (std::pin::pin!(answer), std::time::Instant::now());
+    loop {
+        if let Ok(answer) = tokio::time::timeout(WAITING_INTERVAL, &mut answer).await {
+            return answer;
+        }
+        let seconds = began.elapsed().as_secs();
+        Output::stderr_line(&format!("{name} has been {work} for {seconds} s …"));
+    }
+}
+
 async fn hash(member: &Member, slot: u64) -> Hashed {
     let request = async {
         let channel = remote::channel(&member.address).await?;
         let mut admin = AdminClient::new(channel).max_decoding_message_size(ROW_BYTES_MAX);
         let answer = admin.hash_state(HashStateRequest { slot });
-        let found = match tokio::time::timeout(HASH_TIMEOUT, answer).await {
-            Ok(Ok(found)) => found.into_inner(),
-            Ok(Err(status)) => {
+        let found = match wait_for(&member.name, "hashing its state", answer).await {
+            Ok(found) => found.into_inner(),
+            Err(status) => {
                 let needs_retry = matches!(
                     status.code(),
                     Code::OutOfRange | Code::Unavailable | Code::ResourceExhausted
@@ -228,7 +241,6 @@ async fn hash(member: &Member, slot: u64) -> Hashed {
                     Hashed::Failed(message)
                 });
             }
-            Err(_) => return Ok(Hashed::Failed("timed out computing its hash".to_owned())),
         };
         let row = chain_at(&mut admin, slot).await;
         anyhow::Ok(Hashed::Done(Compared {

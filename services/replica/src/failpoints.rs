@@ -24,6 +24,8 @@ pub(crate) const AFTER_APPLY_BEFORE_ACK: &str = "after_apply_before_ack";
 /// The state is committed, and is about to be made durable.
 pub(crate) const BEFORE_STATE_SYNC: &str = "before_state_sync";
 
+/// The state has been copied for a snapshot, and the copy has not been checked.
+pub(crate) const AFTER_SNAPSHOT_COPIED: &str = "after_snapshot_copied";
 /// A chunk of a snapshot has been written to its file.
 pub(crate) const AFTER_SNAPSHOT_CHUNK: &str = "after_snapshot_chunk";
 /// A complete snapshot has arrived. The replica is about to start again with it.

@@ -239,16 +239,17 @@ pub const SNAPSHOT_TRANSFERS_MAX: usize = 2;
 pub const SNAPSHOT_BYTES_PER_SECOND: u64 = 64 * 1024 * 1024;
 /// Chunks between disk and network, on both sides.
 pub const SNAPSHOT_CHUNKS_READY_MAX: usize = 2;
-/// How long another replica may take to make a snapshot. It needs about a second per million
-/// messages.
-pub const SNAPSHOT_MAKE_TIMEOUT: Duration = Duration::from_secs(300);
-/// If no chunk arrives for this time, the snapshot is fetched from another replica. A chunk takes 9 s at
+/// How long a replica of version 1.0 may take to make a snapshot. It reports no progress.
+pub const SNAPSHOT_SILENT_TIMEOUT: Duration = Duration::from_secs(300);
+/// How often a replica that is making a snapshot reports its progress.
+pub const SNAPSHOT_PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
+/// If nothing arrives for this time, the snapshot is fetched from another replica. A chunk takes 9 s at
 /// 1 Mbit/s. The connection's keepalive detects a silent sender sooner.
 pub const SNAPSHOT_STALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// The delay before all replicas are tried again.
 pub const SNAPSHOT_RETRY_DELAY: Duration = Duration::from_millis(500);
-/// After the last chunk the log keeps the rows that follow the snapshot for this time, so that the
-/// receiver can fetch them.
+/// After the last chunk, the log keeps the rows that follow the snapshot for this time plus the time that
+/// making and sending it took. The receiver has to check it before it fetches them.
 pub const SNAPSHOT_ROWS_KEPT_FOR: Duration = Duration::from_secs(30);
 /// How long a request for the hash of the state waits for its slot.
 pub const HASH_SLOT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -453,8 +454,8 @@ pub const FAILURE_RETRY_DELAY_MAX: Duration = Duration::from_millis(500);
 pub const COMPARE_SPEED_INTERVAL: Duration = Duration::from_millis(100);
 /// … and how many such intervals ahead the compared slot lies.
 pub const COMPARE_AHEAD_INTERVALS: u64 = 3;
-/// How long a voter may take to hash its state. It needs about a second per million messages.
-pub const COMPARE_ANSWER_TIMEOUT: Duration = Duration::from_secs(300);
+/// A hash or a deep check has no timeout, but fails once the disk has been stalled for this time.
+pub const LONG_STALL: Duration = Duration::from_secs(30);
 /// Comparisons in which a replica waits for silent voters, although another one differs from it.
 pub const COMPARE_PATIENT_ROUNDS: u32 = 5;
 /// The longest pause before states are compared again. It doubles …

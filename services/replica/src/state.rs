@@ -12,6 +12,7 @@ pub(crate) mod reads;
 pub(crate) mod search;
 
 // Copies for other replicas, hashes for comparisons, and the search for damage.
+pub(crate) mod bookmark;
 pub(crate) mod pinned_states;
 pub(crate) mod scrub;
 pub(crate) mod snapshots;

@@ -16,10 +16,11 @@ use paxos::ids::PersistSeq;
 use paxos::limits::SLOW_DISK_MS;
 use tokio::sync::{Notify, watch};
 
+use crate::errors::RpcError;
 use crate::lifecycle::stage::Member;
 use crate::limits::{
-    DISK_PROBE_INTERVAL, DISK_PROOF_MAX_AGE, DISK_STALL_THRESHOLD, PROGRESS_STALL_THRESHOLD,
-    WATCHDOG_INTERVAL, WATCHDOG_INTERVAL_MAX,
+    DISK_PROBE_INTERVAL, DISK_PROOF_MAX_AGE, DISK_STALL_THRESHOLD, LONG_STALL,
+    PROGRESS_STALL_THRESHOLD, WATCHDOG_INTERVAL, WATCHDOG_INTERVAL_MAX,
 };
 use crate::wakeups;
 use probe::Probe;
@@ -71,6 +72,19 @@ impl Vitals {
 
     pub(crate) fn is_disk_stalled(&self) -> bool {
         self.report.borrow().disk_stalled.is_some()
+    }
+
+    /// Runs work whose duration grows with the history. Only a stalled disk ends it early.
+    pub(crate) async fn unless_stalled<T>(
+        &self,
+        work: impl Future<Output = Result<T, RpcError>>,
+    ) -> Result<T, RpcError> {
+        let is_stalled = |report: &Report| report.disk_stalled >= Some(LONG_STALL);
+        let mut reports = self.report.subscribe();
+        tokio::select! {
+            done = work => done,
+            _ = reports.wait_for(is_stalled) => Err(RpcError::Unavailable("its disk is stalled")),
+        }
     }
 
     pub(crate) fn note_write_requested(&self, seq: PersistSeq) {

@@ -209,7 +209,8 @@ async fn request_copy(
         output.line(&format!(
             "Copying the state of {name} at {address}, at least up to slot {at_least} …"
         ))?;
-        match request_from(address, at_least).await {
+        let report = |progress| Output::stderr_line(&format!("{name} is {progress} …"));
+        match request_from(address, at_least, report).await {
             Ok(found) => return Ok(found),
             Err(error) => {
                 let error = error.context(format!("cannot request a copy from {name}"));

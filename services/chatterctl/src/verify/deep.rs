@@ -1,17 +1,10 @@
 //! The deep check: asks a replica to check all its data for damage, and judges the answers.
 
-use std::time::Duration;
-
 use cluster_client::remote;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{DeepCheckRequest, DeepCheckResponse};
 use terminal::table;
 use tonic::{Code, Status};
-
-/// The check reads every file, which may be hundreds of gigabytes.
-const CHECK_TIMEOUT: Duration = Duration::from_secs(6 * 60 * 60);
-/// A replica that hangs is noticed by pings, long before that timeout.
-const PING_INTERVAL: Duration = Duration::from_secs(20);
 
 const TOO_OLD: &str = "its version has no deep check; upgrade it";
 const SHARED_FINDING: &str = "Most replicas report the same problem, which points to a bug rather than a disk failure. Do \
@@ -28,14 +21,10 @@ pub(super) struct Checked {
 impl Checked {
     pub(super) async fn request(name: &str, address: &str) -> Self {
         let request = async {
-            let endpoint = remote::endpoint(address)?.http2_keep_alive_interval(PING_INTERVAL);
-            let mut admin = AdminClient::new(remote::connect(address, &endpoint).await?);
+            let mut admin = AdminClient::new(remote::channel(address).await?);
             let answer = admin.deep_check(DeepCheckRequest {});
-            match tokio::time::timeout(CHECK_TIMEOUT, answer).await {
-                Ok(Ok(found)) => anyhow::Ok(found.into_inner()),
-                Ok(Err(status)) => Err(refusal(status)),
-                Err(_) => Err(anyhow::anyhow!("the check timed out")),
-            }
+            let found = super::wait_for(name, "checking its data", answer).await;
+            anyhow::Ok(found.map_err(refusal)?.into_inner())
         };
         Self {
             name: name.to_owned(),

@@ -1,48 +1,68 @@
 //! Downloads a copy of the state, and the content of files, from one replica.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use archive::{Chunk, Content, PartialBackup};
 use proto::v1::admin_client::AdminClient;
 use proto::v1::files_client::FilesClient;
-use proto::v1::{BackupHeader, BackupPiece, BackupRequest, GetChunkRequest, backup_piece};
+use proto::v1::{
+    BackupHeader, BackupPiece, BackupRequest, GetChunkRequest, SnapshotProgress, backup_piece,
+};
 use tokio::task::spawn_blocking;
 use tonic::transport::Channel;
 use tonic::{Code, Streaming};
 
 use crate::remote;
 
-/// Timeout for the first piece. The replica copies its state before, which takes about a second per
-/// million messages.
-const FIRST_PIECE: Duration = Duration::from_secs(300);
-/// Timeout between later pieces.
+/// How long a replica of version 1.0 may take to copy its state. It reports no progress.
+const SILENT_COPY: Duration = Duration::from_secs(300);
+/// Timeout between two pieces. A replica that is copying its state sends one every two seconds.
 const NEXT_PIECE: Duration = Duration::from_secs(20);
+/// How often the progress of the copy is passed on.
+const REPORT_INTERVAL: Duration = Duration::from_secs(10);
 /// A piece has at most 1 MiB.
 const MESSAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 /// Many chunks may share a slow link. The connection's keepalive ends a transfer that makes no progress.
 const CHUNK_TIMEOUT: Duration = Duration::from_mins(5);
 
+/// Waits for as long as the replica reports that it is making the copy.
 pub async fn request_from(
     address: &str,
     at_least: u64,
+    mut report: impl FnMut(SnapshotProgress),
 ) -> anyhow::Result<(BackupHeader, Streaming<BackupPiece>)> {
     let channel = remote::channel(address).await?;
     let mut admin = AdminClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-    let response = tokio::time::timeout(FIRST_PIECE, async {
-        let mut pieces = admin.backup(BackupRequest { at_least }).await?.into_inner();
-        let first = pieces.message().await?;
-        Ok((first, pieces))
-    });
-    let (first, pieces) = response
-        .await
-        .context("timed out waiting for the copy")?
-        .map_err(remote::describe)?;
-    match first.and_then(|piece| piece.kind) {
-        Some(backup_piece::Kind::Header(header)) => Ok((header, pieces)),
-        _ => bail!("the replica sent no header"),
+    let request = BackupRequest {
+        at_least,
+        with_progress: true,
+    };
+    let response = tokio::time::timeout(SILENT_COPY, admin.backup(request)).await;
+    let response = response.context("timed out waiting for the copy")?;
+    let mut pieces = response.map_err(remote::describe)?.into_inner();
+    let mut reported = None::<Instant>;
+    loop {
+        match next(&mut pieces).await? {
+            Some(backup_piece::Kind::Header(header)) => return Ok((header, pieces)),
+            Some(backup_piece::Kind::Progress(progress)) => {
+                if reported.is_none_or(|at| at.elapsed() >= REPORT_INTERVAL) {
+                    reported = Some(Instant::now());
+                    report(progress);
+                }
+            }
+            _ => bail!("the replica sent no header"),
+        }
     }
+}
+
+async fn next(pieces: &mut Streaming<BackupPiece>) -> anyhow::Result<Option<backup_piece::Kind>> {
+    let piece = tokio::time::timeout(NEXT_PIECE, pieces.message()).await;
+    let piece = piece.context("the replica stopped sending")?;
+    Ok(piece
+        .map_err(remote::describe)?
+        .and_then(|piece| piece.kind))
 }
 
 pub async fn receive(
@@ -50,14 +70,9 @@ pub async fn receive(
     mut pieces: Streaming<BackupPiece>,
 ) -> anyhow::Result<()> {
     loop {
-        let piece = tokio::time::timeout(NEXT_PIECE, pieces.message()).await;
-        let piece = piece.context("the replica stopped sending")?;
-        match piece
-            .map_err(remote::describe)?
-            .and_then(|piece| piece.kind)
-        {
+        match next(&mut pieces).await? {
             Some(backup_piece::Kind::Chunk(chunk)) => draft.append(chunk)?,
-            Some(backup_piece::Kind::Header(_)) => bail!("the replica restarted the transfer"),
+            Some(_) => bail!("the replica restarted the transfer"),
             None => break,
         }
     }

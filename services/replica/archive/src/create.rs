@@ -157,14 +157,22 @@ pub fn create_cluster(
     audit: &Audit,
 ) -> Result<CreatedCluster, Error> {
     plan.check()?;
-    let (mut logs, mut are_new) = (Vec::new(), Vec::new());
-    for voter in &plan.voters {
-        // The parent of a new directory has to be synced below. An existing directory may be the
-        // mount point of a volume, and its parent is not ours.
-        are_new.push(!voter.directory.exists());
-        logs.push(prepare(source, &voter.directory.join(STAGING))?);
-    }
+    // The parent of a new directory has to be synced below. An existing directory may be the
+    // mount point of a volume, and its parent is not ours.
+    let is_new = |voter: &PlannedVoter| !voter.directory.exists();
+    let are_new: Vec<bool> = plan.voters.iter().map(is_new).collect();
     let first_state = plan.voters[0].directory.join(STAGING).join(STATE);
+    let position = prepare_state(source, &first_state)?;
+    let mut logs = Vec::new();
+    for voter in &plan.voters {
+        let staging = voter.directory.join(STAGING);
+        if !logs.is_empty() {
+            durable::create_directory(&staging)?;
+            durable::copy_new(&first_state, &staging.join(STATE))?;
+        }
+        logs.push(begin_log(&staging, &position)?);
+        content::copy(&source.state, &source.files, &staging)?;
+    }
     let (backups, _) = machine::Reader::open(first_state)?.backup_status(audit.made_ms, None)?;
     let cluster_id = Uuid::new_v4();
     let disks: Vec<Uuid> = logs.iter().map(|log| log.identity().disk_id).collect();
@@ -209,11 +217,10 @@ pub fn create_cluster(
     })
 }
 
-/// Prepares a directory with the state and a log that begins after it. It belongs to no cluster
-/// yet.
-fn prepare(source: &Source, staging: &Path) -> Result<Wal, Error> {
-    durable::create_directory(staging)?;
-    let copy = staging.join("state.db.part");
+/// Checks and changes the state once, for all voters. Returns its position in the log.
+fn prepare_state(source: &Source, path: &Path) -> Result<AppliedState, Error> {
+    durable::create_directory(durable::parent(path))?;
+    let copy = path.with_extension("db.part");
     durable::copy_new(&source.state, &copy)?;
     let state = snapshot::prepare_for_new_cluster(&copy, &source.manifest, &source.changes)?;
     let applied = &state.manifest().applied;
@@ -223,11 +230,15 @@ fn prepare(source: &Source, staging: &Path) -> Result<Wal, Error> {
         timestamp: applied.timestamp,
         configuration: applied.configuration.clone(),
     };
+    snapshot::install(state, path)?;
+    Ok(position)
+}
+
+/// Creates a log that begins after the state. It belongs to no cluster yet.
+fn begin_log(staging: &Path, position: &AppliedState) -> Result<Wal, Error> {
     let mut log = Wal::open(staging)?;
-    log.announce_snapshot(&position)?;
-    snapshot::install(state, &staging.join(STATE))?;
-    log.install_snapshot(&position)?;
-    content::copy(&source.state, &source.files, staging)?;
+    log.announce_snapshot(position)?;
+    log.install_snapshot(position)?;
     Ok(log)
 }
 

@@ -104,7 +104,7 @@ impl Replay {
     /// When the state is damaged, or the disk fails.
     pub fn export(&self, directory: &Path) -> Result<Backup, Error> {
         let state = self.directory.join(STATE);
-        let copy = snapshot::make_despite(&state, directory, Some(self.tolerated))?;
+        let copy = snapshot::make_despite(&state, directory, Some(self.tolerated), || {})?;
         fs::rename(copy.path(), directory.join(STATE)).map_err(io("rename", copy.path()))?;
         let manifest = Manifest {
             snapshot: copy.manifest().clone(),

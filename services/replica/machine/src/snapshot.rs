@@ -28,7 +28,7 @@ mod reinstate;
 pub use crate::features::files::queries::chunks_of_copy;
 pub use crate::storage::condemned::{condemn, is_condemned, set_aside};
 pub use install::install;
-pub use make::{Chunk, Snapshot, discard, make, make_despite};
+pub use make::{Chunk, Snapshot, copied_bytes, discard, make, make_despite};
 pub use manifest::Manifest;
 pub use new_cluster::{Access, Changes, origin_ms, prepare_for_new_cluster};
 pub use receive::Receiver;

@@ -11,16 +11,16 @@ use paxos::ids::{NodeId, Slot};
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::peer_client::PeerClient;
 use proto::v1::{CompareStateRequest, SharedFinding};
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 use tonic::Code;
 
 use super::{Voters, connect};
 use crate::errors::RpcError;
 use crate::lifecycle::stage::Member;
 use crate::limits::{
-    COMPARE_AHEAD_INTERVALS, COMPARE_ANSWER_TIMEOUT, COMPARE_PATIENT_ROUNDS,
-    COMPARE_RETRY_DELAY_MAX, COMPARE_RETRY_DELAY_MIN, COMPARE_SPEED_INTERVAL,
-    SHARED_FINDING_PAUSE_MAX, SHARED_FINDING_PAUSE_MIN,
+    COMPARE_AHEAD_INTERVALS, COMPARE_PATIENT_ROUNDS, COMPARE_RETRY_DELAY_MAX,
+    COMPARE_RETRY_DELAY_MIN, COMPARE_SPEED_INTERVAL, SHARED_FINDING_PAUSE_MAX,
+    SHARED_FINDING_PAUSE_MIN,
 };
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -126,8 +126,8 @@ async fn ask(member: &Member, node: NodeId, slot: Slot) -> Option<Vec<u8>> {
         hello: Some(member.local_node.hello(node)),
         slot: slot.0,
     };
-    let answer = timeout(COMPARE_ANSWER_TIMEOUT, peer.compare_state(request));
-    match answer.await.ok()? {
+    // The time grows with the state. The connection's keepalive detects a silent voter.
+    match peer.compare_state(request).await {
         Ok(answer) => Some(answer.into_inner().hash),
         // An older release cannot compare, but can send a snapshot. So it counts as differing.
         Err(status) if status.code() == Code::Unimplemented => Some(Vec::new()),

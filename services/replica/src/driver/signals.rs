@@ -3,7 +3,7 @@
 //! Every slot and number here only rises. So a thread that misses an intermediate value loses
 //! nothing, and no queue can overflow.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -12,7 +12,6 @@ use std::time::{Duration, Instant};
 use paxos::ids::{DiskSeq, NodeId, PersistSeq, Slot};
 use tokio::sync::{Notify, watch};
 
-use crate::limits::SNAPSHOT_ROWS_KEPT_FOR;
 use crate::state::wipe::Wipes;
 use crate::watchdog::Vitals;
 
@@ -32,8 +31,8 @@ pub(crate) struct Signals {
     log_begins_after: AtomicU64,
     /// The highest decided slot whose row is damaged on this disk.
     damaged_row: AtomicU64,
-    /// The slot of the snapshot that was sent last, and when its last chunk left.
-    snapshot_sent: Mutex<Option<(Slot, Instant)>>,
+    /// The slots of recent snapshots, and until when the log keeps the rows that follow them.
+    kept_rows: Mutex<BTreeMap<Slot, Option<Instant>>>,
     /// Whether the disk is nearly full.
     space_low: AtomicBool,
     /// The highest version of batches that all voters have understood. Written by the apply thread.
@@ -83,7 +82,7 @@ impl Signals {
             state_durable: AtomicU64::new(Slot::GENESIS.0),
             log_begins_after: AtomicU64::new(Slot::GENESIS.0),
             damaged_row: AtomicU64::new(Slot::GENESIS.0),
-            snapshot_sent: Mutex::new(None),
+            kept_rows: Mutex::default(),
             space_low: AtomicBool::new(false),
             rules_version: AtomicU32::new(0),
             all_understand_newest: AtomicBool::new(false),
@@ -254,23 +253,24 @@ impl Signals {
         Slot(self.damaged_row.load(Ordering::Acquire))
     }
 
-    /// A chunk of the snapshot at this slot is about to be sent.
-    pub(crate) fn note_snapshot_sent(&self, slot: Slot) {
-        let mut sent = self
-            .snapshot_sent
+    /// Makes the log keep the rows that the receiver of a snapshot will need, within its limit for slow
+    /// nodes. `None`: until the next call for this slot.
+    pub(crate) fn keep_rows_after(&self, slot: Slot, kept_for: Option<Duration>) {
+        let mut kept = self
+            .kept_rows
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
-        *sent = Some((slot, Instant::now()));
+        kept.insert(slot, kept_for.map(|time| Instant::now() + time));
     }
 
-    /// The slot of a snapshot whose receiver still needs the rows that follow it.
+    /// The slot of the oldest snapshot whose receiver still needs the rows that follow it.
     pub(crate) fn recent_snapshot(&self) -> Option<Slot> {
-        let sent = self
-            .snapshot_sent
+        let mut kept = self
+            .kept_rows
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
-        let recent = sent.filter(|(_, at)| at.elapsed() < SNAPSHOT_ROWS_KEPT_FOR);
-        recent.map(|(slot, _)| slot)
+        kept.retain(|_, until| until.is_none_or(|until| Instant::now() < until));
+        kept.keys().next().copied()
     }
 
     pub(crate) fn note_space_low(&self, low: bool) {

@@ -311,7 +311,7 @@ async fn run_member(
         () = cluster_events::outages::post(&member) => Ended::Stopping,
         () = failure::report_skipped(&member) => Ended::Stopping,
         () = scrub::log(&member) => Ended::Stopping,
-        () = scrub::state(&member) => Ended::Stopping,
+        () = scrub::state(&member, shared.data()) => Ended::Stopping,
         () = wipe::run(&member, shared.data()) => Ended::Stopping,
         () = repair::run(&member) => Ended::Stopping,
         ended = wait_for_end(&member, shared) => ended,

@@ -181,8 +181,9 @@ impl admin_server::Admin for Admin {
         request: Request<pb::BackupRequest>,
     ) -> Result<Response<Self::BackupStream>, Status> {
         let member = self.0.member()?;
-        let at_least = Slot(request.into_inner().at_least);
-        Ok(Response::new(backup::backup(&member, at_least).await?))
+        Ok(Response::new(
+            backup::backup(&member, request.into_inner()).await?,
+        ))
     }
 
     async fn get_backup_status(

@@ -56,13 +56,8 @@ impl peer_server::Peer for Peer {
     ) -> Result<Response<Self::SnapshotStream>, Status> {
         let request = request.into_inner();
         let member = self.0.member()?;
-        let hello = request.hello.unwrap_or_default();
-        let to = authenticate_caller(&member, &hello)?;
-        let known = request.sha256.as_slice().try_into().ok();
-        let pieces = member
-            .snapshots
-            .serve(to, Slot(request.at_least), known, request.offset)
-            .await?;
+        let to = authenticate_caller(&member, &request.hello.clone().unwrap_or_default())?;
+        let pieces = member.snapshots.serve(to, request).await?;
         Ok(Response::new(Box::pin(ReceiverStream::new(pieces))))
     }
 

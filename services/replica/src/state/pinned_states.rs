@@ -79,7 +79,8 @@ impl PinnedStates {
             }
         }
         drop(guard);
-        self.hash(slot, pinned, permit).await
+        let hash = self.hash(slot, pinned, permit);
+        self.0.signals.vitals.unless_stalled(hash).await
     }
 
     /// Hashes the pinned state. The apply thread sends it before it reports the slot as committed. If

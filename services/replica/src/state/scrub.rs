@@ -5,6 +5,8 @@
 //! `driver/compaction.rs` drops damaged rows, and `diagnosis/damage.rs` judges a damaged state.
 //! Tests: snapshots.rs in tests/scenarios, and those of `wal` and `machine`.
 
+use std::path::Path;
+
 use machine::CheckCursor;
 use paxos::ids::Slot;
 use tokio::sync::oneshot;
@@ -16,6 +18,7 @@ use crate::limits::{
     SCRUB_EVENTS, SCRUB_EVENTS_INTERVAL, SCRUB_EVENTS_PAUSE, SCRUB_FIRST_PAUSE, SCRUB_PAUSE,
     SCRUB_SLOTS,
 };
+use crate::state::bookmark::Bookmark;
 
 /// Reads the whole log over and over: quickly after the start, and then slowly.
 pub(crate) async fn log(member: &Member) {
@@ -47,22 +50,30 @@ pub(crate) async fn log(member: &Member) {
 }
 
 /// Reads all events of the state, after the start and then daily. [`Reads`](crate::state::reads::Reads)
-/// reports the damage.
-pub(crate) async fn state(member: &Member) {
+/// reports the damage. A pass that a restart has interrupted is finished first.
+pub(crate) async fn state(member: &Member, data: &Path) {
+    let bookmark = Bookmark::new(data, "events-check");
+    if let Some(position) = bookmark.load().await.filter(|position| *position != [0, 0]) {
+        check_events(member, &bookmark, CheckCursor::from_numbers(position)).await;
+    }
     loop {
         let next_pass = Instant::now() + SCRUB_EVENTS_INTERVAL;
-        check_all_events(member).await;
+        check_events(member, &bookmark, CheckCursor::default()).await;
         tokio::time::sleep_until(next_pass).await;
     }
 }
 
-async fn check_all_events(member: &Member) {
-    let mut from = CheckCursor::default();
+async fn check_events(member: &Member, bookmark: &Bookmark, mut from: CheckCursor) {
     loop {
         let check = move |reader: &mut machine::Reader| reader.check_events(from, SCRUB_EVENTS);
         match member.reads.read_committed(check).await {
-            Ok(next) if next == CheckCursor::default() => return,
-            Ok(next) => from = next,
+            Ok(next) => {
+                bookmark.save(next.to_numbers()).await;
+                if next == CheckCursor::default() {
+                    return;
+                }
+                from = next;
+            }
             // The comparison with the other voters, which this starts, covers the remaining rows.
             Err(RpcError::State(error)) if error.is_replaceable() => return,
             // There are too many reads at the moment, or the process ends.

@@ -1,7 +1,8 @@
 //! Snapshots for other replicas. They are made on demand, one at a time.
 //!
 //! A snapshot is kept while the log still holds the rows that follow it. All receivers share one
-//! file, so an interrupted transfer can resume, also after a restart of this replica.
+//! file, so an interrupted transfer can resume, also after a restart of this replica. Making one has no
+//! time limit, and goes on if its caller leaves.
 //! `machine::snapshot` writes the files. Tests: snapshots.rs in tests/scenarios.
 
 pub(crate) mod fetch;
@@ -9,20 +10,26 @@ pub(crate) mod fetch;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use machine::FailingEvents;
 use machine::snapshot::{self, Snapshot};
 use paxos::ids::Slot;
 use proto::v1::snapshot_piece::Kind;
-use proto::v1::{SnapshotChunk, SnapshotPiece};
+use proto::v1::{SnapshotChunk, SnapshotPiece, SnapshotProgress, SnapshotRequest};
 use tokio::sync::{Mutex, Semaphore, mpsc};
+use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 use tonic::Status;
 
 use crate::driver::signals::Signals;
 use crate::errors::RpcError;
-use crate::limits::{SNAPSHOT_BYTES_PER_SECOND, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_TRANSFERS_MAX};
+use crate::failpoints;
+use crate::limits::{
+    SNAPSHOT_BYTES_PER_SECOND, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_PROGRESS_INTERVAL,
+    SNAPSHOT_ROWS_KEPT_FOR, SNAPSHOT_TRANSFERS_MAX,
+};
 use crate::state::reads::wait_for_slot;
 
 /// Holds the snapshots that this replica makes, and those that it receives.
@@ -43,7 +50,9 @@ struct Inner {
     state: PathBuf,
     directory: PathBuf,
     /// Locked while a snapshot is made, so that further receivers wait for it.
-    latest: Mutex<Latest>,
+    latest: Arc<Mutex<Latest>>,
+    /// Whether the snapshot that is being made has been copied.
+    is_checking: AtomicBool,
     /// One permit per transfer.
     transfers: Arc<Semaphore>,
     signals: Arc<Signals>,
@@ -52,6 +61,8 @@ struct Inner {
 #[derive(Debug, Default)]
 struct Latest {
     snapshot: Option<Arc<Snapshot>>,
+    /// How long it took to make or find the snapshot.
+    took: Duration,
     /// Whether the directory has been searched for a snapshot from before a restart.
     searched: bool,
     /// Events that fail their checksums on a majority, and so do not prevent a snapshot.
@@ -65,43 +76,52 @@ impl Snapshots {
         Self(Arc::new(Inner {
             state,
             directory: directory(data),
-            latest: Mutex::default(),
+            latest: Arc::default(),
+            is_checking: AtomicBool::new(false),
             transfers: Arc::new(Semaphore::new(SNAPSHOT_TRANSFERS_MAX)),
             signals,
         }))
     }
 
-    /// Starts a transfer. The receiver already has the first `offset` bytes of the snapshot with
-    /// the hash `known`.
+    /// Starts a transfer.
     pub(crate) async fn serve(
         &self,
-        to: impl Display + Send + 'static,
-        at_least: Slot,
-        known: Option<[u8; 32]>,
-        offset: u64,
+        to: impl Display + Send + Sync + 'static,
+        request: SnapshotRequest,
     ) -> Result<mpsc::Receiver<Result<SnapshotPiece, Status>>, RpcError> {
         let transfers = Arc::clone(&self.0.transfers);
         let permit = transfers
             .try_acquire_owned()
             .map_err(|_| RpcError::TooMany("snapshot transfers"))?;
-        let snapshot = self.current(at_least).await?;
-        let manifest = snapshot.manifest();
-        let slot = manifest.applied.slot;
-        if slot < at_least {
-            return Err(RpcError::NotFound("recent snapshot"));
-        }
-        let offset = if known == Some(manifest.sha256) {
-            offset
-        } else {
-            0
+        let at_least = Slot(request.at_least);
+        // Earlier releases expect the manifest as soon as the call returns.
+        let ready = match request.with_progress {
+            true => None,
+            false => Some(self.current(at_least).await?),
         };
-        tracing::info!(%to, %slot, bytes = manifest.length, offset, "sending a snapshot");
         let (sender, receiver) = mpsc::channel(SNAPSHOT_CHUNKS_READY_MAX);
-        let signals = Arc::clone(&self.0.signals);
+        let this = self.clone();
         tokio::spawn(async move {
-            let sent = send(&snapshot, offset, &sender, &signals).await;
-            drop(permit);
-            match sent {
+            let _permit = permit;
+            let ready = match ready {
+                Some(ready) => Ok(ready),
+                None => tokio::select! {
+                    ready = this.current(at_least) => ready,
+                    () = this.report_progress(&sender) => return,
+                },
+            };
+            let (snapshot, took) = match ready {
+                Ok(ready) => ready,
+                Err(error) => return sender.send(Err(error.into())).await.unwrap_or_default(),
+            };
+            let manifest = snapshot.manifest();
+            let is_known = request.sha256 == manifest.sha256;
+            let (slot, offset) = (
+                manifest.applied.slot,
+                if is_known { request.offset } else { 0 },
+            );
+            tracing::info!(%to, %slot, bytes = manifest.length, offset, "sending a snapshot");
+            match send(&snapshot, took, offset, &sender, &this.0.signals).await {
                 Some(bytes) => tracing::info!(%to, %slot, bytes, "snapshot sent"),
                 None => tracing::info!(%to, %slot, "the receiver of a snapshot has disconnected"),
             }
@@ -109,35 +129,52 @@ impl Snapshots {
         Ok(receiver)
     }
 
-    /// Returns the latest snapshot, or makes a new one if that is too old.
-    async fn current(&self, at_least: Slot) -> Result<Arc<Snapshot>, RpcError> {
+    /// Returns when the receiver has disconnected. Stays silent while the disk is stalled, so that the
+    /// receiver turns to another replica.
+    async fn report_progress(&self, sender: &Pieces) {
+        while tokio::time::timeout(SNAPSHOT_PROGRESS_INTERVAL, sender.closed())
+            .await
+            .is_err()
+        {
+            if self.0.signals.vitals.is_disk_stalled() {
+                continue;
+            }
+            let inner = Arc::clone(&self.0);
+            let sizes =
+                spawn_blocking(move || snapshot::copied_bytes(&inner.state, &inner.directory));
+            let (copied_bytes, state_bytes) = sizes.await.unwrap_or_default();
+            let progress = SnapshotProgress {
+                copied_bytes,
+                state_bytes,
+                is_checking: self.0.is_checking.load(Ordering::Relaxed),
+            };
+            // If the channel is full, the receiver has enough reports.
+            let _ = sender.try_send(Ok(piece(Kind::Progress(progress))));
+        }
+    }
+
+    /// Returns the latest snapshot and the time that it took, or makes a new one if that is too old.
+    async fn current(&self, at_least: Slot) -> Result<(Arc<Snapshot>, Duration), RpcError> {
+        let mut latest = Arc::clone(&self.0.latest).lock_owned().await;
         let needed = at_least.max(self.0.signals.log_begins_after());
-        let mut latest = self.0.latest.lock().await;
         if let Some(snapshot) = &latest.snapshot
             && snapshot.manifest().applied.slot >= needed
         {
-            return Ok(Arc::clone(snapshot));
+            return Ok((Arc::clone(snapshot), latest.took));
         }
         // The copy is made by a connection of its own, which sees only what is committed.
         wait_for_slot(&self.0.signals, Slot::GENESIS).await?;
         let inner = Arc::clone(&self.0);
-        let (search, shared) = (!latest.searched, latest.shared);
-        let task = tokio::task::spawn_blocking(move || {
-            let found = match search {
-                true => Snapshot::open(&inner.directory)?,
-                false => None,
-            };
-            match found.filter(|found| found.manifest().applied.slot >= needed) {
-                Some(found) => Ok(found),
-                None => snapshot::make_despite(&inner.state, &inner.directory, shared),
-            }
+        // The thread keeps the lock and stores its result, also if this future is dropped.
+        let task = spawn_blocking(move || {
+            let made = inner.replace(&mut latest, needed);
+            made.map(|made| (made, latest.took))
         });
-        let made: Result<Snapshot, machine::Error> = task.await.map_err(|_| RpcError::Stopping)?;
-        let made = made.inspect_err(|error| self.0.signals.note_state_error(error));
-        let made = Arc::new(made?);
-        latest.searched = true;
-        latest.snapshot = Some(Arc::clone(&made));
-        Ok(made)
+        let (made, took) = task.await.map_err(|_| RpcError::Stopping)??;
+        if made.manifest().applied.slot < at_least {
+            return Err(RpcError::NotFound("recent snapshot"));
+        }
+        Ok((made, took))
     }
 
     /// Allows snapshots with exactly these failing events, which a majority has too.
@@ -155,7 +192,7 @@ impl Snapshots {
             return;
         }
         let directory = self.0.directory.clone();
-        let removed = tokio::task::spawn_blocking(move || snapshot::discard(&directory)).await;
+        let removed = spawn_blocking(move || snapshot::discard(&directory)).await;
         if let Ok(Err(error)) = removed {
             tracing::warn!(%error, "cannot delete a snapshot that contains deleted messages");
         }
@@ -175,7 +212,7 @@ impl Snapshots {
         let is_idle = self.0.transfers.available_permits() == SNAPSHOT_TRANSFERS_MAX;
         if is_idle && let Some(snapshot) = latest.snapshot.take_if(|found| is_obsolete(found)) {
             let path = snapshot.path().to_path_buf();
-            let removed = tokio::task::spawn_blocking(move || std::fs::remove_file(path)).await;
+            let removed = spawn_blocking(move || std::fs::remove_file(path)).await;
             if let Ok(Err(error)) = removed {
                 tracing::warn!(%error, "cannot delete an obsolete snapshot");
             }
@@ -183,10 +220,42 @@ impl Snapshots {
     }
 }
 
+impl Inner {
+    /// Finds a snapshot from before a restart, or makes one. Blocks.
+    fn replace(&self, latest: &mut Latest, needed: Slot) -> Result<Arc<Snapshot>, machine::Error> {
+        let (began, first) = (Instant::now(), self.signals.committed());
+        self.signals.keep_rows_after(first, None);
+        self.is_checking.store(false, Ordering::Relaxed);
+        let found = match latest.searched {
+            true => Ok(None),
+            false => Snapshot::open(&self.directory),
+        };
+        let note_copied = || {
+            self.is_checking.store(true, Ordering::Relaxed);
+            failpoints::pass(failpoints::AFTER_SNAPSHOT_COPIED);
+        };
+        let made = found.and_then(|found| {
+            match found.filter(|found| found.manifest().applied.slot >= needed) {
+                Some(found) => Ok(found),
+                None => {
+                    snapshot::make_despite(&self.state, &self.directory, latest.shared, note_copied)
+                }
+            }
+        });
+        self.signals
+            .keep_rows_after(first, Some(SNAPSHOT_ROWS_KEPT_FOR));
+        let made = Arc::new(made.inspect_err(|error| self.signals.note_state_error(error))?);
+        (latest.searched, latest.took) = (true, began.elapsed());
+        latest.snapshot = Some(Arc::clone(&made));
+        Ok(made)
+    }
+}
+
 /// Sends the rest of the snapshot at a limited rate, and returns the number of bytes. `None` means
 /// that the receiver has disconnected or the file cannot be read.
 async fn send(
     snapshot: &Arc<Snapshot>,
+    took: Duration,
     mut offset: u64,
     sender: &Pieces,
     signals: &Signals,
@@ -196,11 +265,10 @@ async fn send(
     let (started, first) = (Instant::now(), offset);
     loop {
         // Makes the log keep the rows that the receiver will need next.
-        signals.note_snapshot_sent(snapshot.manifest().applied.slot);
+        let kept_for = SNAPSHOT_ROWS_KEPT_FOR + took + started.elapsed();
+        signals.keep_rows_after(snapshot.manifest().applied.slot, Some(kept_for));
         let read = Arc::clone(snapshot);
-        let chunk = tokio::task::spawn_blocking(move || {
-            read.chunk(offset, machine::limits::CHUNK_BYTES_MAX)
-        });
+        let chunk = spawn_blocking(move || read.chunk(offset, machine::limits::CHUNK_BYTES_MAX));
         let chunk = match chunk.await {
             Ok(Ok(Some(chunk))) => chunk,
             Ok(Ok(None)) => return Some(offset - first),

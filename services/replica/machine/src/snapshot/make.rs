@@ -12,6 +12,7 @@
 
 use std::fs::File;
 use std::os::unix::fs::FileExt as _;
+use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
@@ -45,8 +46,8 @@ pub struct Chunk {
     pub crc: u32,
 }
 
-/// Makes a snapshot of `state` in `directory`, and replaces an earlier one. Blocks its thread for
-/// one to two seconds per million messages, while the machine keeps running. Needs as much space as
+/// Makes a snapshot of `state` in `directory`, and replaces an earlier one. Blocks its thread,
+/// while the machine keeps running. Needs as much space as
 /// the state, and the same again until the earlier snapshot is removed.
 ///
 /// # Errors
@@ -54,21 +55,26 @@ pub struct Chunk {
 /// [`Error::Damaged`] if the state is damaged; [`Error::NoSpace`] if the disk is full, after the
 /// incomplete copy was removed.
 pub fn make(state: &Path, directory: &Path) -> Result<Snapshot, Error> {
-    make_despite(state, directory, None)
+    make_despite(state, directory, None, || {})
 }
 
 /// As [`make`], but accepts a state in which exactly these events do not match their checksums. The
 /// caller must know that a majority has the same rows, or the snapshot would spread damage.
+/// Calls `note_copied` between copying and checking.
 pub fn make_despite(
     state: &Path,
     directory: &Path,
     shared: Option<FailingEvents>,
+    note_copied: impl FnOnce(),
 ) -> Result<Snapshot, Error> {
     durable::make_directory(directory)?;
     let path = directory.join(NAME);
     let new = with_suffix(&path, ".new");
     durable::remove(&new)?;
-    let result = copy(state, &new).and_then(|()| describe(&new, shared));
+    let result = copy(state, &new).and_then(|()| {
+        note_copied();
+        describe(&new, shared)
+    });
     let manifest = match result {
         Ok(manifest) => manifest,
         Err(error) => {
@@ -88,6 +94,14 @@ pub fn make_despite(
         "snapshot created"
     );
     Snapshot::of(manifest, path)
+}
+
+/// The size of the copy that [`make`] is writing, and that of the state.
+#[must_use]
+pub fn copied_bytes(state: &Path, directory: &Path) -> (u64, u64) {
+    let size = |path: &Path| std::fs::metadata(path).map_or(0, |found| found.len());
+    let copied = size(&with_suffix(&directory.join(NAME), ".new"));
+    (copied, size(state).max(copied))
 }
 
 impl Snapshot {
@@ -184,15 +198,24 @@ fn copy(state: &Path, to: &Path) -> Result<(), Error> {
 
 /// Checks the whole copy and builds its manifest.
 pub(super) fn describe(path: &Path, shared: Option<FailingEvents>) -> Result<Manifest, Error> {
-    let copy = open::open_reader(path)?;
-    if shared.is_some() && damage::failing_events(&copy).ok() == shared {
-        damage::check_structure(&copy, path)?;
-    } else {
-        damage::check_all(&copy, path)?;
-    }
-    let applied = schema::read_applied(&copy).map_err(|error| error.at("read", path))?;
-    drop(copy);
-    let (length, sha256) = durable::digest(path)?;
+    let read_rows = || {
+        let copy = open::open_reader(path)?;
+        if shared.is_none() || damage::failing_events(&copy).ok() != shared {
+            damage::require_events_intact(&copy).map_err(|error| error.at("check", path))?;
+        }
+        let applied = schema::read_applied(&copy).map_err(|error| error.at("read", path))?;
+        drop(copy);
+        Ok::<_, Error>((applied, durable::digest(path)?))
+    };
+    // Checking the structure takes longer than all the rest.
+    let (structure, rows) = std::thread::scope(|scope| {
+        let rows = scope.spawn(read_rows);
+        let copy = open::open_reader(path);
+        let structure = copy.and_then(|copy| damage::check_structure(&copy, path));
+        (structure, rows.join())
+    });
+    structure?;
+    let (applied, (length, sha256)) = rows.unwrap_or_else(|panic| resume_unwind(panic))?;
     Ok(Manifest {
         applied,
         state_format: limits::FORMAT_VERSION.unsigned_abs(),

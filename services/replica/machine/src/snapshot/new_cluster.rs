@@ -183,7 +183,10 @@ pub fn prepare_for_new_cluster(
         .close()
         .map_err(|(_, source)| Error::sqlite("close", copy, source))?;
     durable::sync_file(copy)?;
-    verify(copy, &describe(copy, shared)?)
+    Ok(Verified {
+        manifest: describe(copy, shared)?,
+        path: copy.to_path_buf(),
+    })
 }
 
 fn remove_cluster(connection: &mut Connection, changes: &Changes) -> Result<(), StorageError> {

@@ -6,11 +6,11 @@ use crate::model::error::Error;
 use crate::snapshot::manifest::Manifest;
 use crate::storage::{durable, open, schema};
 
-/// A snapshot that matches its manifest. Only [`verify`] creates one.
+/// A snapshot that matches its manifest. Only a check of the file creates one.
 #[derive(Debug)]
 pub struct Verified {
-    manifest: Manifest,
-    path: PathBuf,
+    pub(super) manifest: Manifest,
+    pub(super) path: PathBuf,
 }
 
 impl Verified {
@@ -26,8 +26,7 @@ impl Verified {
 }
 
 /// Checks a file against its manifest: length, SHA-256, format, structure (`PRAGMA quick_check`),
-/// and that its `applied` row has the same prefix of the log. Takes about half a second per million
-/// messages.
+/// and that its `applied` row has the same prefix of the log.
 ///
 /// # Errors
 ///

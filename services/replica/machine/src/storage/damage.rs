@@ -106,6 +106,22 @@ pub struct CheckCursor {
     after: i64,
 }
 
+impl CheckCursor {
+    /// For storing the cursor.
+    #[must_use]
+    pub const fn to_numbers(self) -> [u64; 2] {
+        [self.table as u64, self.after.unsigned_abs()]
+    }
+
+    #[must_use]
+    pub fn from_numbers([table, after]: [u64; 2]) -> Self {
+        Self {
+            table: usize::try_from(table).unwrap_or_default(),
+            after: i64::try_from(after).unwrap_or_default(),
+        }
+    }
+}
+
 /// Checks the next events, at most `rows`, and returns where to continue: at the beginning, after
 /// the last one.
 pub(crate) fn check_rows(
@@ -186,7 +202,6 @@ fn require_indexed(
     Ok(())
 }
 
-/// Takes about 1.5 s per million messages.
 pub(crate) fn check_all(connection: &Connection, path: &Path) -> Result<(), Error> {
     check_structure(connection, path)?;
     require_events_intact(connection).map_err(|error| error.at("check", path))
@@ -213,7 +228,7 @@ pub(crate) fn check_structure(connection: &Connection, path: &Path) -> Result<()
     schema::check(connection, path, "PRAGMA integrity_check(1)")
 }
 
-fn require_events_intact(connection: &Connection) -> Result<(), StorageError> {
+pub(crate) fn require_events_intact(connection: &Connection) -> Result<(), StorageError> {
     for_each_event(connection, |row, values| {
         checksum::require_intact(row, values)?;
         Ok(())

@@ -17,12 +17,17 @@ use crate::state::reads::wait_for_slot;
 pub(super) type Pieces = Pin<Box<dyn Stream<Item = Result<pb::BackupPiece, Status>> + Send>>;
 
 /// A snapshot that contains at least this slot, with the identity of its cluster.
-pub(super) async fn backup(member: &Arc<Member>, at_least: Slot) -> Result<Pieces, RpcError> {
-    wait_for_slot(&member.signals, at_least).await?;
-    let pieces = member
-        .snapshots
-        .serve("a backup", at_least, None, 0)
-        .await?;
+pub(super) async fn backup(
+    member: &Arc<Member>,
+    request: pb::BackupRequest,
+) -> Result<Pieces, RpcError> {
+    wait_for_slot(&member.signals, Slot(request.at_least)).await?;
+    let request = pb::SnapshotRequest {
+        at_least: request.at_least,
+        with_progress: request.with_progress,
+        ..Default::default()
+    };
+    let pieces = member.snapshots.serve("a backup", request).await?;
     let cluster = Arc::clone(&member.cluster);
     let named = move |piece: pb::SnapshotPiece| pb::BackupPiece {
         kind: piece.kind.map(|kind| match kind {
@@ -38,6 +43,7 @@ pub(super) async fn backup(member: &Arc<Member>, at_least: Slot) -> Result<Piece
                 })
             }
             snapshot_piece::Kind::Chunk(chunk) => backup_piece::Kind::Chunk(chunk),
+            snapshot_piece::Kind::Progress(progress) => backup_piece::Kind::Progress(progress),
         }),
     };
     let pieces = ReceiverStream::new(pieces).map(move |piece| piece.map(&named));

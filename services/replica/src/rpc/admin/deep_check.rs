@@ -32,7 +32,7 @@ pub(super) async fn run(member: &Member) -> Result<pb::DeepCheckResponse, RpcErr
         })
     };
     tokio::select! {
-        checked = check => checked,
+        checked = member.signals.vitals.unless_stalled(check) => checked,
         () = member.stop.cancelled() => Err(RpcError::Stopping),
     }
 }

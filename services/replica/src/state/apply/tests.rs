@@ -243,7 +243,15 @@ async fn makes_a_snapshot_of_what_is_applied_but_not_committed() {
     let slot = environment.apply(&mut thread, sign_up()).await;
     let (data, signals) = (environment.directory.path(), &environment.listeners.signals);
     let snapshots = Snapshots::new(data, data.join("state.db"), Arc::clone(signals));
-    let served = snapshots.serve("a test", slot, None, 0).await;
+    let served = snapshots
+        .serve(
+            "a test",
+            proto::v1::SnapshotRequest {
+                at_least: slot.0,
+                ..Default::default()
+            },
+        )
+        .await;
     served.expect("the snapshot has the slot");
 }
 

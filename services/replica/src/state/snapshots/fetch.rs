@@ -19,8 +19,8 @@ use super::directory;
 use crate::errors::status_text;
 use crate::failpoints;
 use crate::limits::{
-    PEER_CONNECT_TIMEOUT_MAX, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_MAKE_TIMEOUT,
-    SNAPSHOT_RETRY_DELAY, SNAPSHOT_STALL_TIMEOUT,
+    PEER_CONNECT_TIMEOUT_MAX, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_RETRY_DELAY,
+    SNAPSHOT_SILENT_TIMEOUT, SNAPSHOT_STALL_TIMEOUT,
 };
 use crate::log_throttle::LogThrottle;
 use crate::metrics::METRICS;
@@ -108,6 +108,7 @@ async fn attempt(
             .map(|partial| partial.manifest().sha256.to_vec())
             .unwrap_or_default(),
         offset: partial.as_ref().map_or(0, Receiver::offset),
+        with_progress: true,
     };
     let receiver = match partial {
         Some(complete) if complete.is_complete() => complete,
@@ -117,8 +118,7 @@ async fn attempt(
             let connecting = timeout(PEER_CONNECT_TIMEOUT_MAX, connecting);
             let channel = connecting.await.map_err(|_| Failure::Timeout)??;
             let mut client = PeerClient::new(channel);
-            // The other replica may have to make the snapshot first.
-            let answer = timeout(SNAPSHOT_MAKE_TIMEOUT, client.snapshot(request)).await;
+            let answer = timeout(SNAPSHOT_SILENT_TIMEOUT, client.snapshot(request)).await;
             let answer = answer.map_err(|_| Failure::Timeout)?;
             let pieces = answer.map_err(|status| Failure::Rejected(status_text(&status)))?;
             receive(pieces.into_inner(), &directory, at_least).await?
@@ -136,8 +136,16 @@ async fn receive(
     directory: &Path,
     at_least: Slot,
 ) -> Result<Receiver, Failure> {
-    let Some(Kind::Manifest(manifest)) = next(&mut pieces).await? else {
-        return Err(Failure::Protocol("the manifest is missing"));
+    let mut log_throttle = LogThrottle::default();
+    let manifest = loop {
+        match next(&mut pieces).await? {
+            Some(Kind::Manifest(manifest)) => break manifest,
+            Some(Kind::Progress(progress)) if log_throttle.should_log() => {
+                tracing::info!("waiting for a snapshot: the other replica is {progress}");
+            }
+            Some(Kind::Progress(_)) => {}
+            _ => return Err(Failure::Protocol("the manifest is missing")),
+        }
     };
     let manifest = Manifest::from_wire(&manifest)?;
     if manifest.applied.slot < at_least {
@@ -156,7 +164,7 @@ async fn receive(
     let writer = tokio::task::spawn_blocking(move || write(receiver, queued));
     while let Some(kind) = next(&mut pieces).await? {
         let Kind::Chunk(chunk) = kind else {
-            return Err(Failure::Protocol("a second manifest"));
+            return Err(Failure::Protocol("a chunk was expected"));
         };
         let chunk = Chunk {
             offset: chunk.offset,

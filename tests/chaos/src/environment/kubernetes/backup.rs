@@ -21,7 +21,13 @@ impl Kubernetes {
         let at_least = status_at(&address).await?.applied;
         let mut admin = AdminClient::new(channel_to(&address).await?)
             .max_decoding_message_size(MESSAGE_BYTES_MAX);
-        let mut pieces = admin.backup(BackupRequest { at_least }).await?.into_inner();
+        let mut pieces = admin
+            .backup(BackupRequest {
+                at_least,
+                with_progress: false,
+            })
+            .await?
+            .into_inner();
         let first = pieces.message().await?.and_then(|piece| piece.kind);
         let Some(backup_piece::Kind::Header(header)) = first else {
             bail!("{name} sent a backup without a header");

@@ -5,12 +5,16 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
+use proto::v1::admin_client::AdminClient;
 use proto::v1::get_status_response::Phase;
+use proto::v1::{BackupRequest, GetStatusResponse, backup_piece};
 use scenarios::bulk_load::BulkLoad;
 use scenarios::client::GENERAL;
+use scenarios::cluster::channel_to;
 use scenarios::{Client, Cluster};
 
 const TIMEOUT: Duration = Duration::from_secs(40);
+const COPIED: &str = "after_snapshot_copied";
 const MIB: usize = 1024 * 1024;
 
 /// Replicas keep 1 MiB of log for others, and up to 4 MiB for one that lags.
@@ -59,6 +63,101 @@ async fn a_lagging_replica_recovers_from_a_snapshot() -> Result<()> {
     ensure!(output.contains("snapshot installed"), "{output}");
     require_bounded_logs(&cluster).await?;
     ensure!(alice.whole_history(GENERAL).await?.len() > 86 * MIB / 8192);
+    Ok(())
+}
+
+/// The pause is longer than either caller waits in silence. `SNAPSHOT_SECONDS=1200` tries 20 minutes.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_slow_snapshot_serves_a_backup_and_a_new_replica_under_steady_writes() -> Result<()> {
+    let seconds = std::env::var("SNAPSHOT_SECONDS").map_or(Ok(35), |text| text.parse())?;
+    let (mut cluster, alice) = start().await?;
+    bulk_load(&alice, 6).run(&cluster, TIMEOUT).await?;
+    for index in cluster.all() {
+        let is_compacted = |status: &GetStatusResponse| status.compacted_to > 0;
+        cluster.until(index, TIMEOUT, is_compacted).await?;
+        let pause = format!("sleep({})", seconds * 1000);
+        cluster.failpoint(index, COPIED, &pause).await?;
+    }
+    let standby = cluster.add_standby()?;
+    let directory = tempfile::tempdir()?;
+    let target = directory.path().join("backup");
+    let arguments = ["backup", target.to_str().context("a UTF-8 path")?];
+    // Three times the log that a replica keeps by itself, spread over the pause.
+    let load = async {
+        for _ in 0..24 {
+            let burst = BulkLoad {
+                count: 16,
+                ..bulk_load(&alice, 1)
+            };
+            burst.run(&cluster, TIMEOUT).await?;
+            tokio::time::sleep(Duration::from_secs(seconds) / 24).await;
+        }
+        Ok(())
+    };
+    let ((output, made), ()) = tokio::try_join!(cluster.ctl(&arguments), load)?;
+    ensure!(made && output.contains("is checking the copy"), "{output}");
+    cluster.equal_chains(&cluster.all(), TIMEOUT).await?;
+    let output = cluster.replicas[standby].process.output();
+    ensure!(output.contains("waiting for a snapshot"), "{output}");
+    ensure!(
+        output.matches("snapshot has arrived").count() == 1,
+        "{output}"
+    );
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_snapshot_outlives_its_caller() -> Result<()> {
+    let cluster = Cluster::start(1).await?;
+    cluster.failpoint(0, COPIED, "pause").await?;
+    let request = || async {
+        let mut admin = AdminClient::new(channel_to(&cluster.replicas[0].address).await?);
+        let request = BackupRequest {
+            at_least: 0,
+            with_progress: true,
+        };
+        anyhow::Ok(admin.backup(request).await?.into_inner())
+    };
+    let mut first = request().await?;
+    let piece = first.message().await?.and_then(|piece| piece.kind);
+    ensure!(matches!(piece, Some(backup_piece::Kind::Progress(_))));
+    drop(first);
+    let mut second = request().await?;
+    cluster.failpoint(0, COPIED, "off").await?;
+    while second.message().await?.is_some() {}
+    let output = cluster.replicas[0].process.output();
+    ensure!(output.contains("sending a snapshot"), "{output}");
+    ensure!(output.matches("snapshot created").count() == 1, "{output}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_check_of_events_continues_after_a_restart() -> Result<()> {
+    let mut cluster = Cluster::start(1).await?;
+    let alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
+    let load = BulkLoad {
+        count: 7000,
+        bytes: 16,
+        ..bulk_load(&alice, 1)
+    };
+    load.run(&cluster, TIMEOUT).await?;
+    let bookmark = cluster.replicas[0].data.join("events-check.position");
+    // A start checks one portion at once, so each must reach a position that none has reached before.
+    let mut reached = vec![String::new(), "0 0\n".to_owned()];
+    for _ in 0..3 {
+        cluster.replicas[0].process.kill();
+        reached.push(fs::read_to_string(&bookmark).unwrap_or_default());
+        cluster.replicas[0].process.restart()?;
+        let has_advanced = async {
+            while reached.contains(&fs::read_to_string(&bookmark).unwrap_or_default()) {
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        };
+        // Before the pause ends after which a check from the beginning would advance, too.
+        cluster.leader(TIMEOUT).await?;
+        let advanced = tokio::time::timeout(Duration::from_secs(8), has_advanced).await;
+        advanced.with_context(|| format!("the check stays at {reached:?}"))?;
+    }
     Ok(())
 }
 

@@ -249,7 +249,7 @@ fn makes_a_snapshot_despite_shared_events_but_not_despite_another_one() {
         storage::temp_directory().unwrap(),
     );
     let (expected, _) = finish(shared.path());
-    let made = snapshot::make_despite(&state, elsewhere.path(), failing).unwrap();
+    let made = snapshot::make_despite(&state, elsewhere.path(), failing, || {}).unwrap();
     let receiver = Disk::with_files(&sound()).unwrap();
     install(&made, receiver.path());
     assert_eq!(hash(&receiver), expected);
@@ -257,6 +257,6 @@ fn makes_a_snapshot_despite_shared_events_but_not_despite_another_one() {
     let connection = rusqlite::Connection::open(&state).unwrap();
     let damage = "UPDATE events SET ts = ts + 1 WHERE eid = (SELECT max(eid) FROM events)";
     connection.execute_batch(damage).unwrap();
-    let made = snapshot::make_despite(&state, elsewhere.path(), failing);
+    let made = snapshot::make_despite(&state, elsewhere.path(), failing, || {});
     assert!(matches!(made, Err(Error::Damaged { .. })), "{made:?}");
 }
