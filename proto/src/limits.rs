@@ -195,6 +195,10 @@ pub fn is_emoji_name(name: &str) -> bool {
 pub const REFRESH_TOKEN_BYTES_MAX: usize = 8192;
 /// How many of the affected accounts a held sync names.
 pub const HELD_SYNC_USERS_MAX: usize = 20;
+/// A sync that cannot confirm more accounts than this counts as an outage of the provider.
+pub const UNCONFIRMED_USERS_MAX: usize = 1000;
+/// A person gets emails for this long after a provider last confirmed them, or for two sync intervals.
+pub const CONFIRMATION_VALID_MINUTES: u32 = 24 * 60;
 
 /// Scheduled messages of a user, with those that have failed. Their texts are read at once.
 pub const SCHEDULED_PER_PERSON_MAX: i64 = 100;

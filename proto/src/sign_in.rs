@@ -88,6 +88,19 @@ impl Provider {
         }
     }
 
+    /// Whether syncs run regularly.
+    pub fn is_synced(&self) -> bool {
+        self.enabled && self.sync_minutes() > 0
+    }
+
+    /// `confirmed_ms`, which release 1.0 did not store.
+    pub const fn last_confirmed_ms(&self) -> u64 {
+        match self.confirmed_ms {
+            0 => self.compared_ms,
+            at_ms => at_ms,
+        }
+    }
+
     /// Whether the provider decides who has access, so that users must not unlink it themselves.
     pub fn governs_accounts(&self) -> bool {
         self.creates_accounts

@@ -168,7 +168,7 @@ test("admits only members of the allowed groups, at every sign-in", async (t) =>
   assert.deepEqual(results, ["signed_in", "signed_in", "not_admitted", "not_admitted", "not_admitted"]);
 });
 
-test("maps groups to roles and groups, and takes a missing claim for no groups", async (t) => {
+test("maps groups to roles and groups, and leaves them unchanged without the claim", async (t) => {
   const { id } = await team.owner.ok("POST", "/groups", { name: "cockpit" });
   const provider = await addProvider(team, t, server, {
     openid: { groups_claim: "/realm_access/roles" },
@@ -183,7 +183,7 @@ test("maps groups to roles and groups, and takes a missing claim for no groups",
     return [me.role, await groupMembers(team, id)];
   };
   assert.deepEqual(await withGroups(["pilots", "it"]), ["admin", ["Lea"]]);
-  assert.deepEqual(await withGroups(undefined), ["member", []]);
+  assert.deepEqual(await withGroups(undefined), ["admin", ["Lea"]]);
   assert.deepEqual(await withGroups(["pilots"]), ["moderator", ["Lea"]]);
   assert.deepEqual(await withGroups([]), ["member", []]);
 

@@ -44,7 +44,7 @@ test("understands each spelling of a verified address", async (t) => {
   }
 });
 
-test("at a sign-in, a missing groups claim means no groups, except for Entra ID's overage", async (t) => {
+test("at a sign-in, only an empty groups claim means no groups", async (t) => {
   const provider = await add(t, {}, { roles: [{ group: "it", role: "admin" }] });
   const roleWith = async (/** @type {object} */ more) => {
     provider.server.alterToken = ({ claims }) => Object.assign(claims, more);
@@ -53,9 +53,9 @@ test("at a sign-in, a missing groups claim means no groups, except for Entra ID'
     return (await ann.me()).role;
   };
   for (const [claims, role] of [
-    [{}, "member"],
-    [{ groups: null }, "member"],
-    [{ _claim_names: { address: "src1" } }, "member"],
+    [{ groups: [] }, "member"],
+    [{}, "admin"],
+    [{ groups: null }, "admin"],
     [{ _claim_names: { groups: "src1" } }, "admin"],
     [{ hasgroups: true }, "admin"],
   ]) {

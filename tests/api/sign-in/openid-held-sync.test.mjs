@@ -19,9 +19,12 @@ const UNCHANGED = { admins: 3, group: 6, room: 6 };
 /**
  * Signs in six people of the crew, of whom the first three are admins, and some `others` without groups.
  * @param {import("node:test").TestContext} t
+ * @param {number} [others]
+ * @param {object} [more] further settings of the provider
  */
-async function company(t, others = 0) {
+async function company(t, others = 0, more = {}) {
   const { id, settings, counts } = await department(team);
+  Object.assign(settings, more);
   const provider = await addProvider(team, t, server, settings);
   const everyone = Array.from({ length: 6 + others }, () => team.newName("Employee"));
   const [logins, clients] = [everyone.slice(0, 6), []];
@@ -71,8 +74,95 @@ test("changes nothing if the provider has never sent groups after a refresh, and
   await poll(async () => (await team.settings()).comparison_error ?? "").toMatch(
     /6 of the linked accounts could not be rechecked: the provider did not send their groups/,
   );
+  setGroups([], [logins[0]]);
   await signInWithToken(team, provider, logins[0]);
   await poll(counts).toEqual({ admins: 2, group: 5, room: 5 });
+});
+
+test("sign-ins without the groups claim take nothing away, and the next sync is held", async (t) => {
+  const { provider, logins, setGroups, everything, counts } = await company(t);
+  await sync(team, provider);
+  setGroups(undefined);
+  for (const login of logins.slice(0, 3)) await signInWithToken(team, provider, login);
+  assert.deepEqual(await counts(), UNCHANGED);
+  await sync(team, provider);
+  assert.deepEqual([await heldSync(team, provider), await counts()], [everything, UNCHANGED]);
+});
+
+test("with allowed groups, a sign-in without the claim is rejected and revokes nothing", async (t) => {
+  const { provider, logins, clients, setGroups, counts } = await company(t, 0, { allowed_groups: ["crew"] });
+  setGroups(undefined);
+  assert.equal(await team.visitor().visit(provider, logins[0]), "not_admitted");
+  assert.deepEqual([await clients[0].access(), await counts()], [KEPT, UNCHANGED]);
+});
+
+test("saving the settings keeps the hold until the next sync has ended", async (t) => {
+  const { provider, settings, logins, setGroups, everything, counts } = await company(t);
+  setGroups(["renamed"]);
+  await sync(team, provider);
+  // The four parallel rechecks of the new sync hang, while sign-ins still work.
+  const hanging = [];
+  server.intercept = (request, response) =>
+    request.url === "/token" && hanging.length < 4 && hanging.push(response);
+  await provider.save(settings);
+  await poll(() => hanging.length).toBe(4);
+  for (const login of logins.slice(0, 2)) await signInWithToken(team, provider, login);
+  assert.deepEqual([await heldSync(team, provider), await counts()], [everything, UNCHANGED]);
+  for (const response of hanging) response.writeHead(503).end();
+
+  await provider.save({
+    roles: [{ group: "renamed", role: "admin" }],
+    groups: [{ ...settings.groups[0], group: "renamed" }],
+  });
+  await poll(() => heldSync(team, provider)).toBeUndefined();
+  await poll(counts).toEqual({ ...UNCHANGED, admins: 6 });
+});
+
+/** Lets userinfo fail for everyone else. @type {(login: string | undefined, status: number) => void} */
+function answerOnlyFor(login, status) {
+  server.alterAnswer.userinfo = (answer) => {
+    if (answer.body.sub !== login) Object.assign(answer, { status, body: {} });
+  };
+}
+
+for (const [status, more, removed] of [
+  [403, {}, 0],
+  [500, {}, 0],
+  [403, { allowed_groups: ["crew"] }, 1],
+]) {
+  const what = removed ? "allowed" : "mapped";
+  test(`holds a renamed ${what} group while userinfo returns ${status} for all but one person`, async (t) => {
+    const { provider, logins, setGroups, counts } = await company(t, 0, more);
+    setGroups(["renamed"]);
+    for (const login of logins.slice(0, status === 403 ? 3 : 1)) {
+      answerOnlyFor(login, status);
+      await sync(team, provider);
+      const held = await heldSync(team, provider);
+      assert.deepEqual([held?.affected, held?.removed, await counts()], [1, removed, UNCHANGED]);
+    }
+  });
+}
+
+test("applies one person's loss although userinfo rejects another, and names that error", async (t) => {
+  const { provider, logins, setGroups, counts } = await company(t);
+  setGroups([], [logins[0]]);
+  server.alterAnswer.userinfo = (answer) => {
+    if (answer.body.sub === logins[1]) Object.assign(answer, { status: 403, body: {} });
+  };
+  await sync(team, provider);
+  await poll(counts).toEqual({ admins: 2, group: 5, room: 5 });
+  await poll(async () => (await team.settings()).comparison_error ?? "").toMatch(
+    /1 of the linked accounts could not be rechecked: bad answer: the userinfo endpoint rejected the access token/,
+  );
+});
+
+test("a sync that learns nothing about the affected people does not end the hold", async (t) => {
+  const { provider, setGroups, everything } = await company(t);
+  setGroups(["renamed"]);
+  await sync(team, provider);
+  answerOnlyFor(undefined, 403);
+  await sync(team, provider);
+  assert.deepEqual(await heldSync(team, provider), everything);
 });
 
 test("holds the sync if the provider stops sending groups, also after the settings were saved", async (t) => {

@@ -77,7 +77,7 @@ test("revokes a person who has left the allowed group, at a sign-in or at a sync
   const staff = { groups: ["staff"] };
   const [eva, fay] = [await enter(provider, "Eva", staff), await enter(provider, "Fay", staff)];
   await sync(team, provider);
-  Object.assign(server.accounts, { Eva: {}, Fay: {} });
+  Object.assign(server.accounts, { Eva: { groups: [] }, Fay: {} });
   assert.equal(await team.visitor().visit(provider, "Eva"), "not_admitted");
   assert.deepEqual([await eva.access(), await fay.access()], [REVOKED, KEPT]);
   await sync(team, provider);

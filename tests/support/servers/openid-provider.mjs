@@ -266,10 +266,10 @@ export class OpenIdProvider {
       pkce: { required: () => true },
       ttl: {
         AccessToken: 600,
-        Grant: 3600,
+        Grant: 30 * 24 * 3600,
         IdToken: 600,
         Interaction: 600,
-        RefreshToken: 3600,
+        RefreshToken: 30 * 24 * 3600,
         Session: 3600,
       },
       findAccount: (_, sub) =>

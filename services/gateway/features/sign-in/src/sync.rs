@@ -21,7 +21,7 @@ use proto::v1::{
 use super::{NO_USER, SignIn};
 use crate::limits::COMPARISON_PACE;
 use frames::ids::UserId;
-use frames::limits::SIGN_INS_LISTED_MAX;
+use frames::limits::{SIGN_INS_LISTED_MAX, UNCONFIRMED_USERS_MAX};
 use gateway_core::errors::Error;
 use gateway_shared::i18n::Language;
 use gateway_shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
@@ -67,7 +67,7 @@ impl Kind for SyncJob {
             }
             None => self.0.recheck_all(provider, &linked).await?,
         };
-        let plan = match plan {
+        let mut plan = match plan {
             Ok(plan) => plan,
             Err(trouble) => {
                 let error = format!(
@@ -81,7 +81,11 @@ impl Kind for SyncJob {
                 });
             }
         };
-        let held = plan.losses.held(provider);
+        let held = plan.held(provider);
+        let mut unconfirmed = std::mem::take(&mut plan.unconfirmed);
+        // One more than the state machine stores tells it that the list is incomplete.
+        unconfirmed.sort_unstable();
+        unconfirmed.truncate(UNCONFIRMED_USERS_MAX + 1);
         let refresh_groups = plan.refresh_groups;
         let mut problem = plan.problem(provider);
         match &held {
@@ -99,6 +103,7 @@ impl Kind for SyncJob {
             held: held.clone(),
             request: provider.sync_request,
             refresh_groups,
+            unconfirmed,
         };
         self.0.submit_change(Body::FinishComparison(finish)).await?;
         if let (Some(held), None) = (&held, &provider.held_sync) {

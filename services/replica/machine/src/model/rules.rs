@@ -121,7 +121,7 @@ impl Rule {
     /// An erasure can delete the rooms that the account created, and one step serves several deleted rooms.
     pub(crate) const ROOM_PURGES: Self = Self(14);
     /// A sync knows whether a provider sends groups when it refreshes a token. A held sync lists its
-    /// losses, and a sign-in does not apply them.
+    /// losses, and a sign-in does not apply them. A sync records whom it could not confirm.
     pub(crate) const SAFE_SYNCS: Self = Self(14);
     /// A reminder for a past time is due now.
     pub(crate) const PAST_REMINDERS: Self = Self(14);

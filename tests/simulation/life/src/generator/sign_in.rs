@@ -229,6 +229,7 @@ impl Draw<'_> {
                 id_token: false,
                 userinfo: true,
             }),
+            unconfirmed: vec![3, 2],
             request: self.random.pick(&[0, u64::MAX]),
         };
         (self.or_anybody(GATEWAY), Body::FinishComparison(finish))

@@ -157,23 +157,21 @@ pub(super) async fn redeem(
     let subject = token.claims["sub"].as_str().unwrap_or_default();
     let userinfo = userinfo::read(client, &endpoints, settings, access, subject).await?;
     let sources = [&token.claims, &userinfo];
+    // A missing groups claim leaves the groups unknown. Only a sync can tell one person without groups
+    // from a provider that has stopped sending them.
     let mut person = claims::person(provider, settings, sources);
-    // A sign-in is the provider's fullest answer. If a missing claim changed nothing here either, a user
-    // could keep the role of their last group for ever.
-    if claims::omit_groups(sources, &settings.groups_claim) == [true; 2] {
-        person.groups = Some(Vec::new());
-    }
     if person.name.is_empty() {
         claims::username(sources).clone_into(&mut person.name);
     }
     // A link is permanent, so it must not rest on claims that are missing only this time.
     let lacks_claims = person.name.is_empty()
         || (provider.links_by_address && person.address.is_empty())
+        || (!provider.allowed_groups.is_empty() && person.groups.is_none())
         || !claims::settle_domain(provider, sources, &person);
     if userinfo.is_null() && lacks_claims {
         return Err(Trouble::bad_answer(
-            "the userinfo endpoint rejected the access token, and the ID token lacks a name \
-             or a verified email address",
+            "the userinfo endpoint rejected the access token, and the ID token lacks a name, \
+             a verified email address or the groups",
         ));
     }
     // After offline access was denied, a refresh token would expire with the session at the provider.

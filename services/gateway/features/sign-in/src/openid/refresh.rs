@@ -38,6 +38,8 @@ pub(crate) struct Refreshed {
     pub(crate) with_groups: GroupSources,
     /// The sources that could be read and lacked the groups claim.
     without_groups: GroupSources,
+    /// The userinfo endpoint rejected the access token.
+    pub(crate) lacks_userinfo: bool,
 }
 
 impl Refreshed {
@@ -56,6 +58,7 @@ impl Refreshed {
             person: is_usable.then_some(person),
             with_groups: named(sources.map(|one| claims::groups(one, claim).is_some())),
             without_groups: named(claims::omit_groups(sources, claim)),
+            lacks_userinfo: matches!(sources, [_, Value::Null]),
         }
     }
 
@@ -161,7 +164,11 @@ mod tests {
         let (bare, unread) = (json!({"sub": "ann"}), Value::Null);
         let empty = json!({"sub": "ann", "groups": []});
         let overage = json!({"sub": "ann", "hasgroups": true});
+        let distributed = json!({"sub": "ann", "_claim_names": {"groups": "src1"}});
+        let unrelated = json!({"sub": "ann", "_claim_names": {"address": "src1"}});
         for (sources, known, has_no_groups) in [
+            ([&distributed, &bare], [true, true], false),
+            ([&unrelated, &bare], [true, true], true),
             ([&bare, &bare], [false, false], false),
             ([&bare, &empty], [false, false], true),
             ([&bare, &bare], [true, false], true),

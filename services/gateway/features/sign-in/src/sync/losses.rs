@@ -1,11 +1,11 @@
 //! Counts what a sync would take away, and decides whether an owner must approve it.
 //!
 //! Each role and each group is also measured on its own, because demoting all 3 admins of a team of 1,000
-//! is a sweeping change. One person's loss never is.
+//! is a sweeping change. One person's loss is not, unless the provider's silence may hide more of the same.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use proto::v1::{Grants, HeldSync, Provider, Role, SyncLoss};
+use proto::v1::{Grants, GroupMapping, HeldSync, Provider, Role, RoleMapping, SyncLoss};
 
 use crate::admission::Person;
 use frames::limits::HELD_SYNC_USERS_MAX;
@@ -37,8 +37,10 @@ pub(super) struct Losses {
     users: Vec<u64>,
     /// How many lose all access.
     removed: u32,
-    /// How many of the removed still exist at the provider, but are no longer allowed.
+    /// How many of the removed still exist at the provider, but are in no allowed group.
     excluded: u32,
+    /// What the accounts have that could lose something, but for which the provider gave no answer.
+    unanswered: Vec<Grants>,
     /// The admins who are demoted or removed.
     admins: Share,
     /// The demotions, by present role.
@@ -66,6 +68,10 @@ impl Losses {
     /// Counts an account whose groups are unknown. It must not dilute the share of a role or group.
     pub(super) const fn count_unknown(&mut self) {
         self.checked += 1;
+    }
+
+    pub(super) fn note_unanswered(&mut self, has: &Grants) {
+        self.unanswered.push(has.clone());
     }
 
     pub(super) fn count_removal(&mut self, user: u64, has: &Grants, is_excluded: bool) {
@@ -122,19 +128,28 @@ impl Losses {
 
     /// Whether several people lose something that an empty group used to grant. This finds a renamed
     /// group whose members are only a small share of all who have the same access, role or group.
+    ///
+    /// One loss suffices if an unanswered account may share it. Otherwise a provider that answers for one
+    /// person in each sync would empty the role or group one person at a time.
     fn has_lost_group(&self, provider: &Provider) -> bool {
+        let is_lost = |group: &String, affected: u32, may_share: &dyn Fn(&Grants) -> bool| {
+            self.empty_groups.contains(group)
+                && (affected >= 2 || affected == 1 && self.unanswered.iter().any(may_share))
+        };
         let affected =
             |shares: &BTreeMap<u64, Share>, id| shares.get(&id).map_or(0, |one| one.affected);
-        let allowed = provider
-            .allowed_groups
-            .iter()
-            .map(|group| (group, self.excluded));
-        let roles = provider.roles.iter();
-        let roles = roles.map(|one| (&one.group, affected(&self.roles, role_id(one.role))));
-        let groups = provider.groups.iter();
-        let groups = groups.map(|one| (&one.group, affected(&self.groups, one.id)));
-        let mut all = allowed.chain(roles).chain(groups);
-        all.any(|(group, affected)| affected >= 2 && self.empty_groups.contains(group))
+        let loses_access = |group: &String| is_lost(group, self.excluded, &|_| true);
+        let loses_role = |one: &RoleMapping| {
+            let affected = affected(&self.roles, role_id(one.role));
+            is_lost(&one.group, affected, &|has| has.role == one.role)
+        };
+        let loses_group = |one: &GroupMapping| {
+            let affected = affected(&self.groups, one.id);
+            is_lost(&one.group, affected, &|has| has.groups.contains(&one.id))
+        };
+        provider.allowed_groups.iter().any(loses_access)
+            || provider.roles.iter().any(loses_role)
+            || provider.groups.iter().any(loses_group)
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
-use proto::v1::{ApplyIdentity, GroupSources, LinkedAccount, Provider, Role};
+use proto::v1::{ApplyIdentity, GroupSources, HeldSync, LinkedAccount, Provider, Role};
 
 use super::losses::{Losses, is_loss};
 use crate::admission::Person;
@@ -16,8 +16,10 @@ pub(super) struct Plan {
     /// The commands for the accounts that lose access.
     removals: Vec<Body>,
     updates: Vec<Body>,
-    /// The names of the people for whom the provider gave no complete answer.
-    unanswered: Vec<String>,
+    /// The ids and names of the people for whom the provider gave no complete answer.
+    unanswered: Vec<(u64, String)>,
+    /// The people whom the provider did not confirm: their recheck failed, or they lose access.
+    pub(super) unconfirmed: Vec<u64>,
     pub(super) failure: Option<Trouble>,
     /// As in `Provider`, including what this sync has seen. `None` for a directory.
     pub(super) refresh_groups: Option<GroupSources>,
@@ -88,13 +90,14 @@ impl Plan {
                     ..Person::default()
                 };
                 let command = Body::ApplyIdentity(gone.command(provider, Occasion::Absent));
-                self.add_removal(account, command, person.is_some());
+                let is_excluded = person.is_some_and(|one| one.has_allowed_domain(provider));
+                self.add_removal(account, command, is_excluded);
             }
             None => {}
         }
     }
 
-    /// `is_excluded`: the provider still has the person, who is no longer in an allowed group or domain.
+    /// `is_excluded`: the provider still has the person, who is no longer in an allowed group.
     pub(super) fn add_removal(
         &mut self,
         account: &LinkedAccount,
@@ -104,23 +107,47 @@ impl Plan {
         if let (Some(identity), Some(has)) = (&account.identity, &account.grants) {
             self.losses.count_removal(identity.user, has, is_excluded);
             self.removals.push(command);
+            self.unconfirmed.push(identity.user);
         }
+    }
+
+    /// Adds an account whose recheck failed.
+    pub(super) fn add_failed(&mut self, account: &LinkedAccount) {
+        self.add_unanswered(account);
+        self.unconfirmed
+            .extend(account.identity.as_ref().map(|one| one.user));
     }
 
     /// Names the account in the error for admins.
     pub(super) fn add_unanswered(&mut self, account: &LinkedAccount) {
         let identity = account.identity.clone().unwrap_or_default();
         let name = identity.state.unwrap_or_default().reported_name;
-        self.unanswered
-            .push(format!("{name} (id {})", identity.user));
+        self.unanswered.push((identity.user, name));
+        if let Some(has) = &account.grants {
+            self.losses.note_unanswered(has);
+        }
+    }
+
+    pub(super) const fn unanswered_count(&self) -> usize {
+        self.unanswered.len()
+    }
+
+    /// What an owner must approve. An earlier hold stays if this sync learnt nothing about its people.
+    pub(super) fn held(&self, provider: &Provider) -> Option<HeldSync> {
+        let is_unanswered = |user: &u64| self.unanswered.iter().any(|(id, _)| id == user);
+        self.losses.held(provider).or_else(|| {
+            let earlier = provider.held_sync.clone();
+            earlier.filter(|held| held.users.iter().all(is_unanswered))
+        })
     }
 
     /// Describes the failures for admins.
     pub(super) fn problem(&self, provider: &Provider) -> Option<String> {
-        let (count, names) = (
-            self.unanswered.len(),
-            self.unanswered.chunks(5).next()?.join(", "),
-        );
+        let first = self.unanswered.chunks(5).next()?.iter();
+        let names: Vec<_> = first
+            .map(|(id, name)| format!("{name} (id {id})"))
+            .collect();
+        let (count, names) = (self.unanswered.len(), names.join(", "));
         let reason = match &self.failure {
             Some(trouble) => trouble.reason(provider),
             None => "the provider did not send their groups or email address".to_owned(),
@@ -165,7 +192,7 @@ fn differs(account: &LinkedAccount, wanted: &ApplyIdentity) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use proto::v1::{Grants, GroupMapping, HeldSync, Identity, RoleMapping, SyncLoss};
+    use proto::v1::{Grants, GroupMapping, Identity, RoleMapping, SyncLoss};
 
     use super::*;
 

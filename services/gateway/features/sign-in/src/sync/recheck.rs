@@ -66,7 +66,7 @@ impl SignIn {
                 Some(trouble) if answers.len() == before => {
                     let mut plan = plan_for(provider, answers);
                     for account in waiting {
-                        plan.add_unanswered(account);
+                        plan.add_failed(account);
                     }
                     plan.failure = Some(trouble);
                     return Ok(Ok(plan));
@@ -226,11 +226,16 @@ fn plan_for(provider: &Provider, answers: Vec<Answered<'_>>) -> Plan {
             plan.add_removal(account, rejection, false);
             continue;
         };
+        let (lacks_userinfo, unanswered) = (refreshed.lacks_userinfo, plan.unanswered_count());
         if let Some(person) = refreshed.into_person(provider, known) {
             plan.compare(provider, account, Some(&person));
         } else {
             plan.losses.count_unknown();
             plan.add_unanswered(account);
+        }
+        if lacks_userinfo && plan.unanswered_count() > unanswered {
+            let reason = "the userinfo endpoint rejected the access token";
+            plan.failure = Some(Trouble::bad_answer(reason));
         }
     }
     plan

@@ -1,5 +1,8 @@
-//! Finds the users for whom an identity provider no longer vouches: no sync can recheck them, and they
-//! have no session. They may have left, so they get no email notifications until they sign in again.
+//! Finds the users for whom an identity provider no longer vouches. They may have left, so they get no
+//! email notifications until a sync confirms them or they sign in again. There are two cases:
+//!
+//! - Syncs have long confirmed the others, but not this user.
+//! - The user has no session, and syncs cannot recheck them or have long failed for everyone.
 //!
 //! Tests: tests/suite/features/sign_in/offboarding.rs.
 
@@ -7,14 +10,21 @@ use proto::v1::Provider;
 use rusqlite::{Connection, params};
 
 use crate::features::credentials::identities;
+use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{UserId, to_sql};
 use crate::shared::context::Context;
+use crate::shared::reader::latest_time;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
-/// The enabled providers that decide who has access. Read once for all users of a query.
-pub(crate) struct Unverified(Vec<Provider>);
+/// Read once for all users of a query.
+pub(crate) struct Unverified {
+    /// The enabled providers that decide who has access.
+    providers: Vec<Provider>,
+    /// The time of the last applied entry, which is no older than any message that an email could quote.
+    now_ms: u64,
+}
 
 impl Unverified {
     /// Reads the rows itself, because the feature `sign_in` depends on this one and on `notifications`.
@@ -26,21 +36,40 @@ impl Unverified {
             let provider: Option<Provider> = encoded::read(connection, query, [id])?;
             providers.extend(provider.filter(|one| one.enabled && one.governs_accounts()));
         }
-        Ok(Self(providers))
+        let now_ms = latest_time(connection, 0)?;
+        Ok(Self { providers, now_ms })
     }
 
     pub(crate) fn contains(&self, connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
-        if self.0.is_empty() || has_session(connection, user)? {
+        if self.providers.is_empty() {
             return Ok(false);
         }
         for identity in identities::of(connection, user)? {
-            if let Some(provider) = self.0.iter().find(|one| one.id == identity.provider)
-                && !can_recheck(connection, provider, user)?
-            {
+            let Some(provider) = self
+                .providers
+                .iter()
+                .find(|one| one.id == identity.provider)
+            else {
+                continue;
+            };
+            let own = provider.unconfirmed.iter().find(|one| one.user == user.0);
+            if own.is_some_and(|one| self.has_expired(provider, one.confirmed_ms)) {
+                return Ok(true);
+            }
+            let is_rechecked = !self.has_expired(provider, provider.last_confirmed_ms())
+                && can_recheck(connection, provider, user)?;
+            if !is_rechecked && !has_session(connection, user)? {
                 return Ok(true);
             }
         }
         Ok(false)
+    }
+
+    /// A confirmation outlasts one failed sync and a short outage.
+    fn has_expired(&self, provider: &Provider, confirmed_ms: u64) -> bool {
+        let two_syncs = provider.sync_minutes().saturating_mul(2);
+        let minutes = two_syncs.max(limits::CONFIRMATION_VALID_MINUTES);
+        self.now_ms.saturating_sub(confirmed_ms) > u64::from(minutes) * 60_000
     }
 }
 

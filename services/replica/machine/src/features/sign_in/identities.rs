@@ -233,6 +233,7 @@ impl Context<'_> {
             }
             self.follow_name(user, &mut state, &command.name, is_new, about.clone())?;
             self.store_identity_state(provider.id, user, &state)?;
+            self.confirm_user(provider, user)?;
         }
         self.follow_address(identity, &command.address, about.clone())?;
         match &command.grants {

@@ -17,6 +17,7 @@ use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{NO_ONE, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
+use crate::model::rules::Rule;
 use crate::shared::context::Context;
 use crate::shared::validation::is_line;
 use crate::storage::encoded;
@@ -106,6 +107,8 @@ impl Context<'_> {
     fn save_provider(&mut self, author: UserId, mut new: Provider) -> Result<(), CommandError> {
         // Cleared before the size check, so that it agrees with replicas that do not know these fields.
         (new.approved_sync, new.refresh_groups) = (None, None);
+        (new.confirmed_ms, new.unconfirmed) = (0, Vec::new());
+        let mut held = None;
         if !is_valid(&new) {
             return Err(CommandRefusal::ProviderInvalid.into());
         }
@@ -140,9 +143,22 @@ impl Context<'_> {
             if checks(&stored) && !checks(&new) {
                 self.distrust_second_factor_of(new.id)?;
             }
+            if self.rules.has(Rule::SAFE_SYNCS) && new.enabled {
+                // Without the hold, sign-ins would apply the losses before the next sync ends.
+                if new.is_synced() || !stored.is_synced() {
+                    held.clone_from(&stored.held_sync);
+                }
+                if new.is_synced() && stored.is_synced() {
+                    new.confirmed_ms = stored.last_confirmed_ms();
+                    new.unconfirmed = stored.unconfirmed;
+                }
+            }
+        }
+        if self.rules.has(Rule::SAFE_SYNCS) && new.is_synced() && new.confirmed_ms == 0 {
+            new.confirmed_ms = self.timestamp.0;
         }
         (new.version, new.compared_ms) = (self.slot.0, 0);
-        (new.held_sync, new.approved_removals, new.sync_request) = (None, 0, 0);
+        (new.held_sync, new.approved_removals, new.sync_request) = (held, 0, 0);
         self.store_provider(new.id, &new)?;
         Ok(self.record(
             author,

@@ -2,7 +2,9 @@
 //!
 //! Must hold: an approval covers one sync, and no more people than the owner saw.
 
-use proto::v1::{AuditAction, AuditRecord, FinishComparison, Provider, RequestSync};
+use proto::v1::{
+    AuditAction, AuditRecord, FinishComparison, Provider, RequestSync, UnconfirmedUser,
+};
 
 use crate::features::sign_in::{at_provider, providers};
 use crate::limits;
@@ -53,6 +55,7 @@ impl Context<'_> {
         }
         if self.rules.has(Rule::SAFE_SYNCS) {
             provider.refresh_groups = command.refresh_groups.or(provider.refresh_groups);
+            record_unconfirmed(&mut provider, command.unconfirmed, self.timestamp.0);
         } else if let Some(held) = &mut command.held {
             // A replica of release 1.0 does not know these fields, and stores the provider without them.
             (held.removed, held.roles, held.groups) = (0, Vec::new(), Vec::new());
@@ -75,6 +78,44 @@ impl Context<'_> {
         self.store_provider(provider.id, &provider)?;
         Ok(Answer::done())
     }
+
+    /// Resumes the emails of a user whom the last sync could not confirm.
+    pub(super) fn confirm_user(
+        &mut self,
+        provider: &Provider,
+        user: UserId,
+    ) -> rusqlite::Result<()> {
+        if provider.unconfirmed.iter().all(|one| one.user != user.0) {
+            return Ok(());
+        }
+        let mut provider = provider.clone();
+        provider.unconfirmed.retain(|one| one.user != user.0);
+        self.jobs_changed = true;
+        self.store_provider(provider.id, &provider)
+    }
+}
+
+/// Records that a sync has confirmed everyone except these users.
+fn record_unconfirmed(provider: &mut Provider, mut users: Vec<u64>, now_ms: u64) {
+    let last_ms = match provider.last_confirmed_ms() {
+        0 => now_ms,
+        at_ms => at_ms,
+    };
+    users.sort_unstable();
+    users.dedup();
+    provider.confirmed_ms = match users.len() <= limits::UNCONFIRMED_USERS_MAX {
+        true => now_ms,
+        false => last_ms,
+    };
+    let entry = |user: u64| {
+        let earlier = provider.unconfirmed.iter().find(|one| one.user == user);
+        UnconfirmedUser {
+            user,
+            confirmed_ms: earlier.map_or(last_ms, |one| one.confirmed_ms),
+        }
+    };
+    users.truncate(limits::UNCONFIRMED_USERS_MAX);
+    provider.unconfirmed = users.into_iter().map(entry).collect();
 }
 
 fn about(provider: &Provider, affected: u32) -> AuditRecord {

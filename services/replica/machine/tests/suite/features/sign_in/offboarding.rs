@@ -239,7 +239,7 @@ fn approves_one_sync_for_the_number_that_the_owner_saw() {
             version: provider.version,
             held,
             request,
-            refresh_groups: None,
+            ..FinishComparison::default()
         };
         team.send(NO_ONE, Body::FinishComparison(finish)).unwrap();
         team.providers().remove(0)
@@ -308,8 +308,8 @@ fn finish_sync(team: &mut Team, held: Option<HeldSync>, refresh_groups: Option<G
         provider: 1,
         version: team.providers()[0].version,
         held,
-        request: 0,
         refresh_groups,
+        ..FinishComparison::default()
     };
     team.send(NO_ONE, Body::FinishComparison(finish)).unwrap();
 }
@@ -379,8 +379,10 @@ fn stores_a_sync_as_release_1_0_does_until_all_voters_are_upgraded() {
         }),
         request: 0,
         refresh_groups: Some(GroupSources::default()),
+        unconfirmed: vec![OWNER],
     };
     let held = send(&mut team, NO_ONE, Body::FinishComparison(finish));
+    assert_eq!((held.confirmed_ms, held.unconfirmed.len()), (0, 0));
     assert_eq!(
         (held.held_sync, held.refresh_groups),
         (Some(released), None)
@@ -510,5 +512,79 @@ fn pauses_the_emails_of_a_signed_out_ldap_user_only_if_the_sync_is_off() {
             is_emailed,
             "{compare_minutes} {enabled}"
         );
+    }
+}
+
+/// Ends a sync after that many hours.
+fn sync_after(team: &mut Team, hours: u64, unconfirmed: Vec<u64>) {
+    team.wait(hours * 60 * MINUTE_MS);
+    let finish = FinishComparison {
+        provider: 1,
+        version: team.providers()[0].version,
+        unconfirmed,
+        ..FinishComparison::default()
+    };
+    team.send(NO_ONE, Body::FinishComparison(finish)).unwrap();
+}
+
+#[test]
+fn pauses_emails_a_day_after_the_last_confirmation_until_the_next_one() {
+    let (mut team, provider) = linked(ANN, "first");
+    for signs_in in [false, true] {
+        sync_after(&mut team, 23, vec![ANN]);
+        assert!(gets_emails(&team));
+        sync_after(&mut team, 2, vec![ANN]);
+        assert!(!gets_emails(&team));
+        match signs_in {
+            true => arrive(&mut team, &provider, "second"),
+            false => sync_after(&mut team, 1, Vec::new()),
+        }
+        assert!(gets_emails(&team));
+    }
+}
+
+#[test]
+fn pauses_the_emails_of_signed_out_users_after_a_day_without_a_usable_sync() {
+    let (mut team, _) = linked(ANN, "first");
+    let too_many = || (100..1101).collect();
+    sync_after(&mut team, 25, too_many());
+    assert!(gets_emails(&team));
+    let token_hash = token(ANN);
+    team.send(ANN, Body::RevokeSession(RevokeSession { token_hash }))
+        .unwrap();
+    assert!(!gets_emails(&team));
+    sync_after(&mut team, 1, Vec::new());
+    for (hours, is_emailed) in [(23, true), (2, false)] {
+        team.wait(hours * 60 * MINUTE_MS);
+        team.send(NO_ONE, Body::EndExpiredSessions(EndExpiredSessions {}))
+            .unwrap();
+        assert_eq!(gets_emails(&team), is_emailed);
+    }
+}
+
+#[test]
+fn saving_a_provider_keeps_the_hold_and_the_unconfirmed_users_unless_it_ends_the_sync() {
+    for (enabled, minutes, is_kept) in [(true, 30, true), (true, 0, false), (false, 30, false)] {
+        let (mut team, provider) = linked(ANN, "first");
+        let finish = FinishComparison {
+            provider: provider.id,
+            version: provider.version,
+            held: Some(HeldSync::default()),
+            unconfirmed: vec![ANN],
+            ..FinishComparison::default()
+        };
+        team.send(NO_ONE, Body::FinishComparison(finish)).unwrap();
+        let before = team.providers().remove(0);
+        team.wait(MINUTE_MS);
+        let saved = team.save(&provider, |one| {
+            one.enabled = enabled;
+            one.kind = Some(provider::Kind::Openid(OpenIdProvider {
+                recheck_minutes: Some(minutes),
+                ..Default::default()
+            }));
+        });
+        let state = |one: Provider| (one.held_sync, one.confirmed_ms, one.unconfirmed);
+        let expected = if is_kept { before } else { Provider::default() };
+        assert_eq!(state(saved.unwrap()), state(expected));
     }
 }
