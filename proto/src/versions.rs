@@ -25,7 +25,11 @@ pub const fn batch_version_needed(command: &Command) -> u32 {
             ..
         })) => 14,
         Some(command::Body::HideRoom(_) | command::Body::BlockPerson(_)) => 14,
-        Some(command::Body::SetRetention(rule)) if rule.user != 0 || rule.hold_only => 14,
+        Some(command::Body::SetRetention(rule))
+            if rule.user != 0 || rule.hold_only || rule.days_only =>
+        {
+            14
+        }
         Some(command::Body::EraseAccount(erase)) if erase.rooms => 14,
         Some(command::Body::ReportIdentity(_)) => 13,
         Some(command::Body::CreateBot(bot)) if bot.account != 0 => 13,

@@ -438,7 +438,10 @@ fn body(command: &Command) -> (&'static str, Value) {
         ),
         Body::SetRetention(c) => (
             "set_retention",
-            json!({"room": c.room, "days": c.days, "hold": c.hold, "user": c.user, "hold_only": c.hold_only}),
+            json!({
+                "room": c.room, "days": c.days, "hold": c.hold, "user": c.user,
+                "hold_only": c.hold_only, "days_only": c.days_only,
+            }),
         ),
         Body::ExpireMessages(c) => ("expire_messages", json!({"room": c.room})),
         Body::EraseAccount(c) => (

@@ -23,8 +23,23 @@ before(async () => {
   await importSlack(cluster, slack);
 });
 
-test("finds a private room by its name and a direct conversation through a person, and holds both", async () => {
+test("starts with the search, and shows a failed hold as a toast", async () => {
   await olga.id("open-holds").click();
+  await expect(olga.page.locator(".import-export > section").first()).toHaveAttribute(
+    "data-testid",
+    "hold-search",
+  );
+  await olga.id("hold-find-room").fill("#merger");
+  const json = { error: { code: "not_found", message: "no such room" } };
+  await olga.page.route("**/legal-holds/rooms/*", (route) => route.fulfill({ status: 404, json }), {
+    times: 1,
+  });
+  await row("hold-search", "#merger").getByTestId("hold-place").click();
+  await expect(olga.page.locator('.toast[data-result="failed"]')).toBeVisible();
+  await expect(rows("held-rooms")).toHaveCount(0);
+});
+
+test("finds a private room by its name and a direct conversation through a person, and holds both", async () => {
   await olga.id("hold-find-room").fill("merg");
   await row("hold-search", "#merger").getByTestId("hold-place").click();
   await expect(rows("held-rooms")).toHaveText([/#merger Private room · 1 member · On hold/]);

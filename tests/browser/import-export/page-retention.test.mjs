@@ -127,7 +127,22 @@ test("the audit log and the list of jobs tell of it, and an admin only reads the
   await expect(ben.id("retention-change").or(ben.id("retention-add"))).toHaveCount(0);
 });
 
+test("a new retention period keeps the hold of a room", async () => {
+  await olga.id("open-retention").click();
+  await rule(olga, "#contracts").getByTestId("retention-change").click();
+  await olga.id("retention-hold-stays").waitFor();
+  await olga.id("retention-days").check();
+  await olga.id("retention-day-count").fill("3650");
+  await olga.id("retention-preview").click();
+  await olga.id("retention-save").click();
+  await expect(rule(olga, "#contracts")).toContainText(/Legal hold.*After the hold: delete after 3,650 days/);
+});
+
 test("a room without its own rule follows the team again", async () => {
+  await olga.id("open-holds").click();
+  await olga.id("hold-lift").click();
+  await olga.id("confirm").click();
+  await expect(olga.id("hold-lift")).toHaveCount(0);
   await olga.id("open-retention").click();
   await rule(olga, "#contracts").getByTestId("retention-change").click();
   await olga.id("retention-none").check();

@@ -3131,7 +3131,7 @@ export interface components {
             cid: string;
             /** @description The retention period in days. 0 uses the team's policy. */
             days?: number;
-            /** @description Whether the room is under legal hold, so that nothing in it expires. */
+            /** @description True places a legal hold on the room, and false lifts it. Omit it to leave the hold unchanged. */
             hold?: boolean;
         };
         /** @description Request body for `PUT /api/v1/me/sections`. */

@@ -62,9 +62,9 @@ pub struct SetRoomRetention {
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schemars(range(max = RETENTION_DAYS_MAX)))]
     pub days: u32,
-    /// Whether the room is under legal hold, so that nothing in it expires.
-    #[serde(default)]
-    pub hold: bool,
+    /// True places a legal hold on the room, and false lifts it. Omit it to leave the hold unchanged.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold: Option<bool>,
 }
 
 /// Request body for `POST /api/v1/people/{id}/erase`.

@@ -33,7 +33,7 @@ export function EraseAccount({ person, close }: EraseAccountProps): VNode {
   if (!isOwn) options.push(["purge", text.purge]);
   // Nothing is chosen at first, so that no stray click erases an account.
   const messages = useSignal<Extent | undefined>(undefined);
-  const { busy, failure, send, refuse } = useRequest();
+  const { busy, failure, send, refuse } = useRequest(isOwn ? { forbidden: text.ownForbidden } : {});
   const request = (): Promise<void> =>
     eraseAccount(person.id, {
       cid: newCid(),
@@ -58,6 +58,12 @@ export function EraseAccount({ person, close }: EraseAccountProps): VNode {
       {messages.value === "purge" && (
         <p class="warning" role="alert" data-testid="erase-purge-warning">
           {text.purgeWarning}
+        </p>
+      )}
+      {/* Shown whether or not a hold exists, because only owners may know who is on hold. */}
+      {!isOwn && (messages.value === "remove" || messages.value === "purge") && (
+        <p class="hint" data-testid="erase-hold-hint">
+          {text.holdHint}
         </p>
       )}
       <Failure of={failure} />

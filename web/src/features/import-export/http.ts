@@ -143,6 +143,7 @@ export interface RetentionRule {
   room: RoomId | undefined;
   /** 0: for ever, or for a room as long as the team says. */
   days: number;
+  /** A request with false leaves the room's hold unchanged. Only `setHold` lifts a hold. */
   hold: boolean;
 }
 
@@ -152,12 +153,12 @@ export function retention(): Promise<RetentionAnswer> {
 
 /** What would be due with this rule. */
 export function previewRetention({ room, days, hold }: RetentionRule): Promise<RetentionAnswer> {
-  return get(`api/v1/retention?days=${days}${room === undefined ? "" : `&room=${room}&hold=${hold}`}`);
+  return get(`api/v1/retention?days=${days}&room=${room ?? 0}${hold ? "&hold=true" : ""}`);
 }
 
 export async function setRetention({ room, days, hold }: RetentionRule, cid: string): Promise<void> {
   if (room === undefined) await request("api/v1/retention", withBody("PUT", { cid, days }));
-  else await request(`api/v1/rooms/${room}/retention`, withBody("PUT", { cid, days, hold }));
+  else await request(`api/v1/rooms/${room}/retention`, withBody("PUT", { cid, days, ...(hold && { hold }) }));
 }
 
 export function heldPeople(after = 0): Promise<HeldPeopleAnswer> {

@@ -6,14 +6,13 @@ import { useEffect, useState } from "preact/hooks";
 
 import { newCid } from "../../core/store/session.ts";
 import type { HeldPerson, HoldRoom, PersonEntry } from "../../generated/api.ts";
+import { attempt } from "../../ui/attempt.ts";
 import { ConfirmButton } from "../../ui/confirm.tsx";
 import { fullDate } from "../../ui/dates.ts";
 import { Dialog } from "../../ui/dialog.tsx";
-import { Failure } from "../../ui/failure.tsx";
 import { FindField } from "../../ui/find.tsx";
 import { Pages } from "../../ui/pages.tsx";
 import { tell } from "../../ui/toast.tsx";
-import { useRequest } from "../../ui/use-request.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { ChoosePerson } from "../people/people.tsx";
 import { type HoldRoomFilter, heldPeople, holdRooms, setHold } from "./http.ts";
@@ -33,31 +32,32 @@ export function LegalHolds(): VNode {
   const text = importExportWords.value.holds;
   const isOwner = useWorkspace().me.value.role === "owner";
   const changes = useSignal(0);
-  const { busy, failure, send } = useRequest();
+  const busy = useSignal(false);
   if (!isOwner) return <p class="hint">{text.onlyOwners}</p>;
 
   const holds: Holds = {
     version: String(changes.value),
     isBusy: busy.value,
-    set: (list, id, hold) =>
-      void send(
-        () => setHold(list, id, hold, newCid()),
-        () => {
-          changes.value += 1;
-          tell(hold ? text.placed : text.lifted);
-        },
-      ),
+    // The result is a toast, because the button can be anywhere in a long list.
+    set: async (list, id, hold) => {
+      if (busy.value) return;
+      busy.value = true;
+      const isDone = await attempt(setHold(list, id, hold, newCid()));
+      busy.value = false;
+      if (!isDone) return;
+      changes.value += 1;
+      tell(hold ? text.placed : text.lifted);
+    },
   };
   return (
     <div class="import-export">
       <p class="hint">{text.lead}</p>
-      <Failure of={failure} />
+      <RoomSearch holds={holds} />
       <HeldPeople holds={holds} />
       <section class="dialog-part" data-testid="held-rooms">
         <h4>{text.rooms}</h4>
         <RoomList holds={holds} filter={{ held: true }} empty={text.noRooms} />
       </section>
-      <RoomSearch holds={holds} />
     </div>
   );
 }
@@ -67,6 +67,14 @@ function HeldPeople({ holds }: { holds: Holds }): VNode {
   return (
     <section class="dialog-part" data-testid="held-people">
       <h4>{text.people}</h4>
+      <div class="import-export-actions">
+        <PersonButton
+          label={text.holdPerson}
+          hint={text.holdPersonHint}
+          testid="hold-person"
+          choose={({ id }) => holds.set("people", id, true)}
+        />
+      </div>
       <div class="browse-list">
         <Pages<HeldPerson>
           load={async (after) => {
@@ -88,14 +96,6 @@ function HeldPeople({ holds }: { holds: Holds }): VNode {
               />
             </li>
           )}
-        />
-      </div>
-      <div class="import-export-actions">
-        <PersonButton
-          label={text.holdPerson}
-          hint={text.holdPersonHint}
-          testid="hold-person"
-          choose={({ id }) => holds.set("people", id, true)}
         />
       </div>
     </section>

@@ -40,7 +40,7 @@ interface RuleDialogProps {
 
 export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProps): VNode {
   const text = importExportWords.value.retention;
-  const kind = useSignal(kindOf(before));
+  const kind = useSignal(kindOf({ days: before.days, hold: false }));
   const typed = useSignal(before.days > 0 ? String(before.days) : "");
   const daysFailure = useSignal<string | undefined>(undefined);
   const previewed = useSignal<{ rule: RetentionRule; due: Due } | undefined>(undefined);
@@ -53,7 +53,7 @@ export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProp
     ["none", isRoom ? text.asTeam : text.forEver],
     ["days", text.afterDays],
   ];
-  if (isRoom) options.push(["hold", text.hold]);
+  if (isRoom && !before.hold) options.push(["hold", text.hold]);
 
   const showPreview = (event: SubmitEvent): void => {
     event.preventDefault();
@@ -80,6 +80,11 @@ export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProp
   const deletes = preview !== undefined && (preview.due.total > 0 || preview.due.hasMore);
   return (
     <Dialog title={text.title(title)} close={close}>
+      {before.hold && (
+        <p class="hint" data-testid="retention-hold-stays">
+          {text.holdStays}
+        </p>
+      )}
       <form noValidate onSubmit={showPreview}>
         <Choices legend={text.rule} testid="retention" options={options} chosen={kind} />
         {kind.value === "days" && (

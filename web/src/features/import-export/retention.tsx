@@ -117,5 +117,6 @@ export function Retention(): VNode {
 
 function ruleText(rule: RetentionRule): string {
   const text = importExportWords.value.retention;
+  if (rule.hold && rule.days > 0) return `${text.hold} · ${text.afterHold(rule.days)}`;
   return { none: text.forEver, days: text.after(rule.days), hold: text.hold }[kindOf(rule)];
 }

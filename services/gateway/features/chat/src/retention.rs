@@ -54,11 +54,7 @@ async fn get(
     Admin(admin): Admin,
     Params(preview): Params<Preview>,
 ) -> Result<Json<RetentionAnswer>, Error> {
-    let change = rule(
-        preview.room,
-        preview.days.unwrap_or_default(),
-        preview.hold.unwrap_or_default(),
-    )?;
+    let change = rule(preview.room, preview.days.unwrap_or_default(), preview.hold)?;
     let request = GetRetentionRequest {
         user: admin.user.id.0,
         now_ms: now_ms(),
@@ -93,7 +89,7 @@ async fn set_for_team(
         &auth,
         &admin,
         request.cid,
-        Body::SetRetention(rule(0, request.days, false)?),
+        Body::SetRetention(rule(0, request.days, None)?),
     )
     .await
 }
@@ -140,12 +136,14 @@ fn subject_id(id: &str, kind: &'static str) -> Result<u64, Error> {
     id.ok_or_else(|| Error::no_such(kind))
 }
 
-fn rule(room: u64, days: u32, hold: bool) -> Result<v1::SetRetention, Error> {
+/// Without `hold`, a room keeps its legal hold.
+fn rule(room: u64, days: u32, hold: Option<bool>) -> Result<v1::SetRetention, Error> {
     match days <= RETENTION_DAYS_MAX {
         true => Ok(v1::SetRetention {
             room,
             days,
-            hold,
+            hold: hold.unwrap_or_default(),
+            days_only: room != 0 && hold.is_none(),
             ..v1::SetRetention::default()
         }),
         false => Err(Error::bad_request(format!(

@@ -344,9 +344,11 @@ command_refusals! {
     RoomNameUnconfirmed = 155, BadRequest,
         "name: must be the current name of the room, to confirm its deletion";
     RoomOnHold = 156, Forbidden,
-        "the room is under legal hold: ask an owner to lift the hold first";
+        "a legal hold covers this room, so it cannot be deleted: ask an owner";
     OwnRoomsNotErased = 176, Forbidden,
         "rooms: you cannot delete your rooms together with your own account: omit it, or ask an admin";
+    OwnErasureBlocked = 177, Forbidden,
+        "you cannot erase your own account at the moment: deactivate it, or ask an owner";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -434,7 +436,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=176).collect();
+        let expected: Vec<u64> = (1..=177).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -443,7 +445,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 177] {
+        for unknown in [0, 178] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

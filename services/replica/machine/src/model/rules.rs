@@ -118,7 +118,8 @@ impl Rule {
     pub(crate) const EMOJI_PER_PERSON: Self = Self(14);
     /// An owner can hold any room, and all conversations of a person.
     pub(crate) const LEGAL_HOLDS: Self = Self(14);
-    /// An erasure can delete the rooms that the account created, and one step serves several deleted rooms.
+    /// An erasure can delete the rooms that the account created, and deletes its topics with its messages.
+    /// One step serves several deleted rooms.
     pub(crate) const ROOM_PURGES: Self = Self(14);
     /// A sync knows whether a provider sends groups when it refreshes a token. A held sync lists its
     /// losses, and a sign-in does not apply them.

@@ -49,3 +49,15 @@ test("a hold on a person delays the deletion of an erased account's room", async
   await expectStatus(owner, 204, `PUT /legal-holds/people/${ann.id}`, { hold: false });
   await soon(() => expectStatus(ann, 404, `GET /rooms/${room.id}/events`));
 });
+
+test("only an explicit `hold: false` lifts a hold through the retention policy", async () => {
+  const { id } = await owner.create(team.newName("room"));
+  const policy = async (query = "") =>
+    (await owner.ok("GET", `/retention${query}`)).rooms.find((room) => room.id === id);
+  await expectStatus(owner, 204, `PUT /legal-holds/rooms/${id}`, { hold: true });
+  assertFields(await policy(`?room=${id}&days=30`), { days: 30, hold: true });
+  await expectStatus(owner, 204, `PUT /rooms/${id}/retention`, { days: 30 });
+  assertFields(await policy(), { days: 30, hold: true });
+  await expectStatus(owner, 204, `PUT /rooms/${id}/retention`, { days: 30, hold: false });
+  assertFields(await policy(), { days: 30, hold: false });
+});

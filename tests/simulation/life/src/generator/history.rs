@@ -65,6 +65,7 @@ impl Draw<'_> {
             hold: self.chance(200),
             ..v1::SetRetention::default()
         };
+        rule.days_only = rule.room != 0 && !rule.hold && self.chance(500);
         if self.chance(300) {
             rule = v1::SetRetention {
                 hold: self.chance(500),

@@ -105,7 +105,8 @@ pub(crate) fn purged_rooms(team: &Team, reader: &mut Reader, is_alone: bool) -> 
         if is_listed || room.is_deleted || id == RoomId::CLUSTER.0 {
             continue;
         }
-        let is_held = is_alone && team.is_held(id) && !team.history.uncertain.contains(&id);
+        let is_covered = team.is_held(id) && !team.history.uncertain.contains(&id);
+        let is_held = is_alone && (is_covered || team.history.is_account_held(room.creator));
         let may =
             team.history.purged.contains(&room.creator) && id != RoomId::GENERAL.0 && !is_held;
         require(may, "as-due", || {

@@ -87,6 +87,13 @@ impl Team {
                 .rules
                 .get(&rule.room)
                 .map_or(0, |rule| rule.days);
+            if rule.days_only {
+                rule.hold = self
+                    .history
+                    .rules
+                    .get(&rule.room)
+                    .is_some_and(|rule| rule.hold);
+            }
             if rule.hold_only {
                 rule.days = stored;
             } else if rule.room != 0 && rule.days == 0 && stored > 0 {

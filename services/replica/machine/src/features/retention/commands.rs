@@ -57,11 +57,15 @@ impl Portion {
         Ok(!due.is_empty())
     }
 
+    pub(super) fn rooms(&self) -> usize {
+        self.by_room.len()
+    }
+
     /// Each room costs an event.
     pub(super) fn is_full(&self) -> bool {
         self.messages >= limits::EXPIRED_MESSAGES_MAX
             || self.files >= limits::EXPIRED_FILES_MAX
-            || self.by_room.len() >= limits::COMMAND_EFFECTS_MAX
+            || self.rooms() >= limits::COMMAND_EFFECTS_MAX
     }
 }
 
@@ -74,11 +78,13 @@ impl Context<'_> {
         let SetRetention {
             room, days, hold, ..
         } = command;
-        let (user, hold_only) = match self.rules.has(Rule::LEGAL_HOLDS) {
-            true => (command.user, command.hold_only),
-            false => (0, false),
+        let (user, hold_only, days_only) = match self.rules.has(Rule::LEGAL_HOLDS) {
+            true => (command.user, command.hold_only, command.days_only),
+            false => (0, false, false),
         };
         let is_valid = match (user, room) {
+            (0, 1..) if days_only => !hold && !hold_only,
+            _ if days_only => false,
             (0, 0) => !hold && !hold_only,
             (0, _) => !hold_only || days == 0,
             _ => room == 0 && days == 0,
@@ -99,6 +105,7 @@ impl Context<'_> {
         } else {
             let room = RoomId(room);
             let days = self.permitted_days(author, room, (!hold_only).then_some(days))?;
+            let hold = hold || days_only && RoomRule::of(self.connection, room)?.hold;
             let has_hold_changed = self.store_room_rule(room, RoomRule { days, hold })?;
             if has_hold_changed && self.rules.has(Rule::LEGAL_HOLDS) {
                 self.record_hold(author, hold, audit::in_room(room))?;

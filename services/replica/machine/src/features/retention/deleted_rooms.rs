@@ -39,11 +39,14 @@ impl Context<'_> {
         if room == RoomId::GENERAL {
             return Err(CommandRefusal::GeneralStaysPublic.into());
         }
-        if holds::is_held(self.connection, room)? {
+        let is_held = holds::is_held(self.connection, room)?;
+        let state = self.cache.known_room(self.connection, room)?;
+        let is_confirmed = state.name == command.name;
+        // A request with a wrong name deletes nothing, so it must not reveal whether a member is on hold.
+        if is_held && (is_confirmed || !self.rules.has(Rule::LEGAL_HOLDS)) {
             return Err(CommandRefusal::RoomOnHold.into());
         }
-        let state = self.cache.known_room(self.connection, room)?;
-        if state.name != command.name {
+        if !is_confirmed {
             return Err(CommandRefusal::RoomNameUnconfirmed.into());
         }
         // Every admin reads the audit log, including those who must not learn a private room's name.

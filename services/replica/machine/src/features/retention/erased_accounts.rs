@@ -9,6 +9,7 @@ use rusqlite::{Connection, params};
 use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::audit;
+use crate::features::retention::holds;
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{FileId, UserId, from_sql, to_sql};
@@ -82,6 +83,10 @@ impl Context<'_> {
         }
         self.require_confirmed(author, &command.session)?;
         self.require_other_owner(user)?;
+        // Otherwise a held person could remove their name from the evidence. The error names no hold.
+        if user == author && holds::is_account_held(self.connection, user)? {
+            return Err(CommandRefusal::OwnErasureBlocked.into());
+        }
         let query = "SELECT 1 FROM service_accounts WHERE user = ?1";
         if self.connection.exists(query, [user])? {
             return Err(CommandRefusal::ProgramAccount.into());

@@ -66,7 +66,7 @@ fn rooms(
     after: i64,
     limit: usize,
 ) -> Result<Vec<HoldRoom>, StorageError> {
-    let text = fold_for_search(filter.text.trim());
+    let text = fold_for_search(filter.text.trim().trim_start_matches('#'));
     let mut statement = connection.prepare_cached(
         "SELECT r.id, r.name, r.kind, r.name_folded, r.members, ifnull(t.hold, 0)
          FROM rooms r LEFT JOIN room_retention t ON t.room = r.id

@@ -87,8 +87,10 @@ impl Context<'_> {
             |row| Ok(RoomId(from_sql(row.get(0)?))),
         )?;
         let mut held = None;
+        // Its own hold also keeps its messages in rooms that it had left before.
+        let is_account_held = holds::is_account_held(self.connection, user)?;
         for room in &rooms {
-            if holds::is_held(self.connection, *room)? {
+            if is_account_held || holds::is_held(self.connection, *room)? {
                 held = held.or(Some(*room));
                 continue;
             }

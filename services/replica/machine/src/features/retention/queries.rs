@@ -106,7 +106,7 @@ fn counted(
         let rule = match request.preview {
             Some(change) if change.room == room.0 && is_visible => RoomRule {
                 days: change.days,
-                hold: change.hold,
+                hold: change.hold || change.days_only && RoomRule::of(connection, room)?.hold,
             },
             _ => RoomRule::of(connection, room)?,
         };

@@ -1,12 +1,12 @@
 //! Removes the traces of an erased account that can be any number: first its former names and its name in
-//! direct rooms, then its messages, or its name in them.
+//! direct rooms, then its messages and topics, or its name in its messages.
 //!
 //! No index leads from an author to the messages, because each new message would pay for it. So the steps
 //! read all events since the account's creation, a bounded number each.
 
 use std::collections::BTreeMap;
 
-use proto::v1::{room_event, user_event};
+use proto::v1::{TopicEvent, room_event, user_event};
 use rusqlite::params;
 
 use crate::features::messages::commands::Target;
@@ -16,7 +16,9 @@ use crate::limits;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::room_kind;
+use crate::model::rules::Rule;
 use crate::shared::context::Context;
+use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
 use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
@@ -27,10 +29,21 @@ struct Found {
     expired: Portion,
     /// Messages of a bot, each of which has a name of its own.
     named: Vec<(RoomId, Seq)>,
-    /// The `eid` of the first message that a hold keeps.
+    /// The topics that the account has set, each with its room and `eid`.
+    topics: Vec<(RoomId, i64, String)>,
+    /// The `eid` of the first message or topic that a hold keeps.
     held: Option<i64>,
     /// The `eid` of the last event that was read; `None`: it is the last of all.
     last: Option<i64>,
+}
+
+impl Found {
+    /// Each topic can cost an event, as does each room with messages.
+    fn is_full(&self) -> bool {
+        self.expired.is_full()
+            || self.named.len() >= limits::EXPIRED_MESSAGES_MAX
+            || self.topics.len() + self.expired.rooms() >= limits::COMMAND_EFFECTS_MAX
+    }
 }
 
 impl Context<'_> {
@@ -159,7 +172,10 @@ impl Context<'_> {
                 message.shown_emoji.clear();
             })?;
         }
-        if !found.named.is_empty() {
+        for (room, eid, topic) in &found.topics {
+            self.erase_topic(user, *room, *eid, topic)?;
+        }
+        if !found.named.is_empty() || !found.topics.is_empty() {
             self.note_erased_names(user)?;
         }
         self.expire(found.expired)?;
@@ -169,6 +185,33 @@ impl Context<'_> {
              WHERE user = ?1",
             params![user, found.last, found.held],
         )?)
+    }
+
+    /// Removes the topic from the room's history, and from the room if it is still the current one.
+    fn erase_topic(
+        &mut self,
+        user: UserId,
+        room: RoomId,
+        eid: i64,
+        topic: &str,
+    ) -> Result<(), CommandError> {
+        self.rewrite_event(eid, |kind| {
+            if let room_event::Kind::Topic(event) = kind {
+                event.topic.clear();
+            }
+        })?;
+        let state = self.cache.room_mut(self.connection, room)?;
+        if state.topic != topic {
+            return Ok(());
+        }
+        state.topic.clear();
+        let has_readers = !room_kind::is_deleted(&state.key);
+        self.connection
+            .run("UPDATE rooms SET topic = '' WHERE id = ?1", [room])?;
+        if has_readers {
+            self.emit_room_event(room, user, room_event::Kind::Topic(TopicEvent::default()))?;
+        }
+        Ok(())
     }
 
     /// The reminders that the account has received are deleted even without `messages`.
@@ -181,13 +224,30 @@ impl Context<'_> {
     ) -> Result<Found, CommandError> {
         let (reminders, bot) = self.reminder_room(user)?.unwrap_or((RoomId(0), UserId(0)));
         let mut statement = self.connection.prepare_cached(
-            "SELECT eid, kind = 1 AND (author = ?2 OR room = ?3 AND author = ?4), room, seq, author, event
+            "SELECT eid, kind = 1 AND (author = ?2 OR room = ?3 AND author = ?4) OR ?5 AND kind = ?6 AND author = ?2,
+                    room, seq, author, event
              FROM events WHERE eid > ?1 ORDER BY eid",
         )?;
-        let mut events = statement.query(params![after_event, user, reminders, bot])?;
+        let topics = messages && self.rules.has(Rule::ROOM_PURGES);
+        let mut events = statement.query(params![
+            after_event,
+            user,
+            reminders,
+            bot,
+            topics,
+            room_event_kind::TOPIC
+        ])?;
         let (mut found, mut held_rooms) = (Found::default(), BTreeMap::new());
         // Its own hold also keeps its messages in rooms that it had left before.
         let is_account_held = holds::is_account_held(self.connection, user)?;
+        let mut is_held = |room| -> rusqlite::Result<bool> {
+            let is_held = match held_rooms.get(&room) {
+                Some(is_held) => *is_held,
+                None => is_account_held || holds::is_held(self.connection, room)?,
+            };
+            held_rooms.insert(room, is_held);
+            Ok(is_held)
+        };
         for _ in 0..limits::ERASURE_EVENTS_MAX {
             let Some(row) = events.next()? else {
                 found.last = None;
@@ -197,29 +257,33 @@ impl Context<'_> {
             if !row.get::<_, bool>(1)? {
                 continue;
             }
-            let Some(room_event::Kind::Message(message)) = event_rows::kind_of(row.get_ref(5)?)?
-            else {
-                continue;
-            };
             let (room, seq) = (RoomId(from_sql(row.get(2)?)), Seq(from_sql(row.get(3)?)));
             let author = UserId(from_sql(row.get(4)?));
-            if author == user && !message.shown_name.is_empty() && message.shown_name != name {
-                found.named.push((room, seq));
-            }
-            if !message.deleted && (messages || author != user) {
-                let is_held = match held_rooms.get(&room) {
-                    Some(is_held) => *is_held,
-                    None => is_account_held || holds::is_held(self.connection, room)?,
-                };
-                held_rooms.insert(room, is_held);
-                match is_held {
-                    true => found.held = found.held.or(found.last),
-                    false => found
-                        .expired
-                        .add(self.connection, Target { room, seq, author })?,
+            match event_rows::kind_of(row.get_ref(5)?)? {
+                Some(room_event::Kind::Message(message)) => {
+                    if author == user
+                        && !message.shown_name.is_empty()
+                        && message.shown_name != name
+                    {
+                        found.named.push((room, seq));
+                    }
+                    if !message.deleted && (messages || author != user) {
+                        match is_held(room)? {
+                            true => found.held = found.held.or(found.last),
+                            false => found
+                                .expired
+                                .add(self.connection, Target { room, seq, author })?,
+                        }
+                    }
                 }
+                Some(room_event::Kind::Topic(set)) if !set.topic.is_empty() => match is_held(room)?
+                {
+                    true => found.held = found.held.or(found.last),
+                    false => found.topics.push((room, row.get(0)?, set.topic)),
+                },
+                _ => {}
             }
-            if found.expired.is_full() || found.named.len() >= limits::EXPIRED_MESSAGES_MAX {
+            if found.is_full() {
                 break;
             }
         }

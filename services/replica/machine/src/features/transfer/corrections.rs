@@ -72,6 +72,10 @@ impl Context<'_> {
         };
         let message = match &event.kind {
             Some(Kind::Topic(_)) if !is_line(&text, limits::TOPIC_CHARS_MAX) => return Ok(None),
+            // The erasure of its author has cleared it.
+            Some(Kind::Topic(_)) if old.is_empty() && self.rules.has(Rule::ROOM_PURGES) => {
+                return Ok(None);
+            }
             Some(Kind::Topic(_)) => None,
             Some(Kind::Edited(edit)) => Some(Seq(edit.target)),
             _ => Some(seq),

@@ -188,6 +188,11 @@ impl Context<'_> {
             Some(Kind::Member(_)) if erased != Erased::Nothing => Ok(None),
             Some(Kind::Member(_) | Kind::Topic(_) | Kind::Archive(_)) if is_direct => Ok(None),
             Some(Kind::Member(joins)) => Ok(self.import_membership(origin, joins)?),
+            Some(Kind::Topic(_))
+                if erased == Erased::AccountAndMessages && self.rules.has(Rule::ROOM_PURGES) =>
+            {
+                Ok(None)
+            }
             Some(Kind::Topic(topic)) => Ok(self.import_topic(origin, topic)?),
             Some(Kind::Archive(_)) => Ok(self.import_archiving(origin)?),
             Some(change) => match self.undeleted(room, target)? {

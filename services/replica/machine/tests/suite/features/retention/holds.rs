@@ -187,6 +187,85 @@ fn erasing_a_held_person_keeps_their_messages_in_every_room() {
 }
 
 #[test]
+fn a_new_retention_period_leaves_the_hold_of_a_room_alone() {
+    let mut team = Team::new();
+    let [held, free] = ["held", "free"].map(|name| team.new_room(OWNER, name, true));
+    let one_day = |room| SetRetention {
+        room,
+        days: 1,
+        days_only: true,
+        ..SetRetention::default()
+    };
+    team.applied(OWNER, hold_room(held, true));
+    for room in [held, free] {
+        team.say(OWNER, room, "text", 0);
+        team.applied(OWNER, Body::SetRetention(one_day(room)));
+        assert_eq!(team.audit().remove(0).1.detail, "1");
+    }
+    team.wait(2 * DAY_MS);
+    team.run_retention();
+    assert_eq!([held, free].map(|room| team.texts(room).len()), [1, 0]);
+    team.applied(OWNER, hold_room(held, false));
+    team.run_retention();
+    assert!(team.texts(held).is_empty());
+
+    let (hold, hold_only, user, days) = (true, true, ANN, 0);
+    for invalid in [
+        one_day(0),
+        SetRetention {
+            hold,
+            ..one_day(held)
+        },
+        SetRetention {
+            hold_only,
+            days,
+            ..one_day(held)
+        },
+        SetRetention {
+            user,
+            days,
+            ..one_day(0)
+        },
+    ] {
+        let sent = team.send(OWNER, Body::SetRetention(invalid));
+        assert_eq!(sent, Err(RefusalCode::BadRequest), "{invalid:?}");
+    }
+}
+
+#[test]
+fn deleting_a_room_with_a_wrong_name_reveals_no_hold() {
+    let mut team = Team::new();
+    let room = team.new_room(ANN, "plans", false);
+    team.applied(OWNER, hold_person(ANN, true));
+    for (name, code) in [
+        ("wrong", RefusalCode::BadRequest),
+        ("plans", RefusalCode::Forbidden),
+    ] {
+        let name = name.to_owned();
+        assert_eq!(
+            team.send(ADMIN, Body::DeleteRoom(DeleteRoom { room, name })),
+            Err(code)
+        );
+    }
+}
+
+#[test]
+fn a_held_person_cannot_erase_their_own_account() {
+    let mut team = Team::new();
+    let erase = Body::EraseAccount(EraseAccount {
+        user: ADMIN,
+        session: token(ADMIN),
+        ..EraseAccount::default()
+    });
+    team.applied(OWNER, hold_person(ADMIN, true));
+    assert_eq!(team.send(ADMIN, erase.clone()), Err(RefusalCode::Forbidden));
+    let held = page(&team, OWNER, list(None, 0, 1)).unwrap().accounts;
+    assert_eq!(held[0].name, "Admin");
+    team.applied(OWNER, hold_person(ADMIN, false));
+    team.applied(ADMIN, erase);
+}
+
+#[test]
 fn only_owners_place_and_list_holds() {
     let mut team = Team::new();
     team.fixture.one(elected(1, 1));
@@ -251,6 +330,7 @@ fn finds_rooms_by_name_and_direct_rooms_by_person() {
     );
     assert_eq!(ids(&rooms(&team, false, 0, " ANNE")), [room]);
     assert_eq!(ids(&rooms(&team, false, 0, "ann")), [room]);
+    assert_eq!(ids(&rooms(&team, false, 0, "#ann")), [room]);
     let found = rooms(&team, false, ANN, "").pop().unwrap();
     assert_eq!(
         (found.room, &*found.name, found.kind(), found.members),

@@ -170,3 +170,64 @@ fn clears_many_conversations_of_an_earlier_erasure_in_few_steps() {
     assert_eq!(members, Ok(Vec::new()));
     assert_eq!(team.stored(&["quokka"]), [""; 0]);
 }
+
+#[test]
+fn a_held_account_keeps_the_rooms_that_it_left_before_the_hold() {
+    let mut team = Team::new();
+    let room = team.new_room(ANN, "earlier", true);
+    team.say(ANN, room, "evidence", 0);
+    team.applied(ANN, Body::LeaveRoom(LeaveRoom { room }));
+    team.applied(OWNER, hold_person(ANN, true));
+    team.applied(ADMIN, erasure(ADMIN, ANN, true));
+    team.run_retention();
+    assert_eq!(remaining(&team), [GENERAL, room]);
+    assert_eq!(team.texts(room), ["evidence"]);
+    team.applied(OWNER, hold_person(ANN, false));
+    team.run_retention();
+    assert_eq!(remaining(&team), [GENERAL]);
+}
+
+#[test]
+fn topics_are_deleted_with_the_messages_unless_a_hold_keeps_them() {
+    let mut team = Team::new();
+    let [replaced, held] = ["replaced", "held"].map(|name| team.new_room(BEN, name, false));
+    for room in [replaced, held] {
+        team.applied(ANN, Body::JoinRoom(JoinRoom { room }));
+    }
+    let many = (0..limits::COMMAND_EFFECTS_MAX).map(|n| (ANN, GENERAL, format!("quokka {n}")));
+    let others = [
+        (ANN, replaced, "quokka"),
+        (BEN, replaced, "plans"),
+        (ANN, held, "wombat"),
+    ];
+    for (author, room, topic) in
+        many.chain(others.map(|(author, room, topic)| (author, room, topic.to_owned())))
+    {
+        team.applied(author, Body::SetTopic(SetTopic { room, topic }));
+    }
+    let topics =
+        |team: &Team| Vec::from_iter(team.outline("").rooms.into_iter().map(|one| one.topic));
+    team.applied(OWNER, hold_room(held, true));
+    let keep_messages = EraseAccount {
+        user: ANN,
+        session: token(ADMIN),
+        ..EraseAccount::default()
+    };
+    let before = topics(&team);
+    team.applied(ADMIN, Body::EraseAccount(keep_messages));
+    team.run_retention();
+    assert_eq!(topics(&team), before);
+
+    let head = team.head(GENERAL);
+    team.applied(ADMIN, erasure(ADMIN, ANN, true));
+    team.run_retention();
+    assert_eq!(topics(&team), ["", "plans", "wombat"]);
+    assert_eq!(team.head(GENERAL), head + 1, "open clients get an event");
+    assert_eq!(team.stored(&["quokka", "wombat"]), ["wombat"]);
+    let again = import_entry::Kind::Topic("quokka".to_owned());
+    team.import(GENERAL, [history::entry(1, ANN, 0, again)]);
+    team.applied(OWNER, hold_room(held, false));
+    team.run_retention();
+    assert_eq!(topics(&team), ["", "plans", ""]);
+    team.reader().check_deeply().unwrap();
+}

@@ -7,7 +7,7 @@ use proto::v1::*;
 
 use crate::support::history::{GENERAL, entry, import, retention, said};
 use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, OWNER, Team};
-use crate::support::{cid, delete, edit};
+use crate::support::{cid, delete, edit, token};
 
 fn correct(keys: &[u64], text: &str) -> Body {
     let texts = keys.iter().map(|key| ImportCorrection {
@@ -91,4 +91,21 @@ fn replaces_no_text_until_a_legal_hold_is_lifted() {
         team.applied(NO_ONE, correct(&[1], "new"));
         assert_eq!(team.texts(GENERAL), [text]);
     }
+}
+
+#[test]
+fn restores_no_topic_of_an_erased_account() {
+    let mut team = Team::new();
+    team.import(GENERAL, [entry(1, ANN, 0, Kind::Topic("old".to_owned()))]);
+    let erase = EraseAccount {
+        user: ANN,
+        messages: true,
+        session: token(ADMIN),
+        rooms: false,
+    };
+    assert_eq!(team.outline("").rooms[0].topic, "old");
+    team.applied(ADMIN, Body::EraseAccount(erase));
+    team.run_retention();
+    team.applied(NO_ONE, correct(&[1], "old"));
+    assert_eq!(team.outline("").rooms[0].topic, "");
 }
