@@ -126,6 +126,20 @@ test("plays no sound for a blocked person in a group conversation, which stays h
   await expect.poll(tones).toBeGreaterThan(0);
 });
 
+test("counts no message of a blocked person in the title, before and after a reload", async () => {
+  const group = alice.room("bob, carol");
+  const room = Number(await group.getAttribute("data-room-id"));
+  await request(bob, [{ t: "send", room, body: "@alice again" }]);
+  await request(carol, [{ t: "send", room, body: "Hi again" }]);
+  await request(bob, [{ t: "send", room: 1, body: "After both" }]);
+  await alice.sees("After both");
+  for (const isReloaded of [false, true]) {
+    if (isReloaded) await alice.restart();
+    await expect(group).toHaveAttribute("data-mentions", "2");
+    await expect(alice.page).toHaveTitle(/^\(2\)/);
+  }
+});
+
 test("keeps the block after a reload, and unblocks in place of the message field", async () => {
   await alice.restart();
   await find(alice, "bob");
@@ -174,5 +188,5 @@ test("explains the hourly limit for new rooms", async () => {
   await alice.id("new-room").click();
   await alice.id("new-room-name").fill("one-too-many");
   await alice.id("new-room-submit").click();
-  await expect(alice.page.getByRole("dialog")).toContainText("hourly limit");
+  await expect(alice.page.getByRole("dialog")).toContainText(/hourly limit.* Try again in (59|60) minutes\./);
 });

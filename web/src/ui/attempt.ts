@@ -18,5 +18,10 @@ export async function attempt(request: Promise<unknown>): Promise<boolean> {
 }
 
 export function reasonOf(error: unknown): string {
-  return error instanceof RequestFailed ? words.value.errors[causeOf(error)] : String(error);
+  if (!(error instanceof RequestFailed)) return String(error);
+  const { errors } = words.value;
+  const cause = causeOf(error);
+  return cause === "hourlyLimit" && error.retryMs
+    ? errors.retryIn({ reason: errors[cause], minutes: Math.ceil(error.retryMs / 60_000) })
+    : errors[cause];
 }

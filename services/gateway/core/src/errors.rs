@@ -14,7 +14,7 @@ use proto::v1::{Refusal, RefusalCode};
 use tonic::Code;
 
 use crate::limits::overload::OVERLOAD_RETRY_MS;
-use crate::limits::{HOURLY_LIMIT_RETRY_MS, HTTP_RETRY_MS, LOCKED_RETRY_MS};
+use crate::limits::{HTTP_RETRY_MS, LOCKED_RETRY_MS};
 use crate::telemetry::overload;
 use crate::telemetry::overload::Queue;
 use frames::ids::Cid;
@@ -208,9 +208,11 @@ impl Error {
             RefusalCode::LinkNeeded => ErrorCode::LinkNeeded,
             RefusalCode::NotAdmitted => ErrorCode::NotAdmitted,
             RefusalCode::HourlyLimit => {
+                let minutes = refusal.retry_ms.div_ceil(60_000);
+                let message = format!("{}: try again in {minutes} min", refusal.message);
                 return Self {
                     is_final: true,
-                    ..Self::rate_limited(refusal.message.clone(), HOURLY_LIMIT_RETRY_MS)
+                    ..Self::rate_limited(message, refusal.retry_ms)
                 };
             }
             // `features::files::tus` answers it with a status of its own.

@@ -32,8 +32,6 @@ pub(crate) const ROOMS_FRAME_BYTES_MAX: usize = 1024 * 1024;
 pub(crate) const ROOMS_FRAME_PART_BYTES: usize = 16 * 1024;
 /// Rooms and unread threads in one read of a user's state: some tens of milliseconds.
 pub(crate) const USER_STATE_PAGE: u32 = 2000;
-/// When a script should try again after an hourly limit.
-pub(crate) const HOURLY_LIMIT_RETRY_MS: u32 = 10 * 60 * 1000;
 pub(crate) const ROOM_NAME_CHARS_MAX: usize = 64;
 
 /// Accounts and addresses with a token bucket. All of them take a few MiB.

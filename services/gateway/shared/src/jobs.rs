@@ -8,6 +8,7 @@
 //! work causes a read or a write.
 //! Tests: tests/api/jobs and tests/api/features/delivery.
 
+mod failed_reads;
 mod freshness;
 mod lease;
 mod timer;

@@ -106,6 +106,8 @@ pub(crate) const JOB_ATTEMPTS_PER_ACCOUNT_MAX: usize = 8;
 /// Before the runner asks replicas again that did not answer, doubled each time.
 pub(crate) const JOB_OUTAGE_PAUSE_MIN: Duration = Duration::from_millis(100);
 pub(crate) const JOB_OUTAGE_PAUSE_MAX: Duration = Duration::from_secs(3);
+/// Failed reads in a row after which a job shows as failing. With their pauses, they outlast an election.
+pub(crate) const JOB_FAILED_READS_MAX: u32 = 8;
 /// How often a waiting job checks whether the wall clock has jumped.
 pub(crate) const JOB_CLOCK_INTERVAL: Duration = Duration::from_millis(500);
 /// Longer pauses end after this time, so that no sum of times overflows.

@@ -232,7 +232,7 @@ impl Context<'_> {
             let refusal = outcome::Result::Refusal(refusal);
             return Ok(command_outcome(&cid, author, slot, false, refusal));
         }
-        let outcome = match first {
+        let mut outcome = match first {
             Some(first) => command_outcome(&cid, author, first.slot, true, first.result),
             None => {
                 let body = (skipped == 0).then_some(body);
@@ -240,6 +240,7 @@ impl Context<'_> {
                 command_outcome(&cid, author, slot, false, result)
             }
         };
+        self.add_retry_time(&mut outcome)?;
         if let Some(position) = position {
             self.advance_sequence(author, position)?;
         }

@@ -81,6 +81,15 @@ pub const UNREAD_MAX: u32 = 100;
 pub const UNREAD_MESSAGES_MAX: u32 = 10_000;
 /// Threads with unread replies that are listed per room when a client connects.
 pub const UNREAD_THREADS_MAX: usize = 50;
+/// Unread threads that hiding a conversation marks as read. Each has an event, and the command has two more.
+pub const HIDDEN_THREADS_MAX: usize = 40;
+const _: () = assert!(HIDDEN_THREADS_MAX + 2 <= COMMAND_EFFECTS_MAX);
+/// Rooms, lists and messages that the search for due emails examines for one user, …
+pub const MAIL_USER_ROWS_MAX: usize = 2_000;
+/// … and after which it ends a page.
+pub const MAIL_PAGE_ROWS_MAX: usize = 20_000;
+/// Email addresses in such a page.
+pub const MAIL_PAGE_USERS_MAX: usize = 500;
 /// Edits of deleted messages whose texts are erased with each log entry: about 4 ms.
 pub const ERASED_EDITS_PER_ENTRY: usize = 256;
 /// How long a row of `discarded_texts` stays: far longer than a replica waits to wipe its log.

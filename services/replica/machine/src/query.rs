@@ -221,8 +221,7 @@ impl Reader {
                 Response::ListNotifications(page.value.ok_or(NotFound("subscription"))?)
             }
             Request::ListMailAddresses(request) => {
-                let addresses = self.mail_addresses(&request)?.value;
-                Response::ListMailAddresses(pb::ListMailAddressesResponse { addresses })
+                Response::ListMailAddresses(self.mail_address_page(&request)?)
             }
             Request::ListReminders(request) => {
                 let reminders = match Caller::from_wire(request.user) {

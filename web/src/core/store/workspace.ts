@@ -409,7 +409,9 @@ export class Workspace {
     const revision = this.observe(room).revision.value;
     const known = this.unread_counts.get(room);
     if (known?.revision === revision) return known.unread;
-    const unread = forNotificationLevel(this.engine.reads.unread(room), room.level);
+    // A direct room already counts all messages as mentions, except those of blocked people.
+    const level = room.kind === "direct" && room.level === "all" ? "mentions" : room.level;
+    const unread = forNotificationLevel(this.engine.reads.unread(room), level);
     this.unread_counts.set(room, { revision, unread });
     return unread;
   }

@@ -540,12 +540,12 @@ export class Engine extends RoomRequests {
       if (!this.requests.postponed(frame.ref, frame.retry_ms))
         this.outbox.postponed(frame.ref, frame.retry_ms);
     } else {
-      this.refused(frame.ref, frame.code, frame.message);
+      this.refused(frame.ref, frame.code, frame.message, frame.retry_ms);
     }
   }
 
-  private refused(cid: string, code: ErrorCode, message: string): void {
-    if (!this.requests.refused(cid, code, message)) this.outbox.refused(cid, { code, message });
+  private refused(cid: string, code: ErrorCode, message: string, retryMs?: number): void {
+    if (!this.requests.refused(cid, code, message, retryMs)) this.outbox.refused(cid, { code, message });
   }
 
   private lagged(heads: Readonly<Record<string, number>>): void {

@@ -45,6 +45,8 @@ export interface ReadMarkersOptions {
 }
 
 export class ReadMarkers {
+  /** The people whose direct messages do not count as mentions. */
+  blocked: ReadonlySet<number> = new Set();
   private readonly options: ReadMarkersOptions;
   private readonly markers = new Map<RoomId, Marker>();
   /** The markers that the user has moved and the cluster may not have yet, in the order of sending. */
@@ -129,10 +131,9 @@ export class ReadMarkers {
     const own_id = this.options.own_id;
     const read = marker?.read ?? 0;
     const gateway_count = marker?.gateway_count;
-    const unread = computeUnread({ pieces, head: room.head, read, own_id, gateway_count });
-    // In a direct room every message counts as a mention: docs/protocol.md 2.7.
-    if (unread !== undefined)
-      return room.kind === "direct" ? { ...unread, mentions: unread.count } : unread;
+    const blocked = room.kind === "direct" ? this.blocked : undefined;
+    const unread = computeUnread({ pieces, head: room.head, read, own_id, gateway_count, blocked });
+    if (unread !== undefined) return unread;
     this.scheduleLoad(room);
     // During an import the count is unknown again and again, although nothing becomes unread.
     const more = !isBulk(room.log.find(room.log.last));

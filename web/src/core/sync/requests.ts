@@ -163,9 +163,9 @@ export class Requests {
   }
 
   /** Returns false if there is no such request. */
-  refused(cid: Cid, code: ErrorCode, message: string): boolean {
+  refused(cid: Cid, code: ErrorCode, message: string, retryMs?: number): boolean {
     const request = this.remove(cid);
-    request?.reject(new RequestFailed(code, message, false));
+    request?.reject(new RequestFailed(code, message, false, retryMs));
     return request !== undefined;
   }
 

@@ -174,7 +174,7 @@ export class ThreadMarkers {
     if (known === undefined || room === undefined) return undefined;
     const changes = changesOf(room.log.pieces);
     if (known.cached?.changes !== changes)
-      known.cached = { ...countThreads({ ...known, room, ownId }), changes };
+      known.cached = { ...countThreads({ ...known, room, ownId, blocked: engine.reads.blocked }), changes };
     return known.cached;
   }
 

@@ -20,6 +20,8 @@ export interface ThreadUnread {
 export interface ThreadQuery {
   room: Pick<RoomSync, "kind" | "log">;
   ownId: UserId;
+  /** The people whose replies in a direct room do not count as mentions. */
+  blocked?: ReadonlySet<UserId>;
   /** Up to this event, a thread has unread replies only if a state at least as new says so. */
   countedHead: Seq;
   states: ReadonlyMap<Seq, ThreadState>;
@@ -37,7 +39,7 @@ export interface ThreadCounts {
 export const UNKNOWN_THREAD: ThreadUnread = { following: undefined, read: 0, unread: 0, mentions: 0 };
 
 export function countThreads(query: ThreadQuery): ThreadCounts {
-  const { room, ownId, countedHead, states, readHere } = query;
+  const { room, ownId, blocked, countedHead, states, readHere } = query;
   const { pieces } = room.log;
   const changes = changesOf(pieces);
   const threads = new Map<Seq, ThreadUnread>();
@@ -64,7 +66,7 @@ export function countThreads(query: ThreadQuery): ThreadCounts {
       if (current.deleted || reply.seq <= Math.max(read, countedHead)) continue;
       if (thread.unread === 0) thread.read = reply.seq - 1;
       thread.unread = Math.min(UNREAD_MAX, thread.unread + 1);
-      if (room.kind === "direct" || current.mentions.includes(ownId))
+      if (room.kind === "direct" ? !blocked?.has(reply.author.id) : current.mentions.includes(ownId))
         thread.mentions = Math.min(UNREAD_MAX, thread.mentions + 1);
     }
     if (state !== undefined || thread.unread > 0) threads.set(root, thread);

@@ -35,6 +35,8 @@ export interface UnreadQuery {
   read: Seq;
   own_id: number;
   gateway_count?: GatewayCount | undefined;
+  /** Only for a direct room, where every message counts as a mention unless its author is blocked. */
+  blocked?: ReadonlySet<number> | undefined;
 }
 
 const NOTHING: Unread = { count: 0, more: false, mentions: 0 };
@@ -51,12 +53,13 @@ export function computeUnread({
   read,
   own_id,
   gateway_count,
+  blocked,
 }: UnreadQuery): Unread | undefined {
   if (read >= head) return NOTHING;
   const last = pieces.at(-1)?.to ?? 0;
   const from = loadedFrom(pieces);
   if (from !== undefined && from <= read + 1 && last >= head) {
-    return countAfter(pieces, read, own_id);
+    return countAfter(pieces, read, own_id, blocked);
   }
   if (gateway_count === undefined || gateway_count.read !== read || gateway_count.head > head)
     return undefined;
@@ -64,7 +67,7 @@ export function computeUnread({
   // Add the later events: all of them must be loaded, and none may change a counted message.
   if (from === undefined || from > gateway_count.head + 1 || last < head) return undefined;
   if (isUnread(gateway_count) && hasChangedSince(pieces, gateway_count, own_id)) return undefined;
-  const later = countAfter(pieces, gateway_count.head, own_id);
+  const later = countAfter(pieces, gateway_count.head, own_id, blocked);
   const count = Math.min(UNREAD_MAX, gateway_count.count + later.count);
   return {
     count,
@@ -113,7 +116,7 @@ function hasChangedSince(pieces: readonly Piece[], gateway_count: GatewayCount, 
 }
 
 /** Counts the loaded messages after `read` in their current state. */
-function countAfter(pieces: readonly Piece[], read: Seq, own_id: number): Unread {
+function countAfter(pieces: readonly Piece[], read: Seq, own_id: number, blocked?: ReadonlySet<number>): Unread {
   const changes = changesOf(pieces);
   let count = 0;
   let mentions = 0;
@@ -124,7 +127,10 @@ function countAfter(pieces: readonly Piece[], read: Seq, own_id: number): Unread
       const current = currentMessage(event, changes);
       if (current.deleted) continue;
       count += 1;
-      if (current.mentions.some((user) => user === own_id || user === ROOM_MENTION)) mentions += 1;
+      const isMention = blocked
+        ? !blocked.has(event.author.id)
+        : current.mentions.some((user) => user === own_id || user === ROOM_MENTION);
+      if (isMention) mentions += 1;
     }
   }
   return {

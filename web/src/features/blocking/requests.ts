@@ -38,7 +38,11 @@ function follow({ engine, retries, blocked }: Workspace): () => void {
   const stop = engine.watchUser((frame) => {
     if (frame.t === "uev" ? frame.preferences : engine.hasMissedUserEvents || loads === 0) void loader.load();
   });
+  const stopSharing = blocked.subscribe((people) => {
+    engine.reads.blocked = people;
+  });
   return () => {
+    stopSharing();
     stop();
     loader.stop();
   };

@@ -8,6 +8,7 @@ import test from "node:test";
 import fc from "fast-check";
 
 import type { Joined } from "../../../src/generated/api.ts";
+import type { RoomEvent } from "../../../src/core/protocol/event.ts";
 import { ReadMarkers } from "../../../src/core/sync/read-markers.ts";
 import { RoomSync } from "../../../src/core/sync/room-sync.ts";
 import { computeUnread, forNotificationLevel, type GatewayCount, recountDelayMs } from "../../../src/core/sync/unread.ts";
@@ -47,6 +48,19 @@ test("property: computes the same count as a recount, or leaves it to the gatewa
     { numRuns: 500 },
   );
   assert.ok(computed > 200, `only ${computed} of 500 counts did not need the gateway`);
+});
+
+test("counts a direct message as a mention unless its author is blocked", () => {
+  const events = [2, 3, 2].map((id, index) => ({
+    kind: "message" as const,
+    seq: index + 1,
+    ts: 0,
+    author: { id, name: `user${id}` },
+    body: "hello",
+  })) as unknown as RoomEvent[];
+  const pieces = [{ kind: "loaded" as const, from: 1, to: 3, events }];
+  const counts = [[], [2]].map((ids) => computeUnread({ pieces, head: 3, read: 0, own_id: ME, blocked: new Set(ids) }));
+  assert.deepEqual(counts, [3, 1].map((mentions) => ({ count: 3, more: false, mentions })));
 });
 
 test("spreads the recounts of a large room", () => {

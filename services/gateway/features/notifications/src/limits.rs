@@ -51,6 +51,12 @@ pub(crate) const MAIL_PACE: Pace = Pace {
     retry_pause_min: Duration::from_secs(60),
     retry_pause_max: Duration::from_secs(15 * 60),
 };
+/// Attempts that read the rooms of a user with thousands of them. The other attempts stay free for other users.
+pub(crate) const MAIL_LARGE_READS_MAX: usize = 2;
+/// Before such a user asks for a turn again.
+pub(crate) const MAIL_LARGE_READ_PAUSE: Duration = Duration::from_secs(2);
+/// Pages of a conversation or thread that are read to get past a blocked person's messages.
+pub(crate) const MAIL_BLOCKED_PAGES_MAX: usize = 100;
 /// In a busy chat, a mail that a muted room or a pause holds back is checked again after this time.
 pub(crate) const MAIL_RECHECK_MS: u64 = 60_000;
 /// The events of a room that are searched for unread messages, back from the last mention.

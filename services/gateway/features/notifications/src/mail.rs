@@ -17,8 +17,9 @@ use proto::v1::{
     GetNotificationPreferencesRequest, JobKind, ListMailAddressesRequest, MailAddress,
     MailProgress, NotificationPreferences, TailResponse, effect, room_event, user_event,
 };
+use tokio::sync::Semaphore;
 
-use crate::limits::{MAIL_PACE, MAIL_RECHECK_MS};
+use crate::limits::{MAIL_LARGE_READ_PAUSE, MAIL_LARGE_READS_MAX, MAIL_PACE, MAIL_RECHECK_MS};
 use crate::schedule;
 use frames::ids::UserId;
 use gateway_config::Options;
@@ -42,6 +43,7 @@ pub struct MailJob {
     pause_ms: u64,
     /// The users with unread messages, so that waiting for their time needs no reads.
     candidates: Mutex<BTreeMap<UserId, Candidate>>,
+    large_reads: Semaphore,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -65,6 +67,7 @@ impl MailJob {
             delay_ms: u64::from(options.mail_after_minutes) * 60_000,
             pause_ms: u64::from(options.mail_hours) * 3_600_000,
             candidates: Mutex::default(),
+            large_reads: Semaphore::new(MAIL_LARGE_READS_MAX),
         }
     }
 
@@ -76,12 +79,22 @@ impl MailJob {
 
     /// The addresses of users with unread messages: of this user, or of all.
     async fn addresses(&self, user: Option<UserId>) -> Result<Vec<MailAddress>, Error> {
-        let request = ListMailAddressesRequest {
-            only_unread: true,
-            user: user.map_or(0, |user| user.0),
-            ..Default::default()
-        };
-        Ok(self.replicas.reads.query(request).await?.addresses)
+        let (mut addresses, mut after_user) = (Vec::new(), 0);
+        loop {
+            let request = ListMailAddressesRequest {
+                only_unread: true,
+                user: user.map_or(0, |user| user.0),
+                paged: true,
+                after_user,
+                ..Default::default()
+            };
+            let page = self.replicas.reads.query(request).await?;
+            addresses.extend(page.addresses);
+            after_user = page.next;
+            if after_user == 0 {
+                return Ok(addresses);
+            }
+        }
     }
 
     /// The oldest message decides, or each new one would postpone the mail.
@@ -210,15 +223,22 @@ impl Kind for MailJob {
         if due_ms > now_ms() || self.presence.is_active(user) {
             return Ok(self.postpone(user, due_ms, 0));
         }
+        // Waiting here would keep one of the attempts that other users need.
+        let turn = address.is_estimate.then(|| self.large_reads.try_acquire());
+        let Ok(turn) = turn.transpose() else {
+            return Ok(Attempt::Wait(MAIL_LARGE_READ_PAUSE));
+        };
         // Taken before the checks, so that a jump of the clock cannot prolong their result.
         let now = now_ms();
-        let unread = unread::read(&self.replicas.reads, user, address.sent_ms, now).await?;
         let request = GetNotificationPreferencesRequest {
             user: user.0,
             ..Default::default()
         };
-        let preferences = self.replicas.reads.query(request).await?.preferences;
-        let preferences = preferences.unwrap_or_default();
+        let reads = &self.replicas.reads;
+        let stored = reads.query(request).await?;
+        let unread = unread::read(reads, user, &stored.blocked, address.sent_ms, now).await?;
+        drop(turn);
+        let preferences = stored.preferences.unwrap_or_default();
         let due_ms = self
             .due_ms(&address, unread.oldest_ms)
             .min(unread.muted_until_ms);

@@ -106,7 +106,7 @@ fn make_declarative(message: &mut Value, link: &str) {
 pub(super) async fn badge(reads: &Reads, user: UserId) -> Option<u64> {
     let mut count = 0;
     for room in reads.user_state(user, Slot(0)).await.ok()?.rooms {
-        if !room.system && room.level != NotificationLevel::Nothing {
+        if !room.system && !room.hidden && room.level != NotificationLevel::Nothing {
             let in_threads = room.threads.iter().map(|one| u64::from(one.mentions));
             let in_room = room
                 .without_threads

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use ops::clock::now_ms;
+use proto::v1::GetNotificationPreferencesRequest;
 use serde::{Deserialize, Serialize};
 
 use super::actor::Actor;
@@ -11,7 +12,7 @@ use super::failure::Failure;
 use super::ids::{self, Ts};
 use crate::limits::{EPHEMERAL_VALIDITY, RELAYED_BYTES_MAX};
 use frames::ids::{RoomId, Seq, UserId};
-use frames::{AccountRole, Ephemeral, RoomSummary, ServerFrame};
+use frames::{AccountRole, Ephemeral, RoomKind, RoomSummary, ServerFrame};
 use gateway_blocks::{Control, Layout};
 use gateway_core::convert;
 use gateway_shared::sealed::Content;
@@ -95,6 +96,20 @@ impl Actor {
         Ok(message)
     }
 
+    /// An ephemeral message has no command, so the state machine cannot check this.
+    async fn require_not_blocked_by(&self, user: u64) -> Result<(), Failure> {
+        let request = GetNotificationPreferencesRequest {
+            user,
+            ..Default::default()
+        };
+        let blocked = self.slack.replicas.reads.query(request).await?.blocked;
+        if blocked.contains(&self.id.0) {
+            let remedy = "this person does not accept direct messages from you";
+            return Err(Failure::new("restricted_action", remedy));
+        }
+        Ok(())
+    }
+
     /// Shows it on the open pages of the user, if both are in the room and the bot may post there.
     pub(super) async fn show(&self, place: Place, draft: Draft) -> Result<(), Failure> {
         let (user, room) = (place.user, place.room);
@@ -114,6 +129,9 @@ impl Actor {
         if !is_removal {
             let room = self.room(&ids::room(room)).await?;
             require_may_post(&room, self.id, AccountRole::Bot, place.thread > 0)?;
+            if room.about.kind == RoomKind::Direct {
+                self.require_not_blocked_by(user).await?;
+            }
         }
         let message = self.ephemeral(place, draft).await?;
         let frame = convert::serialise(&ServerFrame::Ephemeral { message });

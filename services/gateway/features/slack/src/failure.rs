@@ -92,7 +92,8 @@ impl From<Error> for Failure {
         let retry_ms = error.retry_ms.unwrap_or(HTTP_RETRY_MS);
         Self {
             word,
-            retry_ms: error.is_temporary().then_some(retry_ms),
+            // An hourly limit is final for its `cid`, but Slack's clients retry with a new call.
+            retry_ms: matches!(word, RATE_LIMITED | UNAVAILABLE).then_some(retry_ms),
             remedy: error.message,
             fields: Vec::new(),
         }

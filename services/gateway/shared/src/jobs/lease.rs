@@ -112,6 +112,10 @@ impl Lease {
         self.state.subscribe()
     }
 
+    pub(super) fn has_quorum(&self) -> bool {
+        self.replicas.cluster.view().quorum_leader().is_some()
+    }
+
     pub(super) fn announce(&self) {
         self.announced.notify_one();
     }

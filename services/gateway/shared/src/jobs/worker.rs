@@ -17,6 +17,7 @@ use gateway_core::errors::Error;
 use gateway_core::limits::shares::Shares;
 use gateway_core::telemetry::metrics::{METRICS, job_name};
 
+use super::failed_reads::FailedReads;
 use super::lease::Lease;
 use super::timer::{Timer, backoff};
 use super::{Attempt, Kind};
@@ -69,7 +70,7 @@ pub(super) async fn run<K: Kind>(kind: Arc<K>, lease: Arc<Lease>, announced: Arc
     };
     // When the next `find` may run, and when it will.
     let (mut earliest, mut next) = (Timer::after(Duration::ZERO), None);
-    let mut failures = 0;
+    let (mut failures, mut reads) = (0, FailedReads::default());
     loop {
         let state = *states.borrow_and_update();
         if state.is_stopping {
@@ -91,7 +92,9 @@ pub(super) async fn run<K: Kind>(kind: Arc<K>, lease: Arc<Lease>, announced: Arc
             }
             () = next.unwrap_or(earliest).wait(), if next.is_some() && !state.is_foreign => {
                 earliest = Timer::after(K::PACE.find_pause);
-                match worker.find().await {
+                let found = worker.find().await;
+                shared.record_read(&mut reads, found.as_ref().err());
+                match found {
                     Ok(next_ms) => {
                         failures = 0;
                         next = next_ms.map(|at_ms| Timer::at(at_ms.max(earliest.at_ms)));
@@ -175,7 +178,7 @@ impl<K: Kind> Shared<K> {
     /// Makes attempts for a key until it has no work, or its term ends.
     async fn work(&self, key: &K::Key, found_in: &mut FoundIn) {
         let (pace, mut states) = (K::PACE, self.lease.watch());
-        let (mut failures, mut outages) = (0, 0);
+        let (mut failures, mut outages, mut reads) = (0, 0, FailedReads::default());
         loop {
             let share = match self.kind.account_of(key) {
                 Some(account) => Some(self.accounts.acquire(account).await),
@@ -192,6 +195,13 @@ impl<K: Kind> Shared<K> {
             let retry = Timer::after(retry);
             let attempt = self.attempt(key).await;
             drop((permit, share));
+            match &attempt {
+                Ok(Attempt::Idle) => self.record_read(&mut reads, None),
+                Ok(Attempt::Wait(_)) => {}
+                // The attempt has reported its own result.
+                Ok(_) => reads = FailedReads::default(),
+                Err(error) => self.record_read(&mut reads, Some(error)),
+            }
             if attempt.is_ok() {
                 outages = 0;
             }
@@ -247,6 +257,15 @@ impl<K: Kind> Shared<K> {
             tracing::warn!(kind, result, error, "a job failed");
         }
         attempt
+    }
+
+    fn record_read(&self, reads: &mut FailedReads, error: Option<&Error>) {
+        if let Some(error) = reads.record(error, self.lease.has_quorum()) {
+            self.lease.report_result(K::KIND, &error);
+            if !error.is_empty() && self.is_worth_logging(&error) {
+                tracing::warn!(kind = job_name(K::KIND), error, "a job failed");
+            }
+        }
     }
 
     /// One outage fails thousands of jobs with the same error.

@@ -15,6 +15,7 @@ use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::rules::Rule;
+use crate::shared::blocking::has_blocks;
 use crate::shared::context::Context;
 use crate::storage::import_runs;
 use crate::storage::sql::Sql as _;
@@ -155,10 +156,14 @@ fn count(
     with_threads: bool,
 ) -> rusqlite::Result<UnreadCounts> {
     let (id, read) = (RoomId(room.room), Seq(room.read_seq));
-    let (unread, unread_more) = unread_messages(connection, user, id, read, with_threads)?;
+    let (unread, unread_more) = unread_messages(connection, user, id, read, with_threads, true)?;
     let mentions = if room.kind() == RoomKind::Direct {
-        // In a direct room every message is meant for each member.
-        unread
+        // In a direct room every message is meant for each member who has not blocked its author.
+        if unread > 0 && has_blocks(connection, user)? {
+            unread_messages(connection, user, id, read, with_threads, false)?.0
+        } else {
+            unread
+        }
     } else {
         connection.value(
             "SELECT count(*) FROM (
@@ -192,9 +197,13 @@ fn unread_messages(
     room: RoomId,
     read: Seq,
     with_threads: bool,
+    with_blocked: bool,
 ) -> rusqlite::Result<(u32, bool)> {
     let mut statement = connection.prepare_cached(
-        "SELECT CASE WHEN author = ?4 THEN 0 WHEN ?5 THEN 1 ELSE NOT EXISTS (
+        "SELECT CASE WHEN author = ?4 THEN 0
+           WHEN NOT ?7 AND EXISTS (
+             SELECT 1 FROM blocked_accounts b WHERE b.user = ?4 AND b.blocked = author) THEN 0
+           WHEN ?5 THEN 1 ELSE NOT EXISTS (
            SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq) END
          FROM events INDEXED BY messages_by_room
          WHERE room = ?1 AND seq > ?2 AND seq < ?6 AND kind = 1 AND deleted = 0 ORDER BY seq LIMIT ?3",
@@ -203,8 +212,15 @@ fn unread_messages(
     let (mut unread, mut scanned) = (0, 0);
     for (above, below) in import_runs::gaps(connection, room, read)? {
         let limit = scanned_max - scanned;
-        let mut messages =
-            statement.query(params![room, above, limit, user, with_threads, below])?;
+        let mut messages = statement.query(params![
+            room,
+            above,
+            limit,
+            user,
+            with_threads,
+            below,
+            with_blocked
+        ])?;
         while let Some(row) = messages.next()? {
             scanned += 1;
             unread += row.get::<_, u32>(0)?;

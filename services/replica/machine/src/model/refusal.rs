@@ -37,7 +37,7 @@ macro_rules! command_refusals {
                 Refusal {
                     code: code.into(),
                     message,
-                    next_sender_seq: 0,
+                    ..Refusal::default()
                 }
             }
         }
@@ -369,9 +369,9 @@ command_refusals! {
          callback ID of 1 to {} characters",
         limits::BOT_SHORTCUTS_MAX, limits::SHORTCUT_NAME_CHARS_MAX, limits::VIEW_ID_CHARS_MAX;
     HourlyRooms = 167, HourlyLimit,
-        "you have reached the hourly limit for creating rooms and group conversations: try again in an hour";
+        "you have reached the hourly limit for creating rooms and group conversations";
     HourlyMembers = 168, HourlyLimit,
-        "you have reached the hourly limit for adding people to rooms: try again in an hour";
+        "you have reached the hourly limit for adding people to rooms";
     HourlyFollowers = 169, Forbidden,
         "your replies have mentioned {} people in the last hour: remove @here and the groups, or post in the room",
         limits::FOLLOWERS_PER_HOUR;

@@ -23,6 +23,25 @@ pub(crate) fn has_blocked(
     )
 }
 
+/// Whether the author's messages in this room must not alert the user. Shared rooms are not affected.
+pub(crate) fn is_silenced(
+    connection: &Connection,
+    user: UserId,
+    room: RoomId,
+    author: UserId,
+) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM blocked_accounts b CROSS JOIN rooms r
+         WHERE b.user = ?1 AND b.blocked = ?2 AND r.id = ?3 AND r.kind = ?4",
+        params![user, author, room, room_kind::DIRECT],
+    )
+}
+
+/// Whether the user has blocked anyone.
+pub(crate) fn has_blocks(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
+    connection.exists("SELECT 1 FROM blocked_accounts WHERE user = ?1", [user])
+}
+
 impl Context<'_> {
     pub(crate) fn require_not_blocked_by(
         &self,

@@ -3,6 +3,7 @@
 //! The counts are in the state, so they hold across gateways and restarts, and only a command that has an effect
 //! uses them. An hour begins with the first use. Tests: tests/suite/features/rooms/hourly_limits.rs.
 
+use proto::v1::{Outcome, RefusalCode, outcome};
 use rusqlite::params;
 
 use crate::limits;
@@ -25,6 +26,27 @@ pub(crate) enum Counted {
 }
 
 impl Context<'_> {
+    /// Tells an author who has reached a limit when the hour ends. A stored refusal does not include that time.
+    pub(crate) fn add_retry_time(&self, outcome: &mut Outcome) -> rusqlite::Result<()> {
+        if let Some(outcome::Result::Refusal(refusal)) = &mut outcome.result
+            && refusal.code() == RefusalCode::HourlyLimit
+        {
+            let is_rooms = *refusal == CommandRefusal::HourlyRooms.to_wire();
+            let counted = if is_rooms {
+                Counted::Rooms
+            } else {
+                Counted::Members
+            };
+            let since_ms: Option<i64> = self.connection.find_value(
+                "SELECT since_ms FROM hourly_counts WHERE user = ?1 AND kind = ?2",
+                params![UserId(outcome.author), counted as i64],
+            )?;
+            let left_ms = (since_ms.map_or(0, from_sql) + HOUR_MS).saturating_sub(self.timestamp.0);
+            refusal.retry_ms = u32::try_from(left_ms).unwrap_or(u32::MAX).max(1);
+        }
+        Ok(())
+    }
+
     /// Writes the new count, so it must be the last check of a command.
     pub(crate) fn count_hourly(
         &mut self,

@@ -19,6 +19,12 @@ impl Answers {
         if is_out_of_order(outcome) {
             return Ok(());
         }
+        // The time until an hourly limit ends is not stored, and is shorter for a later retry.
+        let mut outcome = outcome.clone();
+        if let Some(Answer::Refusal(refusal)) = &mut outcome.result {
+            refusal.retry_ms = 0;
+        }
+        let outcome = &outcome;
         let key = (outcome.author, outcome.cid.clone());
         if let Some(first) = self.0.get(&key) {
             let holds = if outcome.duplicate {

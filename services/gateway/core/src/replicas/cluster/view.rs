@@ -136,7 +136,7 @@ impl View {
     }
 
     /// The leader, if it reaches a majority: only then can it commit commands.
-    pub(crate) fn quorum_leader(&self) -> Option<&Node> {
+    pub fn quorum_leader(&self) -> Option<&Node> {
         self.leader().filter(|node| node.quorum())
     }
 

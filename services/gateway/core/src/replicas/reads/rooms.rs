@@ -50,7 +50,7 @@ impl Reads {
         Ok(convert::user_state(self.query_at(min_slot, request).await?).user)
     }
 
-    /// All rooms that the user is in or can join, by name.
+    /// All rooms that the user is in or can join.
     pub async fn rooms(&self, user: UserId) -> Result<Vec<RoomSummary>, Error> {
         let (mut rooms, mut after) = (Vec::new(), String::new());
         loop {

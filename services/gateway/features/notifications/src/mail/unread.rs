@@ -6,7 +6,8 @@ use proto::v1::list_messages_request::Which;
 use proto::v1::{GetUserStateRequest, ListMentionsRequest, ListMessagesRequest, SearchHit};
 
 use crate::limits::{
-    MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, MAIL_ROOMS_EXAMINED, MAIL_ROOMS_MAX,
+    MAIL_BLOCKED_PAGES_MAX, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, MAIL_ROOMS_EXAMINED,
+    MAIL_ROOMS_MAX,
 };
 use frames::ids::{Seq, Slot, UserId};
 use frames::{Event, EventKind, Joined, NotificationLevel, RoomKind};
@@ -34,6 +35,7 @@ pub(super) struct Unread {
 pub(super) async fn read(
     reads: &Reads,
     user: UserId,
+    blocked: &[u64],
     since_ms: u64,
     now_ms: u64,
 ) -> Result<Unread, Error> {
@@ -53,12 +55,6 @@ pub(super) async fn read(
         newest_ms: 0,
         muted_until_ms: u64::MAX,
     };
-    let request = ListMentionsRequest {
-        user: user.0,
-        limit: SEARCH_PAGE_MAX,
-        ..Default::default()
-    };
-    let latest_mentions = reads.query(request).await?.hits;
     let mut examined = 0;
     for room in state.rooms {
         let has_mentions = room.mentions > 0 || room.threads.iter().any(|one| one.mentions > 0);
@@ -81,13 +77,23 @@ pub(super) async fn read(
         }
         examined += 1;
         let is_direct = room.about.kind == RoomKind::Direct;
+        let (latest_mentions, blocked) = if is_direct {
+            (Vec::new(), blocked)
+        } else {
+            let request = ListMentionsRequest {
+                user: user.0,
+                room: room.id.0,
+                limit: SEARCH_PAGE_MAX,
+                ..Default::default()
+            };
+            (reads.query(request).await?.hits, &[][..])
+        };
         // All rooms end where `state` saw them. A newer message of one room would move the progress
         // past an unseen message of another.
         let is_seen = |hit: &&SearchHit| hit.room == room.id.0 && hit.seq <= room.head.0;
-        let hits = latest_mentions.iter().filter(is_seen);
-        let hits: Vec<&SearchHit> = hits.filter(|_| !is_direct).collect();
-        let mut events = in_room(reads, user, &room, &hits).await?;
-        events.extend(in_threads(reads, user, &room, &hits, since_ms).await?);
+        let hits: Vec<&SearchHit> = latest_mentions.iter().filter(is_seen).collect();
+        let mut events = in_room(reads, user, &room, &hits, blocked).await?;
+        events.extend(in_threads(reads, user, &room, &hits, blocked, since_ms).await?);
         events.sort_by_key(|event| event.seq);
         let mut summary = UnreadRoom {
             room: (!is_direct).then(|| room.name.clone()),
@@ -133,13 +139,27 @@ async fn in_room(
     user: UserId,
     room: &Joined,
     hits: &[&SearchHit],
+    blocked: &[u64],
 ) -> Result<Vec<Event>, Error> {
     // In a busy room, the last mention can be far behind the newest events.
     let hits = hits.iter().filter(|hit| !hit.thread_only);
     let last = hits.map(|hit| hit.seq).max().unwrap_or(room.head.0);
-    let page = Page::Before(Seq(last + 1));
-    let page = reads.history(user, room.id, page, MAIL_MESSAGES_EXAMINED, Slot(0));
-    let mut events = page.await?.events;
+    let (mut events, mut before) = (Vec::new(), Seq(last + 1));
+    for _ in 0..MAIL_BLOCKED_PAGES_MAX {
+        let page = reads.history(
+            user,
+            room.id,
+            Page::Before(before),
+            MAIL_MESSAGES_EXAMINED,
+            Slot(0),
+        );
+        let page = page.await?.events;
+        before = page.iter().map(|event| event.seq).min().unwrap_or(Seq(0));
+        let had_blocked = extend_unblocked(&mut events, page, blocked);
+        if !had_blocked || before <= room.read || events.len() >= MAIL_MESSAGES_EXAMINED as usize {
+            break;
+        }
+    }
     events.retain(|event| event.seq > room.read && !is_thread_only(event));
     Ok(events)
 }
@@ -150,6 +170,7 @@ async fn in_threads(
     user: UserId,
     room: &Joined,
     hits: &[&SearchHit],
+    blocked: &[u64],
     since_ms: u64,
 ) -> Result<Vec<Event>, Error> {
     let mut events = Vec::new();
@@ -158,18 +179,36 @@ async fn in_threads(
         let hits = hits.iter().filter(|hit| hit.reply_to == thread.thread.0);
         let hits = hits.filter(|hit| hit.unread && hit.timestamp_ms > since_ms);
         let first = hits.map(|hit| hit.seq).min().unwrap_or_default();
-        let request = ListMessagesRequest {
-            user: user.0,
-            room: room.id.0,
-            which: Some(Which::RepliesTo(thread.thread.0)),
-            after: first.saturating_sub(1).max(thread.read.0),
-            limit: HISTORY_PAGE_MAX,
-            ..Default::default()
-        };
-        events.extend(answers::messages(reads.query(request).await?)?.events);
+        let mut after = first.saturating_sub(1).max(thread.read.0);
+        let enough = events.len() + HISTORY_PAGE_MAX as usize;
+        for _ in 0..MAIL_BLOCKED_PAGES_MAX {
+            let request = ListMessagesRequest {
+                user: user.0,
+                room: room.id.0,
+                which: Some(Which::RepliesTo(thread.thread.0)),
+                after,
+                limit: HISTORY_PAGE_MAX,
+                ..Default::default()
+            };
+            let page = answers::messages(reads.query(request).await?)?.events;
+            after = page.iter().map(|event| event.seq.0).max().unwrap_or(after);
+            if !extend_unblocked(&mut events, page, blocked) || events.len() >= enough {
+                break;
+            }
+        }
     }
     events.retain(|event| event.seq <= room.head && is_thread_only(event));
     Ok(events)
+}
+
+/// Adds the events whose authors are not blocked, and returns whether there were others.
+fn extend_unblocked(events: &mut Vec<Event>, page: Vec<Event>, blocked: &[u64]) -> bool {
+    let with_all = events.len() + page.len();
+    events.extend(
+        page.into_iter()
+            .filter(|event| !blocked.contains(&event.author.id.0)),
+    );
+    events.len() < with_all
 }
 
 fn is_thread_only(event: &Event) -> bool {

@@ -15,6 +15,7 @@ use crate::model::fold::{fold_for_search, fold_name};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::names::is_keyword;
 use crate::permissions::{Read, reader_role};
+use crate::shared::blocking::is_silenced;
 use crate::shared::reader::{Caller, Reader, View};
 use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
@@ -66,12 +67,23 @@ impl Reader {
         cursor: Option<u64>,
         limit: usize,
     ) -> Result<View<ListMentionsResponse>, Error> {
+        self.mentions_in(user, None, cursor, limit)
+    }
+
+    /// As [`Self::mentions`], in one room or in all.
+    pub(super) fn mentions_in(
+        &mut self,
+        user: UserId,
+        room: Option<RoomId>,
+        cursor: Option<u64>,
+        limit: usize,
+    ) -> Result<View<ListMentionsResponse>, Error> {
         let limit = limit.min(limits::SEARCH_HITS_MAX);
         self.read(|connection| {
             if reader_role(connection, user, Read::Search)?.is_none() {
                 return Ok(ListMentionsResponse::default());
             }
-            mentions(connection, user, cursor, limit)
+            mentions(connection, user, room, cursor, limit)
         })
     }
 }
@@ -79,12 +91,21 @@ impl Reader {
 fn mentions(
     connection: &Connection,
     user: UserId,
+    room: Option<RoomId>,
     cursor: Option<u64>,
     limit: usize,
 ) -> Result<ListMentionsResponse, StorageError> {
     let own_name: String = connection.value("SELECT name FROM accounts WHERE id = ?1", [user])?;
     let own_name = fold_for_search(&own_name);
-    let rooms = rooms_of(connection, user)?;
+    let rooms = match room {
+        Some(room) => connection.rows(
+            "SELECT r.name FROM members m CROSS JOIN rooms r ON r.id = m.room
+             WHERE m.room = ?1 AND m.user = ?2 AND r.name_folded NOT LIKE '+!%'",
+            params![room, user],
+            |row| Ok((room, row.get(0)?)),
+        )?,
+        None => rooms_of(connection, user)?,
+    };
     let lists = rooms.iter().flat_map(|(room, name)| {
         let kinds = [
             (LISTED, user.0),
@@ -118,7 +139,9 @@ fn mentions(
         let Some(mut message) = lookup::event_at(connection, list.room, seq)? else {
             continue;
         };
-        if message.author == user.0 {
+        if message.author == user.0
+            || is_silenced(connection, user, list.room, UserId(message.author))?
+        {
             continue;
         }
         let Some(text) = lookup::newest_text(connection, list.room, seq)? else {

@@ -4,7 +4,7 @@ use proto::v1 as pb;
 
 use crate::limits::SEARCH_HITS_MAX;
 use crate::model::error::QueryError;
-use crate::model::ids::UserId;
+use crate::model::ids::{RoomId, UserId};
 use crate::search::Search;
 use crate::shared::reader::Reader;
 use crate::shared::validation::{optional, page_limit};
@@ -44,7 +44,8 @@ pub(crate) fn mentions(
 ) -> Result<pb::ListMentionsResponse, QueryError> {
     let limit = page_limit(request.limit, SEARCH_HITS_MAX)?;
     let (user, cursor) = (UserId(request.user), optional(request.cursor));
-    Ok(reader.mentions(user, cursor, limit)?.value)
+    let room = optional(request.room).map(RoomId);
+    Ok(reader.mentions_in(user, room, cursor, limit)?.value)
 }
 
 pub(crate) fn threads(

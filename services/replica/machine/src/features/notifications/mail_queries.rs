@@ -1,7 +1,9 @@
 //! Lists the mail addresses of users, and finds the users with unread messages for a mail. Tests:
 //! tests/suite/features/jobs.rs.
 
-use proto::v1::{ListMailAddressesRequest, MailAddress};
+use std::cell::Cell;
+
+use proto::v1::{ListMailAddressesRequest, ListMailAddressesResponse, MailAddress};
 use rusqlite::Connection;
 
 use crate::features::mentions::audience::Audiences;
@@ -10,42 +12,91 @@ use crate::features::sessions::unverified::Unverified;
 use crate::features::threads::thread_states::with_news;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::model::room_kind;
 use crate::permissions::programs::is_program;
 use crate::shared::blocking::has_blocked;
 use crate::shared::reader::{Reader, View};
 use crate::storage::import_runs;
+use crate::storage::sql::Sql as _;
 
 impl Reader {
     pub fn mail_addresses(
         &mut self,
         request: &ListMailAddressesRequest,
     ) -> Result<View<Vec<MailAddress>>, Error> {
-        self.read(|connection| {
-            let user = (request.user != 0).then_some(UserId(request.user));
-            let mut addresses = recipients(connection, user)?;
-            if request.only_unread {
-                let mut audiences = Audiences::default();
-                for address in &mut addresses {
-                    address.unread_since_ms =
-                        unread_since_ms(connection, address, &mut audiences)?.unwrap_or(0);
-                }
-                addresses.retain(|address| address.unread_since_ms != 0);
-            }
-            Ok(addresses)
-        })
+        self.read(|connection| Ok(page(connection, request)?.addresses))
+    }
+
+    /// As [`Self::mail_addresses`], with the cursor of a paged request.
+    pub fn mail_address_page(
+        &mut self,
+        request: &ListMailAddressesRequest,
+    ) -> Result<ListMailAddressesResponse, Error> {
+        Ok(self.read(|connection| page(connection, request))?.value)
+    }
+}
+
+fn page(
+    connection: &Connection,
+    request: &ListMailAddressesRequest,
+) -> Result<ListMailAddressesResponse, StorageError> {
+    let mut page = ListMailAddressesResponse::default();
+    let users = if request.user == 0 {
+        let after = to_sql_saturating(request.after_user);
+        let last: Option<i64> = connection.find_value(
+            "SELECT user FROM mail_addresses WHERE user > ?1 ORDER BY user LIMIT 1 OFFSET ?2",
+            [after, limits::MAIL_PAGE_USERS_MAX as i64 - 1],
+        )?;
+        let last = last.filter(|_| request.paged);
+        page.next = last.map_or(0, from_sql);
+        [after.saturating_add(1), last.unwrap_or(i64::MAX)]
+    } else {
+        [to_sql(request.user); 2]
+    };
+    let (mut audiences, mut examined) = (Audiences::default(), 0);
+    for mut address in recipients(connection, users)? {
+        if request.paged && examined >= limits::MAIL_PAGE_ROWS_MAX {
+            page.next = address.user - 1;
+            break;
+        }
+        if request.only_unread {
+            let rows = Rows::default();
+            let found = unread_since_ms(connection, &address, &mut audiences, &rows)?;
+            examined += rows.0.get();
+            address.is_estimate = rows.is_exceeded();
+            let earliest_ms = address.is_estimate.then_some(address.sent_ms + 1);
+            let Some(since_ms) = earliest_ms.or(found) else {
+                continue;
+            };
+            address.unread_since_ms = since_ms;
+        }
+        page.addresses.push(address);
+    }
+    Ok(page)
+}
+
+/// Counts what has been examined for one user.
+#[derive(Default)]
+struct Rows(Cell<usize>);
+
+impl Rows {
+    /// Returns whether the read may go on.
+    fn add(&self, rows: usize) -> bool {
+        self.0.set(self.0.get() + rows);
+        !self.is_exceeded()
+    }
+
+    const fn is_exceeded(&self) -> bool {
+        self.0.get() > limits::MAIL_USER_ROWS_MAX
     }
 }
 
 /// The addresses that get emails now. The others stay visible to their users, who can still unsubscribe.
-fn recipients(
-    connection: &Connection,
-    of: Option<UserId>,
-) -> Result<Vec<MailAddress>, StorageError> {
+fn recipients(connection: &Connection, users: [i64; 2]) -> Result<Vec<MailAddress>, StorageError> {
     let unverified = Unverified::read(connection)?;
     let mut recipients = Vec::new();
-    for address in addresses(connection, of)? {
+    for address in addresses_between(connection, users)? {
         if !unverified.contains(connection, UserId(address.user))? {
             recipients.push(address);
         }
@@ -58,14 +109,25 @@ pub(super) fn addresses(
     connection: &Connection,
     of: Option<UserId>,
 ) -> rusqlite::Result<Vec<MailAddress>> {
-    let (first, last) = of.map_or((0, i64::MAX), |user| (to_sql(user.0), to_sql(user.0)));
+    addresses_between(
+        connection,
+        of.map_or([0, i64::MAX], |user| [to_sql(user.0); 2]),
+    )
+}
+
+/// `users`: the first and the last id.
+fn addresses_between(
+    connection: &Connection,
+    users: [i64; 2],
+) -> rusqlite::Result<Vec<MailAddress>> {
     let mut statement = connection.prepare_cached(
         "SELECT m.user, m.address, m.language, m.sent_ms, m.mailed_ms
          FROM mail_addresses m CROSS JOIN accounts a ON a.id = m.user
          WHERE m.user BETWEEN ?1 AND ?2 AND a.deactivated_slot = 0
-           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = m.user AND rejected = 1)",
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = m.user AND rejected = 1)
+         ORDER BY m.user",
     )?;
-    let (mut found, mut addresses) = (statement.query([first, last])?, Vec::new());
+    let (mut found, mut addresses) = (statement.query(users)?, Vec::new());
     while let Some(row) = found.next()? {
         let user = from_sql(row.get(0)?);
         if !is_program(connection, UserId(user))? {
@@ -75,18 +137,20 @@ pub(super) fn addresses(
                 language: row.get(2)?,
                 sent_ms: from_sql(row.get(3)?),
                 mailed_ms: from_sql(row.get(4)?),
-                unread_since_ms: 0,
+                ..MailAddress::default()
             });
         }
     }
     Ok(addresses)
 }
 
-/// The time of the oldest unread mention or direct message that no mail has covered.
+/// The time of the oldest unread mention or direct message that no mail has covered. The result is
+/// incomplete if `rows` exceeds its limit.
 fn unread_since_ms(
     connection: &Connection,
     of: &MailAddress,
     audiences: &mut Audiences,
+    rows: &Rows,
 ) -> Result<Option<u64>, StorageError> {
     // The third column: whether the message is read by another marker than the one of the list.
     const MESSAGES: &str = "SELECT author, ts,
@@ -117,10 +181,20 @@ fn unread_since_ms(
          CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
          WHERE m.block = ?4 >> 6 AND m.room = ?1 AND m.thread = ?3 AND m.seq > ?2
            AND m.bits >> (?4 & 63) & 1 ORDER BY m.seq DESC";
+    let rooms: u32 = connection.value(
+        "SELECT count(*) FROM (SELECT 1 FROM members WHERE user = ?1 LIMIT ?2)",
+        [to_sql(of.user), limits::MAIL_USER_ROWS_MAX as i64 + 1],
+    )?;
+    if !rows.add(rooms as usize) {
+        return Ok(None);
+    }
     let mut oldest_ms = None;
     // Each list is read from its newest message back to the last mail. So a user who never reads
     // does not cost more with each day.
     let mut examine = |list: &str, values: &[i64]| -> Result<(), StorageError> {
+        if !rows.add(1) {
+            return Ok(());
+        }
         let room = RoomId(values.first().copied().map_or(0, from_sql));
         let is_direct = [MESSAGES, REPLIES].contains(&list);
         let mut statement = connection.prepare_cached(list)?;
@@ -133,9 +207,9 @@ fn unread_since_ms(
                 Seq(from_sql(row.get(3)?)),
             ))
         })?;
-        for message in messages.take(limits::UNREAD_MESSAGES_MAX as usize) {
+        for message in messages {
             let (author, at_ms, has_other_marker, seq) = message?;
-            if at_ms <= of.sent_ms {
+            if at_ms <= of.sent_ms || !rows.add(1) {
                 break;
             }
             let is_unread = author != of.user && !has_other_marker;
@@ -161,7 +235,9 @@ fn unread_since_ms(
     )?;
     let user = to_sql(of.user);
     let mut unread_rooms = statement.query([user])?;
-    while let Some(row) = unread_rooms.next()? {
+    while !rows.is_exceeded()
+        && let Some(row) = unread_rooms.next()?
+    {
         let (room, kind, read): (i64, i64, i64) = (row.get(0)?, row.get(1)?, row.get(2)?);
         let is_direct = kind == room_kind::DIRECT;
         if is_direct {

@@ -34,6 +34,7 @@ impl Context<'_> {
                 unread: false,
             };
             self.mark_read(author, &everything)?;
+            self.mark_threads_read(author, room)?;
         }
         self.set_hidden(author, room, command.hidden)?;
         Ok(Answer::room_changed(room))

@@ -17,15 +17,16 @@ use crate::shared::selection::select;
 use crate::storage::sql::Sql as _;
 
 /// The ranges skip the keys of private and direct rooms, which begin with `+` and `@`. Blobs sort after all texts.
-const LISTED_ROOMS: &str = "SELECT r.id, r.name, r.name_folded
+const LISTED_ROOMS: &str =
+    "SELECT r.id, r.name, r.name_folded, CASE r.kind WHEN 1 THEN 'a' WHEN 2 THEN 'b' ELSE 'd' END
      FROM members m CROSS JOIN rooms r ON r.id = m.room WHERE m.user = ?1
        AND r.name_folded NOT LIKE '+!%'
      UNION ALL
-     SELECT id, name, name_folded FROM rooms r
+     SELECT id, name, name_folded, 'c' FROM rooms r
      WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'
             OR name_folded BETWEEN 'A' AND x'') AND kind = 1 AND ?2
        AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)";
-const LISTED_ROOM: &str = "SELECT id, name, name_folded FROM rooms WHERE id = ?3
+const LISTED_ROOM: &str = "SELECT id, name, name_folded, '' FROM rooms WHERE id = ?3
        AND name_folded NOT LIKE '+!%' AND (kind = 1 AND ?2 OR EXISTS (SELECT 1 FROM members WHERE room = ?3 AND user = ?1))";
 
 /// What selecting and sorting need of a room.
@@ -33,6 +34,14 @@ struct Listed {
     room: u64,
     name: String,
     key: String,
+    /// Orders a list of several pages: the user's public rooms, private rooms, other public rooms, direct rooms.
+    rank: String,
+}
+
+impl Listed {
+    fn cursor(&self) -> String {
+        format!("{}{}", self.rank, self.key)
+    }
 }
 
 /// The rooms that the user is in or can join, by key, without the cluster room. `ids`: only these; empty: any.
@@ -46,6 +55,7 @@ fn listed(connection: &Connection, user: UserId, ids: &[u64]) -> Result<Vec<List
             room: from_sql(row.get(0)?),
             name: row.get(1)?,
             key: row.get(2)?,
+            rank: row.get(3)?,
         })
     };
     let mut rooms = match ids {
@@ -72,7 +82,10 @@ fn summaries(
          FROM rooms WHERE id = ?1",
     )?;
     let mut summaries = Vec::with_capacity(rooms.len());
-    for Listed { room, name, key } in rooms {
+    for Listed {
+        room, name, key, ..
+    } in rooms
+    {
         let mut found = statement.query(params![RoomId(room), user])?;
         let Some(row) = found.next()? else { continue };
         let (joined, kind) = (row.get(1)?, row.get(3)?);
@@ -109,13 +122,17 @@ impl Reader {
         let view = self.read(|connection| {
             let ids = selection.map_or(&[][..], |selection| &selection.ids);
             let mut rooms = listed(connection, user, ids)?;
-            rooms.retain(|one| one.key > request.after);
+            // Released clients read only the first page, so it gets the rooms that they look up by name.
+            if rooms.len() > limits::ROOMS_LISTED_MAX || !request.after.is_empty() {
+                rooms.sort_by(|one, other| one.rank.cmp(&other.rank));
+                rooms.retain(|one| one.cursor() > request.after);
+            }
             let (page, has_more) = select(rooms, selection, limits::ROOMS_LISTED_MAX, |one| {
                 (one.room, &one.name)
             });
             let last = page.last().filter(|_| has_more && selection.is_none());
             Ok(ListRoomsResponse {
-                next: last.map(|one| one.key.clone()).unwrap_or_default(),
+                next: last.map(Listed::cursor).unwrap_or_default(),
                 rooms: summaries(connection, user, page)?,
                 has_more,
             })

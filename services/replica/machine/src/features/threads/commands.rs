@@ -15,7 +15,8 @@ use std::collections::BTreeSet;
 use proto::v1::{FollowThread, MarkThreadRead, user_event};
 use rusqlite::{Connection, params};
 
-use crate::features::threads::thread_states::{Marker, ThreadId, add_followers};
+use crate::features::threads::thread_states::{Marker, ThreadId, add_followers, with_news};
+use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
@@ -133,6 +134,20 @@ impl Context<'_> {
             }
         };
         self.change_thread_marker(author, id, stored, marker)
+    }
+
+    /// Marks the newest unread threads of a room as read.
+    pub(crate) fn mark_threads_read(
+        &mut self,
+        user: UserId,
+        room: RoomId,
+    ) -> Result<(), CommandError> {
+        let threads = with_news(self.connection, user, room)?;
+        for (id, stored) in threads.into_iter().take(limits::HIDDEN_THREADS_MAX) {
+            let seq = id.last_seq(self.connection)?.max(stored.seq);
+            self.change_thread_marker(user, id, Some(stored), Marker { seq, ..stored })?;
+        }
+        Ok(())
     }
 
     pub(crate) fn follow_thread(

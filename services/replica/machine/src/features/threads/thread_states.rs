@@ -194,7 +194,14 @@ impl ThreadId {
             params![user, room, thread, marker.seq, counted_max, scanned_max],
         )?;
         state.mentions = if self.is_in_direct_room(connection)? {
-            state.unread
+            connection.value(
+                "SELECT count(*) FROM (SELECT 1 FROM (
+                   SELECT author FROM thread_replies INDEXED BY replies_by_thread
+                   WHERE room = ?2 AND thread = ?3 AND seq > ?4 ORDER BY seq LIMIT ?6)
+                 WHERE author <> ?1 AND NOT EXISTS (
+                   SELECT 1 FROM blocked_accounts b WHERE b.user = ?1 AND b.blocked = author) LIMIT ?5)",
+                params![user, room, thread, marker.seq, counted_max, scanned_max],
+            )?
         } else {
             connection.value(
                 "SELECT count(*) FROM (

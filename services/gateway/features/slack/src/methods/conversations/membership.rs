@@ -54,26 +54,44 @@ pub(crate) async fn leave(call: &Call) -> Answer {
 pub(crate) async fn invite(call: &Call) -> Answer {
     let room = managed_room(call).await?.id.0;
     let (mut added, mut is_paced, began) = (0, true, Instant::now());
+    let (mut rejection, mut errors) = (None, Vec::new());
     for user in invitees(call).await? {
         if call.actor.is_member(user, room).await? {
             continue;
         }
         // Waiting between the commands lets the account's other calls through. The call must not fail
         // half way, so without a turn the remaining commands put the account into debt.
-        if added > 0 && is_paced {
+        if added + errors.len() > 0 && is_paced {
             is_paced = began.elapsed() < INVITE_PACED_FOR && call.actor.take_turn().await.is_ok();
         }
-        call.actor
-            .submit(Body::AddMember(AddMember { room, user }))
-            .await?;
-        added += 1;
+        let body = Body::AddMember(AddMember { room, user });
+        match call.actor.submit(body).await {
+            Ok(_) => added += 1,
+            // For example, the user has blocked the caller.
+            Err(failure) if failure.word == "restricted_action" => {
+                errors.push(json!({"user": ids::user(user), "ok": false, "error": failure.word}));
+                rejection = Some(failure);
+                if !call.arguments.is_set("force") {
+                    break;
+                }
+            }
+            Err(failure) => return Err(failure),
+        }
     }
-    match added {
-        0 => Err(Failure::new(
+    match rejection {
+        Some(failure) if added == 0 || !call.arguments.is_set("force") => {
+            Err(failure.with_field("errors", errors.into()))
+        }
+        Some(_) => {
+            let mut answer = changed(call, room).await?;
+            answer["errors"] = errors.into();
+            Ok(answer)
+        }
+        None if added == 0 => Err(Failure::new(
             "already_in_channel",
             "the users are already in the channel",
         )),
-        _ => changed(call, room).await,
+        None => changed(call, room).await,
     }
 }
 

@@ -140,3 +140,39 @@ fn blocks_only_another_account_that_the_user_can_see() {
         f.accept(CY, block(user, false));
     }
 }
+
+#[test]
+fn counts_and_lists_no_mention_for_a_blocked_person_in_a_group() {
+    let f = &mut team();
+    let group = room_of(f, BOB, direct(&[ANN, CY]));
+    let root = mentions_in(&f.attempt(CY, message(group, "@Ann")).unwrap().1).0;
+    f.accept(ANN, block(BOB, true));
+    f.accept(BOB, message(group, "@Ann"));
+    f.accept(BOB, message(GENERAL, "@Ann"));
+    for author in [BOB, CY] {
+        let reply = PostMessage {
+            room: group,
+            body: "reply".to_owned(),
+            reply_to: root,
+            ..PostMessage::default()
+        };
+        f.accept(author, Body::PostMessage(reply));
+    }
+    let seen = |f: &Fixture| {
+        let state = f.machine.reader().unwrap().user_state(UserId(ANN));
+        let mut rooms = state.unwrap().value.unwrap().rooms.into_iter();
+        rooms.find(|one| one.room == group).unwrap()
+    };
+    let room = seen(f);
+    let (in_room, thread) = (room.without_threads.unwrap(), &room.threads[0]);
+    assert_eq!((room.unread, room.mentions), (4, 2));
+    assert_eq!((in_room.unread, in_room.mentions), (2, 1));
+    assert_eq!((thread.unread, thread.mentions), (2, 1));
+    let listed = f.machine.reader().unwrap().mentions(UserId(ANN), None, 10);
+    let hits = listed.unwrap().value.hits;
+    let listed: Vec<_> = hits.iter().map(|hit| (hit.room, hit.author)).collect();
+    assert_eq!(listed, [(GENERAL, BOB), (group, CY)]);
+
+    f.accept(ANN, hide(group, true));
+    assert_eq!((seen(f).unread, seen(f).threads), (0, vec![]));
+}

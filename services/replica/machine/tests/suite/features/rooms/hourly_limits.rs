@@ -64,3 +64,24 @@ fn counts_only_members_who_were_not_in_the_room() {
     // A gateway of a release sends no limits.
     f.accept(ANN, add(3));
 }
+
+#[test]
+fn says_when_the_hour_ends() {
+    let f = &mut Fixture::with_people(&["Ann", "Bob"]);
+    assert!(is_accepted(f, ANN, create("first")) && is_accepted(f, ANN, create("second")));
+    let limited = Command {
+        hourly_limits: Some(HourlyLimits {
+            rooms: 2,
+            members: 1,
+        }),
+        ..command(f.fresh_cid(), ANN, create("third"))
+    };
+    // The second round is a retry, which gets the stored refusal.
+    for minutes_left in [35, 10] {
+        f.log.later_ms += 25 * 60_000;
+        let outcome::Result::Refusal(refusal) = f.one(limited.clone()) else {
+            panic!("accepted");
+        };
+        assert_eq!(refusal.retry_ms.div_ceil(60_000), minutes_left);
+    }
+}

@@ -5,7 +5,7 @@ use machine::{UserId, limits};
 use proto::v1::query_request::Kind;
 use proto::v1::*;
 
-use crate::support::{Fixture, create_room, post};
+use crate::support::{Fixture, create_room, mark_read, post};
 
 const ANN: u64 = 1;
 const BOB: u64 = 2;
@@ -40,7 +40,14 @@ fn filters_rooms_before_the_limit_and_pages_the_rest() {
     };
     let (first, has_more, next) = list(None, String::new());
     assert_eq!((first.len(), has_more), (limits::ROOMS_LISTED_MAX, true));
-    assert_eq!(list(None, next), (vec![1, last], false, String::new()));
+    // Bob's own room is on the first page, although it sorts after 10,000 others.
+    assert_eq!(first[0], 1);
+    let (rest, has_more, next) = list(None, next);
+    assert_eq!(
+        (rest.len(), rest[1], has_more, next),
+        (2, last, false, String::new())
+    );
+    assert!(!first.contains(&rest[0]));
     for (text, ids, offset) in [
         ("market", vec![], 0),
         ("", vec![last, last], 0),
@@ -103,4 +110,51 @@ fn pages_the_rooms_of_a_user_and_ends_with_the_cluster_room() {
         }
     }
     assert_eq!(pages, [[1, 2], [3, 4], [5, machine::RoomId::CLUSTER.0]]);
+}
+
+#[test]
+fn bounds_the_search_for_due_emails_for_each_user_and_page() {
+    let names: Vec<String> = (1..=13).map(|number| format!("User{number}")).collect();
+    let mut f = Fixture::with_people(&names.iter().map(String::as_str).collect::<Vec<_>>());
+    let (small, last) = (12, 13);
+    for user in 1..=last {
+        let address = SetMailAddress {
+            address: format!("user{user}@example.org"),
+            language: "en".to_owned(),
+            ..SetMailAddress::default()
+        };
+        f.accept(user, command::Body::SetMailAddress(address));
+    }
+    // Everyone but `small` has too many new messages to examine.
+    for batch in 0..=limits::MAIL_USER_ROWS_MAX / 200 {
+        let mention = |_| post(f.fresh_cid(), ANN, 1, &format!("@room {batch}"));
+        let commands = (0..200).map(mention).collect();
+        f.apply(commands);
+    }
+    f.fresh(|cid| mark_read(cid, small, 1, u64::MAX));
+    f.fresh(|cid| post(cid, ANN, 1, "@User12"));
+    let posted_ms = f.machine.applied().timestamp.0;
+
+    let mut reader = f.machine.reader().unwrap();
+    let mut page = |after_user| {
+        let request = ListMailAddressesRequest {
+            only_unread: true,
+            paged: true,
+            after_user,
+            ..ListMailAddressesRequest::default()
+        };
+        reader.mail_address_page(&request).unwrap()
+    };
+    let first = page(0);
+    let second = page(first.next);
+    assert_eq!((first.next, second.next), (10, 0));
+    let all = [first.addresses, second.addresses].concat();
+    assert!(all.iter().map(|one| one.user).eq(1..=last));
+    for one in all {
+        let expected = match one.user == small {
+            true => (false, posted_ms),
+            false => (true, one.sent_ms + 1),
+        };
+        assert_eq!((one.is_estimate, one.unread_since_ms), expected, "{one:?}");
+    }
 }
