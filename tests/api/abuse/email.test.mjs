@@ -53,9 +53,9 @@ test("leaves out a blocked person's messages, which push out no others", async (
 
   const text = await nextEmail(friend);
   assert.deepEqual(text.match(/in the (room|group|thread)/g), [
+    "in the room",
     "in the group",
     "in the thread",
-    "in the room",
   ]);
   assert.doesNotMatch(text, /spam|more conversations/);
 });
