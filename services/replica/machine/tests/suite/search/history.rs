@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use machine::search::{Hits, Index, Search};
 use machine::limits;
+use machine::search::{Hits, Index, Search};
 use proto::v1::ImportEntry;
 
 use super::{find, found, indexed, words};
