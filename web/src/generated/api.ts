@@ -2957,9 +2957,11 @@ export interface components {
         };
         /** @description Response to `GET /api/v1/search`. */
         SearchAnswer: {
-            /** @description Newest first. */
+            /** @description In the requested order. A page can be short or empty although `next` is present. */
             hits: components["schemas"]["SearchHit"][];
-            /** @description The search index is catching up, so the latest messages may be missing. */
+            /** @description While the index is being built, newest messages first: the share of the history that it covers. */
+            indexed_percent?: number;
+            /** @description The search index is catching up, so messages may be missing. */
             lags: boolean;
             /** @description Pass this value as `cursor` to get the next page. Omitted on the last page. */
             next?: number;
@@ -3132,7 +3134,7 @@ export interface components {
             /** @description The retention period in days. 0 uses the team's policy. */
             days?: number;
             /** @description True places a legal hold on the room, and false lifts it. Omit it to leave the hold unchanged. */
-            hold?: boolean;
+            hold?: boolean | null;
         };
         /** @description Request body for `PUT /api/v1/me/sections`. */
         SetSections: {
