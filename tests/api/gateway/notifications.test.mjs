@@ -40,6 +40,23 @@ test("an installed app gets a link and a count, next to the fields for released 
   assert.equal((await push.next()).payload.app_badge, 2);
 });
 
+test("the count leaves out a blocked person's messages, and hidden conversations", async () => {
+  const [bea, blocked] = [await team.signUp("Bea"), await team.signUp()];
+  await blocked.stayConnected();
+  const { room } = await blocked.request({ t: "direct", people: [bea.id, owner.id] });
+  await bea.ok("PUT", `/me/blocked/${blocked.id}`, { blocked: true });
+  await bea.ok("PUT", "/me/push", { ...push.subscription("bea"), app_url: APP });
+  await blocked.post({ id: room }, "unwanted");
+  await post("@Bea first");
+  assert.equal((await push.next()).payload.app_badge, 1);
+
+  await bea.ok("PUT", `/rooms/${room}/hidden`, { hidden: true });
+  await blocked.post({ id: room }, "hidden");
+  await bea.ok("PUT", `/me/blocked/${blocked.id}`, { blocked: false });
+  await post("@Bea second");
+  assert.equal((await push.next()).payload.app_badge, 2);
+});
+
 test("rejects an invalid app URL or language", async () => {
   for (const app_url of ["/team/", "javascript:1", `${APP}#/`, APP + "x".repeat(256)])
     await assert.rejects(
