@@ -5,6 +5,7 @@ mod versions;
 
 mod replication {
     mod liveness;
+    mod search_index;
     mod snapshots;
     mod transports;
     pub(crate) mod under_load;

@@ -72,6 +72,12 @@ test("finds the current text of messages in the user's rooms, the newest first",
   await ann.request({ t: "edit", room: shared.id, seq, body: "The capstan is loose" });
   await expectHits(bob, "bollard", ["Which bollard?"]);
   await expectHits(bob, "capstan", ["The capstan is loose"]);
+  await expectHits(bob, "capstans OR bollards", ["Which bollard?", "The capstan is loose"]);
+  await expectHits(bob, "caps* loose", ["The capstan is loose"]);
+  await expectHits(bob, '"caps"', []);
+  await bob.post(shared, "Poller");
+  await expectHits(bob, "pollern", []);
+  await expectHits(bob, "pollern&language=de", ["Poller"]);
 });
 
 test("adds and removes reactions, live and in the history", async (t) => {
