@@ -31,18 +31,6 @@ test("finds messages of the user's rooms and highlights the words", async () => 
   await finds(bob, "quorum", 1);
 });
 
-test("sorts by relevance on request", async () => {
-  await alice.send("zeppelin");
-  await alice.send("we may talk about a few zeppelins after lunch");
-  await finds(alice, "zeppelin", 2);
-  await expect(alice.id("search-hit").first()).toContainText("after lunch");
-  await alice.id("search-order").selectOption({ label: "Most relevant" });
-  await expect(alice.id("search-hit").last()).toContainText("after lunch");
-  assert.deepEqual((await highlighted(alice)).sort(), ["zeppelin", "zeppelins"]);
-  await alice.id("search-order").selectOption({ label: "Newest first" });
-  await expect(alice.id("search-hit").first()).toContainText("after lunch");
-});
-
 test("supports operators, and shows why the gateway refuses a search", async () => {
   await finds(alice, "quorum in:lab", 1);
   await finds(alice, "quorum from:alice -nine", 1);
@@ -75,6 +63,18 @@ test("searches by a filter alone", async () => {
   await alice.id("search-room").fill("lab");
   await expect(alice.id("search-hit")).toHaveText([/a quorum of one/]);
   await alice.id("close-panel").click();
+});
+
+test("sorts by relevance on request", async () => {
+  await alice.send("zeppelin");
+  await alice.send("we may talk about a few zeppelins after lunch");
+  await finds(alice, "zeppelin", 2);
+  await expect(alice.id("search-hit").first()).toContainText("after lunch");
+  await alice.id("search-order").selectOption({ label: "Most relevant" });
+  await expect(alice.id("search-hit").last()).toContainText("after lunch");
+  assert.deepEqual((await highlighted(alice)).sort(), ["zeppelin", "zeppelins"]);
+  await alice.id("search-order").selectOption({ label: "Newest first" });
+  await expect(alice.id("search-hit").first()).toContainText("after lunch");
 });
 
 test("takes days as those of the device's time zone", async (t) => {

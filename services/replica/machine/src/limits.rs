@@ -267,6 +267,8 @@ pub const SNAPSHOT_BYTES_MAX: u64 = 1 << 40;
 /// A quarter of gRPC's default limit, and small enough that other messages on a slow connection do
 /// not wait long.
 pub const CHUNK_BYTES_MAX: usize = 1024 * 1024;
+/// How often the copy of a snapshot is synced while it is being written.
+pub const SNAPSHOT_SYNC_INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
 /// What a crash can cost of a download. Each portion costs two syncs of the disk.
 pub const RECEIVED_SYNC_BYTES: u64 = 16 * 1024 * 1024;
 

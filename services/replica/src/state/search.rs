@@ -138,6 +138,16 @@ impl SearchIndex {
             if wipe > *wipes.search.borrow() {
                 self.wipe(wipe).await;
             }
+            self.merge().await;
+        }
+    }
+
+    /// Merges past periods until the next round is due.
+    async fn merge(&self) {
+        while self.schedule().due().is_none_or(|due| due > Instant::now())
+            && self.with_index(&mut *self.writer.lock().await, Index::merge) == Some(true)
+        {
+            sleep(SEARCH_BATCH_PAUSE).await;
         }
     }
 

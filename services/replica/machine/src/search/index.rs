@@ -153,9 +153,18 @@ impl Index {
     /// Does one step of removing erased words from the file and shrinking it. Returns whether more steps
     /// are needed.
     pub fn compact(&mut self) -> Result<bool, Error> {
+        self.step(periods::compact)
+    }
+
+    /// Does one step of making past periods faster to search. Returns whether more steps may be needed.
+    pub fn merge(&mut self) -> Result<bool, Error> {
+        self.step(periods::merge_past)
+    }
+
+    fn step(&mut self, work: fn(&Connection) -> rusqlite::Result<bool>) -> Result<bool, Error> {
         let mut step = || {
             let transaction = self.connection.transaction()?;
-            let has_more = periods::compact(&transaction)?;
+            let has_more = work(&transaction)?;
             transaction.commit().map(|()| has_more)
         };
         step().map_err(|error| failed(error.into(), &self.path))
@@ -179,9 +188,10 @@ impl Index {
         let mut last = self.last;
         // Until all events are listed, the newest ones are unknown.
         let is_listed = backlog::add_new(&transaction, &mut last)?;
-        if is_listed {
-            periods::write(&transaction, &Batch::take(&transaction)?)?;
-        }
+        let written = match is_listed {
+            true => periods::write(&transaction, &Batch::take(&transaction)?)?,
+            false => 0,
+        };
         let (backlog, missing_percent) = backlog::size(&transaction)?;
         let indexed = match backlog {
             0 => applied,
@@ -194,6 +204,9 @@ impl Index {
         )?;
         transaction.commit()?;
         self.last = last;
+        if written > 1 {
+            periods::close_tables(&self.connection)?;
+        }
         Ok(Progress {
             indexed,
             applied,

@@ -13,7 +13,8 @@ use crate::search::backlog::Batch;
 use crate::search::key;
 use crate::storage::sql::Sql as _;
 
-pub(super) fn write(connection: &Connection, batch: &Batch) -> rusqlite::Result<()> {
+/// Returns the number of periods that have new messages.
+pub(super) fn write(connection: &Connection, batch: &Batch) -> rusqlite::Result<usize> {
     let mut erased = BTreeSet::new();
     for (eid, erases) in &batch.removed {
         let Some(key) = key_of(connection, *eid)? else {
@@ -38,8 +39,13 @@ pub(super) fn write(connection: &Connection, batch: &Batch) -> rusqlite::Result<
             period.insert(key, document);
         }
     }
+    let count = periods.len();
     for (period, documents) in periods {
         create(connection, period)?;
+        connection.run(
+            "UPDATE periods SET added = added + ?2 WHERE id = ?1",
+            [period, documents.len() as i64],
+        )?;
         let mut insert = connection.prepare_cached(&format!(
             "INSERT INTO texts_{period} (rowid, body, extra) VALUES (?1, ?2, ?3)"
         ))?;
@@ -47,7 +53,13 @@ pub(super) fn write(connection: &Connection, batch: &Batch) -> rusqlite::Result<
             insert.execute(params![key, document.body, document.extra])?;
         }
     }
-    Ok(())
+    Ok(count)
+}
+
+/// FTS5 keeps about a megabyte for each table that it has written, until the schema is loaded again.
+pub(super) fn close_tables(connection: &Connection) -> rusqlite::Result<()> {
+    connection.flush_prepared_statement_cache();
+    connection.execute_batch("PRAGMA writable_schema = RESET")
 }
 
 fn key_of(connection: &Connection, eid: i64) -> rusqlite::Result<Option<i64>> {
@@ -83,7 +95,7 @@ pub(crate) fn create(connection: &Connection, period: i64) -> rusqlite::Result<(
            body, extra, content = '', contentless_delete = 1, tokenize = \"ascii tokenchars '+#'\");
          INSERT INTO texts_{period} (texts_{period}, rank)
            VALUES ('hashsize', {pending}), ('automerge', {merged}), ('deletemerge', 0);
-         INSERT INTO periods (id, has_erased) VALUES ({period}, 0);"
+         INSERT INTO periods (id, has_erased, added, merged) VALUES ({period}, 0, 0, 0);"
     ))
 }
 
@@ -101,12 +113,31 @@ pub(super) fn compact(connection: &Connection) -> rusqlite::Result<bool> {
     let keys = key::keys_of(period);
     let is_used = "SELECT 1 FROM messages WHERE key >= ?1 AND key < ?2";
     if connection.exists(is_used, [keys.start, keys.end])? {
-        let merge = format!("INSERT INTO texts_{period} (texts_{period}) VALUES ('optimize')");
-        connection.execute(&merge, [])?;
-        connection.run("UPDATE periods SET has_erased = 0 WHERE id = ?1", [period])?;
+        merge(connection, period)?;
     } else {
         connection.execute(&format!("DROP TABLE texts_{period}"), [])?;
         connection.run("DELETE FROM periods WHERE id = ?1", [period])?;
     }
     Ok(true)
+}
+
+/// Merges the segments of one past period, because a search looks up each word in each segment. Returns
+/// whether there was one. It skips a period that has grown by less than a quarter, so an import causes only a
+/// few merges of each.
+pub(super) fn merge_past(connection: &Connection) -> rusqlite::Result<bool> {
+    let period = connection.find_value(
+        "SELECT id FROM periods WHERE 4 * added > 5 * merged AND id < (SELECT max(id) FROM periods)
+         ORDER BY id DESC",
+        [],
+    )?;
+    period.map_or(Ok(false), |period| merge(connection, period).map(|()| true))
+}
+
+fn merge(connection: &Connection, period: i64) -> rusqlite::Result<()> {
+    let merge = format!("INSERT INTO texts_{period} (texts_{period}) VALUES ('optimize')");
+    connection.execute(&merge, [])?;
+    connection.run(
+        "UPDATE periods SET has_erased = 0, merged = added WHERE id = ?1",
+        [period],
+    )
 }

@@ -26,5 +26,7 @@ CREATE TABLE messages (
 
 CREATE TABLE periods (
     id         INTEGER PRIMARY KEY,
-    has_erased INTEGER NOT NULL -- 1: its table still has the words of deleted or edited messages
+    has_erased INTEGER NOT NULL, -- 1: its table still has the words of deleted or edited messages
+    added      INTEGER NOT NULL, -- messages that were ever added
+    merged     INTEGER NOT NULL  -- `added` when the table was last merged into one segment
 ) STRICT;

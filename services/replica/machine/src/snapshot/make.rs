@@ -14,6 +14,7 @@ use std::fs::File;
 use std::os::unix::fs::FileExt as _;
 use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
+use std::sync::mpsc::{self, RecvTimeoutError::Timeout};
 
 use bytes::Bytes;
 
@@ -190,9 +191,24 @@ fn copy(state: &Path, to: &Path) -> Result<(), Error> {
         let unreadable = std::io::Error::from(std::io::ErrorKind::InvalidFilename);
         return Err(Error::io("make", to, unreadable));
     };
-    source
-        .execute("VACUUM INTO ?1", [name])
-        .map_err(|source| Error::sqlite("copy", state, source))?;
+    let (running, has_ended) = mpsc::channel::<()>();
+    // One sync of the whole copy would keep the disk from the log for a long time.
+    let sync_meanwhile = move || {
+        while has_ended.recv_timeout(limits::SNAPSHOT_SYNC_INTERVAL) == Err(Timeout) {
+            if durable::exists(to)? {
+                durable::sync_file(to)?;
+            }
+        }
+        Ok::<_, Error>(())
+    };
+    std::thread::scope(|scope| {
+        let synced = scope.spawn(sync_meanwhile);
+        let copied = source.execute("VACUUM INTO ?1", [name]);
+        drop(running);
+        let synced = synced.join().unwrap_or_else(|panic| resume_unwind(panic));
+        copied.map_err(|source| Error::sqlite("copy", state, source))?;
+        synced
+    })?;
     durable::sync_file(to)
 }
 

@@ -152,6 +152,22 @@ fn continues_from_a_cursor_of_version_1() {
 }
 
 #[test]
+fn merges_a_past_period_again_only_after_it_has_grown_by_a_quarter() {
+    let mut team = Team::new();
+    team.say(OWNER, GENERAL, "today", 0);
+    let merges = [8, 2, 1].map(|count| {
+        import(
+            &mut team,
+            GENERAL,
+            (0..count).map(|_| (1, "past".to_owned())),
+        );
+        let mut index = indexed(&team.fixture);
+        (0..5).take_while(|_| index.merge().unwrap()).count()
+    });
+    assert_eq!((merges, team.hits("past")), ([1, 0, 1], 11));
+}
+
+#[test]
 fn sorts_by_relevance() {
     let mut team = Team::new();
     let best_first = [

@@ -274,6 +274,7 @@ fn play(f: &mut Fixture, all: &mut Vec<Message>, (posts, changes, days, indexes)
         let mut index = Index::open(&f.path()).unwrap();
         index.catch_up().unwrap();
         index.compact().unwrap();
+        index.merge().unwrap();
     }
 }
 
