@@ -93,6 +93,12 @@ impl Error {
             || matches!(self, Self::Status(status) if *status == StatusCode::NOT_FOUND)
     }
 
+    /// Whether the credentials lack the permission for this request.
+    #[must_use]
+    pub fn is_denied(&self) -> bool {
+        self.has_code("AccessDenied")
+    }
+
     /// Whether the storage denies access to one object, for example because it is in cold storage or
     /// its KMS key is disabled. Other objects may still be readable.
     #[must_use]

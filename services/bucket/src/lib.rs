@@ -7,6 +7,7 @@ mod download;
 mod error;
 mod keys;
 mod limits;
+mod listing;
 mod request;
 mod settings;
 #[cfg(test)]
@@ -19,11 +20,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use reqwest::Client;
 use rusty_s3::Method;
-use rusty_s3::actions::ListObjectsV2;
 
 pub use crate::error::Error;
 use crate::keys::Keys;
-use crate::request::{Proof, Request};
+pub use crate::listing::{Listing, Object};
+use crate::request::Proof;
 use crate::settings::{Settings, Values};
 
 /// A folder of a bucket, `s3://BUCKET/FOLDER`. The names of its objects do not contain the folder.
@@ -92,6 +93,19 @@ impl Bucket {
         below
     }
 
+    /// The folder that contains this one; `None` for a whole bucket.
+    #[must_use]
+    pub fn parent(&self) -> Option<Self> {
+        let folder = self.folder.strip_suffix('/')?;
+        let above = folder.trim_end_matches(|character| character != '/');
+        let url = format!("s3://{}/{above}", self.bucket.name());
+        Some(Self {
+            folder: above.to_owned(),
+            url: url.trim_end_matches('/').to_owned(),
+            ..self.clone()
+        })
+    }
+
     /// As it was opened, without a slash at the end.
     #[must_use]
     pub fn url(&self) -> &str {
@@ -128,22 +142,6 @@ impl Bucket {
         self.call_if_present(Method::Delete, name).await.map(drop)
     }
 
-    /// The names of all objects that begin with `prefix`.
-    ///
-    /// # Errors
-    /// As [`Self::put`].
-    pub async fn list(&self, prefix: &str) -> Result<Vec<String>, Error> {
-        self.names(prefix, false).await
-    }
-
-    /// The names of the folders directly below this one.
-    ///
-    /// # Errors
-    /// As [`Self::put`].
-    pub async fn folders(&self) -> Result<Vec<String>, Error> {
-        self.names("", true).await
-    }
-
     async fn call_if_present(&self, method: Method, name: &str) -> Result<Option<Bytes>, Error> {
         let proof = match method {
             Method::Head => Proof::ETag,
@@ -154,36 +152,6 @@ impl Bucket {
             Ok(answer) => Ok(Some(answer.body)),
             Err(error) if error.is_missing_object() => Ok(None),
             Err(error) => Err(error),
-        }
-    }
-
-    async fn names(&self, prefix: &str, folders: bool) -> Result<Vec<String>, Error> {
-        let mut names = Vec::new();
-        let mut next: Option<String> = None;
-        loop {
-            let mut list = Request::new(Method::Get, self.bucket.base_url().clone())
-                .expecting(Proof::Element("ListBucketResult"))
-                .query("list-type", "2")
-                .query("encoding-type", "url")
-                .query("prefix", &self.key(prefix));
-            if folders {
-                list = list.query("delimiter", "/");
-            }
-            if let Some(next) = next {
-                list = list.query("continuation-token", &next);
-            }
-            let text = self.call(&list).await?.xml();
-            let page = ListObjectsV2::parse_response(&text).map_err(|_| Error::Answer)?;
-            let keys: Vec<String> = match folders {
-                true => page.common_prefixes.into_iter().map(|f| f.prefix).collect(),
-                false => page.contents.into_iter().map(|o| o.key).collect(),
-            };
-            let own = keys.iter().filter_map(|key| key.strip_prefix(&self.folder));
-            names.extend(own.map(|name| name.trim_end_matches('/').to_owned()));
-            next = page.next_continuation_token;
-            if next.is_none() {
-                return error::require_last_page(&text).map(|()| names);
-            }
         }
     }
 

@@ -15,6 +15,9 @@ pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a signed request may be used; the clocks of both ends may differ by minutes.
 pub(crate) const SIGNATURE_VALIDITY_SECONDS: u64 = 3600;
 
+/// The objects in a full page of a listing, by the default of S3.
+pub(crate) const PAGE_OBJECTS: usize = 1000;
+
 /// A larger file is sent in parts of this size.
 pub(crate) const PART_BYTES: u64 = 32 * 1024 * 1024;
 /// The limit of S3.

@@ -125,7 +125,7 @@ impl Bucket {
         let (status, headers) = (response.status(), response.headers().clone());
         let body = self.body(response).await?;
         let answer = Answer { headers, body };
-        // The storage may begin its answer to a POST or a copy before it knows the result.
+        // The storage may begin its answer to an upload before it knows the result.
         if matches!(request.method, Method::Post | Method::Put) && answer.xml().contains("<Error") {
             return Err(Error::of_response(status, &answer.xml()));
         }

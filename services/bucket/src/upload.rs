@@ -5,11 +5,9 @@ use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use bytes::Bytes;
-use md5::{Digest as _, Md5};
 use rusty_s3::Method;
 use rusty_s3::actions::CreateMultipartUpload;
 
-use crate::error::element;
 use crate::limits::PARTS_MAX;
 use crate::request::Proof;
 use crate::{Bucket, Error};
@@ -18,51 +16,28 @@ impl Bucket {
     /// # Errors
     /// As [`Bucket::put`], and when the file cannot be read.
     pub async fn put_file(&self, name: &str, path: &Path) -> Result<(), Error> {
-        let file = File::open(path)?;
+        self.put_open_file(name, &File::open(path)?).await
+    }
+
+    /// # Errors
+    /// As [`Bucket::put_file`].
+    pub async fn put_open_file(&self, name: &str, file: &File) -> Result<(), Error> {
         let length = file.metadata()?.len();
         let part_bytes = self.part_bytes.max(length.div_ceil(PARTS_MAX));
         if length <= part_bytes {
-            return self.put(name, read(&file, 0, length)?).await;
+            return self.put(name, read(file, 0, length)?).await;
         }
         let create = self.request(Method::Post, name).query("uploads", "");
         let created = self.call(&create).await?.xml();
         let created = CreateMultipartUpload::parse_response(&created).map_err(|_| Error::Answer)?;
         let upload = created.upload_id();
-        let sent = self
-            .put_parts(name, upload, &file, length, part_bytes)
-            .await;
+        let sent = self.put_parts(name, upload, file, length, part_bytes).await;
         if sent.is_err() {
             // Otherwise the parts would be stored, and paid for, for ever.
             let abort = self.request(Method::Delete, name).query("uploadId", upload);
             let _ = self.call(&abort).await;
         }
         sent
-    }
-
-    /// Stores a file that the object `twin` probably equals. The storage then copies that object, which
-    /// saves the upload. If the copy fails or differs from the file, the file is uploaded after all.
-    ///
-    /// # Errors
-    /// As [`Bucket::put_file`].
-    pub async fn copy_or_put_file(&self, name: &str, path: &Path, twin: &str) -> Result<(), Error> {
-        if path.metadata()?.len() <= self.part_bytes {
-            let digest = Md5::digest(std::fs::read(path)?);
-            let md5: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
-            let source = self.bucket.object_url(&self.key(twin));
-            let key = source.path().strip_prefix(self.bucket.base_url().path());
-            let source = format!("/{}/{}", self.bucket.name(), key.unwrap_or_default());
-            let copy = self
-                .request(Method::Put, name)
-                .header("x-amz-copy-source", source)
-                .header("x-amz-copy-source-if-match", format!("\"{md5}\""));
-            // Not every server evaluates the condition, so the result is compared as well.
-            if let Ok(copied) = self.call_once(&copy).await
-                && element(&copied.xml(), "ETag").is_some_and(|tag| tag.contains(&md5))
-            {
-                return Ok(());
-            }
-        }
-        self.put_file(name, path).await
     }
 
     async fn put_parts(

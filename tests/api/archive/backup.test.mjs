@@ -38,6 +38,12 @@ const decrypt = (input, key) =>
 /** @type {(bytes: Buffer) => string} */
 const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
 
+/** The key of the shared object for a backup's `chunk`. */
+async function sharedKey({ directory, copy }) {
+  const sum = sha256(await readFile(path.join(directory, chunk)));
+  return (await bucket.keys(path.dirname(copy))).find((key) => key.endsWith(sum));
+}
+
 /** Returns a function that makes the next backup of a new series, with a copy in the bucket. */
 function newSeries() {
   const [into, folder] = [team.path("backups"), randomUUID()];
@@ -66,11 +72,12 @@ test("the age tool decrypts a backup that reveals nothing without a key", async 
   assert.deepEqual(await readdir(work), []);
   execFileSync("sha256sum", ["--check", "--strict", "SHA256SUMS"], { cwd: directory });
   const state = decrypt(await bucket.read(`${copy}/state.db.age`), first);
-  const start = decrypt(await bucket.read(`${copy}/${chunk}`), second);
+  const start = decrypt(await bucket.read(await sharedKey({ directory, copy })), second);
   assert.ok(start.equals(content.subarray(0, start.length)));
 
   const stored = [];
-  for (const key of await bucket.keys(copy)) stored.push(Buffer.from(key), await bucket.read(key));
+  for (const key of await bucket.keys(path.dirname(copy)))
+    stored.push(Buffer.from(key), await bucket.read(key));
   for (const name of await readdir(directory, { recursive: true })) {
     const local = path.join(directory, name);
     if ((await stat(local)).isFile()) stored.push(Buffer.from(name), await readFile(local));
@@ -164,9 +171,9 @@ test("--keep counts plain and encrypted backups, and a plain copy gets a warning
 });
 
 test("a fetch survives a damaged upload, but not a damaged database", async () => {
-  const { copy } = await newSeries()(first);
+  const { directory, copy } = await newSeries()(first);
   const [partly, failed] = [team.path("partly"), team.path("failed")];
-  await bucket.write(`${copy}/${chunk}`, randomBytes(100));
+  await bucket.write(await sharedKey({ directory, copy }), randomBytes(100));
   assert.match(await run("backup", "fetch", bucket.url(copy), partly).error(), /without these files/);
   assert.equal(await readFile(path.join(partly, "files/lost.txt"), "utf8"), `${file}\n`);
   await run("restore", partly, "--identity", first.identity, "--data", team.path("data")).output();

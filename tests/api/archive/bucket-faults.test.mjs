@@ -81,15 +81,15 @@ test("a backup's copy does not upload unchanged files again, and is complete wit
   await backUp();
   const added = await owner.upload("new.txt", Buffer.from("new"));
   const uploads = [];
-  bucket.intercept = ({ method, url: target, headers }) => {
-    if (method === "PUT" && !headers["x-amz-copy-source"]) uploads.push(/\/files\/(\d+)/.exec(target)?.[1]);
+  bucket.intercept = ({ method, url: target }) => {
+    if (method === "PUT") uploads.push(/\/chunks\/0*(\d+)/.exec(target)?.[1]);
     return false;
   };
   const [, copy] = /copied to (\S+)/.exec(await backUp());
   assert.deepEqual(uploads.filter(Boolean), [String(added)]);
   assert.match(await archive.run("backup", "fetch", copy, team.path("fetched")).output(), /verified/);
 
-  freeze(`/files/${file}/`);
+  freeze(`0${file}-`);
   const fetch = archive.run("backup", "fetch", copy, team.path("cold"));
   assert.match(await fetch.error(), /missing or corrupt files in .*: 1 /);
 });

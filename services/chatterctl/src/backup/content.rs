@@ -16,7 +16,7 @@ use cluster_client::status::view::View;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::files_client::FilesClient;
 use terminal::Output;
-use tokio::task::spawn_blocking;
+use tokio::task::{block_in_place, spawn_blocking};
 use tonic::transport::Channel;
 
 use super::destination::{Destination, Reuse};
@@ -56,6 +56,7 @@ pub(super) async fn fetch(
             break;
         };
         after = Some(last);
+        block_in_place(|| destination.begin_page(&chunks))?;
         let added = stream::iter(chunks).map(|chunk| transfer.add(chunk));
         let added: Vec<Added> = added.buffer_unordered(PARALLEL).try_collect().await?;
         for one in added {

@@ -1,29 +1,58 @@
 //! Copies of backups in S3-compatible storage: one folder for each, with the files of the backup.
 //!
 //! [`OWNER`] is sent first and `backup.json` last. So a folder with `backup.json` is complete, and one
-//! without it still names the cluster that may delete it. Uploaded files that the previous copy has are
-//! copied within the bucket, so each folder is complete without another upload.
+//! without it still names the cluster that may delete it.
+//!
+//! The chunks of uploaded files are in the [`shared`] store. They are in the copy's own folder if it was
+//! made by version 1.0.0 or earlier, or with credentials that may not list the bucket.
 
-use std::collections::BTreeSet;
-use std::io::ErrorKind;
-use std::path::PathBuf;
+use std::path::Path;
 
 use anyhow::{Context, bail};
 use archive::encrypted::EncryptedBackup;
-use archive::{Backup, CONTENT_DIRECTORY, LOST_LIST, StoredBackup};
+use archive::{Backup, CONTENT_DIRECTORY, LOST_LIST, MISSING_LIST, StoredBackup};
 use bucket::Bucket;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use terminal::Output;
+use terminal::{Output, bytes};
 use uuid::Uuid;
 
 use super::retention::{self, Fate};
 use super::series;
+use super::shared::{self, Previous, Store};
 
 /// Requests for small objects at the same time.
 pub(super) const PARALLEL: usize = 8;
-/// The object with the id of the cluster.
+/// The object with the [`Owner`].
 const OWNER: &str = "cluster-id.txt";
+
+/// The first line of [`OWNER`] is the id. A copy that shares chunks names their folder in a second line.
+#[derive(Clone, Copy)]
+pub(super) struct Owner {
+    pub(super) cluster: Uuid,
+    pub(super) shares_chunks: bool,
+}
+
+impl Owner {
+    pub(super) async fn read(copy: &Bucket) -> Result<Option<Self>, bucket::Error> {
+        let text = copy.find(OWNER).await?.unwrap_or_default();
+        let text = String::from_utf8_lossy(&text);
+        let mut lines = text.split_whitespace();
+        let cluster = lines.next().and_then(|id| id.parse().ok());
+        Ok(cluster.map(|cluster| Self {
+            cluster,
+            shares_chunks: lines.next().is_some(),
+        }))
+    }
+
+    async fn write(self, copy: &Bucket) -> Result<(), bucket::Error> {
+        let text = match self.shares_chunks {
+            true => format!("{}\n{}\n", self.cluster, shared::FOLDER),
+            false => format!("{}\n", self.cluster),
+        };
+        copy.put(OWNER, Bytes::from(text)).await
+    }
+}
 
 /// What a folder contains.
 #[derive(Clone, Copy)]
@@ -47,17 +76,29 @@ pub(super) async fn store(
     let name = name.and_then(|name| name.to_str());
     let name = name.context("the backup has no name")?;
     let (url, cluster) = (bucket.url(), backup.cluster_id());
-    let sent = send(bucket, backup, name).await;
-    sent.with_context(|| {
+    // Temporary files go next to the backup, because the Kubernetes job can write nowhere else.
+    let work = backup.directory().join("..");
+    let sent = Box::pin(send(bucket, backup, name, &work, output)).await;
+    let uploaded = sent.with_context(|| {
         format!("the backup was saved locally, but the copy to {url}/{name} failed")
     })?;
+    output.line(&format!("Files uploaded: {}", bytes(uploaded)))?;
     output.line(&format!("copied to {url}/{name}"))?;
     let Some(keep) = keep else { return Ok(()) };
     let pruned = prune(bucket, cluster, name, keep, output).await;
-    pruned.with_context(|| format!("cannot delete old backups in {url}"))
+    pruned.with_context(|| format!("cannot delete old backups in {url}"))?;
+    let swept = Box::pin(shared::sweep(bucket, cluster, &work, output)).await;
+    swept.with_context(|| format!("cannot delete unused files in {url}"))
 }
 
-async fn send(bucket: &Bucket, backup: &StoredBackup, name: &str) -> anyhow::Result<()> {
+/// Returns the number of uploaded bytes of chunks.
+async fn send(
+    bucket: &Bucket,
+    backup: &StoredBackup,
+    name: &str,
+    work: &Path,
+    output: &mut Output,
+) -> anyhow::Result<u64> {
     let cluster = backup.cluster_id();
     // Two clusters with one schedule choose the same names. A key that may only write cannot
     // check this, and must still be able to send.
@@ -70,56 +111,72 @@ async fn send(bucket: &Bucket, backup: &StoredBackup, name: &str) -> anyhow::Res
          own"
         );
     }
-    let owner = Bytes::from(format!("{cluster}\n"));
-    bucket.put(&format!("{name}/{OWNER}"), owner).await?;
-    // Without permission to list, everything is uploaded.
-    let previous = newest_complete(bucket).await.ok().flatten();
-    let mut twins = BTreeSet::new();
-    if let Some(previous) = &previous {
-        let listed = bucket
-            .list(&format!("{previous}/{CONTENT_DIRECTORY}/"))
-            .await;
-        twins.extend(listed.unwrap_or_default());
-    }
-    let (previous, twins) = (&previous.unwrap_or_default(), &twins);
-    let sent = stream::iter(content_paths(backup)?).map(|path| async move {
-        let below = path.strip_prefix(backup.directory())?.to_str();
-        let below = below.context("a file name is not valid UTF-8")?;
-        let (object, twin) = (format!("{name}/{below}"), format!("{previous}/{below}"));
-        match twins.contains(&twin) {
-            true => bucket.copy_or_put_file(&object, &path, &twin).await?,
-            false => bucket.put_file(&object, &path).await?,
-        }
-        anyhow::Ok(())
-    });
-    sent.buffer_unordered(PARALLEL).try_collect::<()>().await?;
-    for file in backup.files() {
-        let path = backup.directory().join(file);
-        let sent = bucket.put_file(&format!("{name}/{file}"), &path).await;
+    let (copy, store) = (bucket.subfolder(name), Store::new(bucket, cluster));
+    let shares_chunks = store.is_listable().await?;
+    let owner = Owner {
+        cluster,
+        shares_chunks,
+    };
+    owner.write(&copy).await?;
+    let uploaded = if shares_chunks {
+        // Without permission to read, the previous copy is unknown.
+        let previous = previous(bucket, cluster).await.ok().flatten();
+        shared::upload(&store, &copy, backup, previous, work, output).await?
+    } else {
+        Output::stderr_line(&format!(
+            "warning: the credentials may not list {}, so all files are uploaded again",
+            bucket.url()
+        ));
+        upload_own_chunks(&copy, backup).await?
+    };
+    let lists = [MISSING_LIST, LOST_LIST].map(|list| format!("{CONTENT_DIRECTORY}/{list}"));
+    let lists = lists.iter().map(String::as_str);
+    let lists = lists.filter(|list| backup.directory().join(list).exists());
+    for file in lists.chain(backup.files().iter().copied()) {
+        let sent = copy.put_file(file, &backup.directory().join(file)).await;
         sent.with_context(|| format!("cannot upload {file}"))?;
     }
-    Ok(())
+    // `delete` removes the manifest again after the list, so one of the two notices the other.
+    if shares_chunks && copy.describe(shared::LIST).await?.is_none() {
+        copy.delete(Backup::MANIFEST).await?;
+        bail!("a later backup has deleted this unfinished copy, or the storage has lost it");
+    }
+    Ok(uploaded)
 }
 
-/// The chunks of files, each of which becomes an object, and the lists of files without content.
-fn content_paths(backup: &StoredBackup) -> anyhow::Result<Vec<PathBuf>> {
-    let root = backup.directory().join(CONTENT_DIRECTORY);
-    let directories = match std::fs::read_dir(&root) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-        read => read.with_context(|| format!("cannot read {}", root.display()))?,
-    };
-    let mut paths = Vec::new();
-    for entry in directories {
-        let path = entry?.path();
-        if path.is_dir() {
-            for chunk in std::fs::read_dir(&path)? {
-                paths.push(chunk?.path());
-            }
-        } else {
-            paths.push(path);
+/// Uploads all chunks into the folder of the copy, and returns the number of bytes.
+async fn upload_own_chunks(copy: &Bucket, backup: &StoredBackup) -> anyhow::Result<u64> {
+    let sent = stream::iter(backup.chunks()?).map(|chunk| async move {
+        let chunk = chunk?;
+        let Some(data) = shared::read_chunk(&chunk).await? else {
+            return Ok(Err(chunk.path));
+        };
+        let name = chunk
+            .path
+            .strip_prefix(backup.directory())?
+            .to_string_lossy();
+        let length = data.len() as u64;
+        copy.put(&name, data).await?;
+        anyhow::Ok(Ok(length))
+    });
+    let mut sent = sent.buffer_unordered(PARALLEL);
+    let (mut uploaded, mut corrupt) = (0, None);
+    while let Some(outcome) = sent.try_next().await? {
+        match outcome {
+            Ok(length) => uploaded += length,
+            Err(path) => corrupt = corrupt.or(Some(path)),
         }
     }
-    Ok(paths)
+    shared::report_corrupt(corrupt).map(|()| uploaded)
+}
+
+async fn previous(bucket: &Bucket, cluster: Uuid) -> Result<Option<Previous>, bucket::Error> {
+    let Some(name) = newest_complete(bucket, Some(cluster)).await? else {
+        return Ok(None);
+    };
+    let manifest = bucket.subfolder(&name).describe(Backup::MANIFEST).await?;
+    let finished = manifest.and_then(|manifest| manifest.modified);
+    Ok(series::time_of(&name).map(|began| Previous { began, finished }))
 }
 
 /// Deletes the oldest complete copies of the cluster until `keep` are left, and its abandoned ones.
@@ -161,20 +218,25 @@ async fn prune(
     }
     for (names, what) in [(old, "an old backup"), (abandoned, "a failed copy")] {
         for name in names {
-            delete(bucket, &name).await?;
+            delete(&bucket.subfolder(&name)).await?;
             output.line(&format!("deleted {what}: {}/{name}", bucket.url()))?;
         }
     }
     Ok(())
 }
 
-/// The name of the newest complete copy, of any cluster.
-pub(super) async fn newest_complete(bucket: &Bucket) -> Result<Option<String>, bucket::Error> {
+/// The name of the newest complete copy of a cluster, or of any cluster.
+pub(super) async fn newest_complete(
+    bucket: &Bucket,
+    cluster: Option<Uuid>,
+) -> Result<Option<String>, bucket::Error> {
     let mut names = bucket.folders().await?;
     names.retain(|name| series::is_ours(name));
     names.sort_unstable();
     while let Some(name) = names.pop() {
-        if matches!(inspect(bucket, &name).await?, Folder::Complete(_)) {
+        if let Folder::Complete(owner) = inspect(bucket, &name).await?
+            && cluster.is_none_or(|cluster| cluster == owner)
+        {
             return Ok(Some(name));
         }
     }
@@ -186,25 +248,28 @@ async fn inspect(bucket: &Bucket, name: &str) -> Result<Folder, bucket::Error> {
         let cluster = StoredBackup::cluster_id_in(&json);
         return Ok(cluster.map_or(Folder::Unknown, Folder::Complete));
     }
-    let owner = bucket.find(&format!("{name}/{OWNER}")).await?;
-    let owner = owner.and_then(|id| Uuid::try_parse_ascii(id.trim_ascii()).ok());
-    Ok(owner.map_or(Folder::Unknown, Folder::Incomplete))
+    let owner = Owner::read(&bucket.subfolder(name)).await?;
+    Ok(owner.map_or(Folder::Unknown, |owner| Folder::Incomplete(owner.cluster)))
 }
 
 /// The folder is incomplete from the first step on, and keeps its owner until the last, so a later run
 /// finishes a deletion that was interrupted.
-async fn delete(bucket: &Bucket, name: &str) -> Result<(), bucket::Error> {
+async fn delete(copy: &Bucket) -> Result<(), bucket::Error> {
     let encrypted = EncryptedBackup::FILES
         .into_iter()
         .filter(|file| !Backup::FILES.contains(file));
-    for file in Backup::FILES.into_iter().rev().chain(encrypted) {
-        bucket.delete(&format!("{name}/{file}")).await?;
+    // The manifest is deleted twice, because a backup that seemed abandoned may write it in between.
+    let files = Backup::FILES.into_iter().rev().chain(encrypted);
+    for file in [Backup::MANIFEST, shared::LIST].into_iter().chain(files) {
+        copy.delete(file).await?;
     }
-    let content = bucket.list(&format!("{name}/{CONTENT_DIRECTORY}/")).await?;
-    let deleted = stream::iter(content).map(|object| async move { bucket.delete(&object).await });
-    deleted
-        .buffer_unordered(PARALLEL)
-        .try_collect::<()>()
-        .await?;
-    bucket.delete(&format!("{name}/{OWNER}")).await
+    let mut listing = copy.pages(&format!("{CONTENT_DIRECTORY}/"));
+    while let Some(page) = listing.next_page().await? {
+        let deleted = stream::iter(page).map(|one| async move { copy.delete(&one.name).await });
+        deleted
+            .buffer_unordered(PARALLEL)
+            .try_collect::<()>()
+            .await?;
+    }
+    copy.delete(OWNER).await
 }

@@ -10,7 +10,9 @@ mod fetch;
 pub(crate) mod keygen;
 pub(crate) mod readable;
 mod retention;
+mod rotation;
 mod series;
+mod shared;
 mod size;
 
 use std::cmp::Reverse;
@@ -68,6 +70,11 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
         (None, Some(directory)) => series::next(directory, SystemTime::now()),
         (None, None) => bail!("specify the directory to create, or use --into"),
     };
+    ensure!(
+        bucket.is_none() || !target.ends_with(shared::FOLDER),
+        "the name {} is reserved in a bucket: choose another name for the backup",
+        shared::FOLDER
+    );
     PartialBackup::require_free(&target)?;
     let previous = args.into.as_deref().and_then(series::newest);
     let previous = previous.as_deref();
@@ -137,7 +144,7 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
         None => Ok(()),
     };
     let copied = match &bucket {
-        Some(bucket) => copies::store(bucket, &backup, args.keep, output).await,
+        Some(bucket) => Box::pin(copies::store(bucket, &backup, args.keep, output)).await,
         None => Ok(()),
     };
     if let (Err(_), Err(error)) = (&copied, &pruned) {

@@ -16,7 +16,7 @@ use super::retention::{self, Fate, Lost};
 const ABANDONED_AFTER: Duration = Duration::from_secs(24 * 3600);
 /// How far names get ahead of the clock when backups follow each other within a second. A name further
 /// ahead comes from a wrong clock, and is not followed.
-const AHEAD_MAX: Duration = Duration::from_secs(60);
+pub(super) const AHEAD_MAX: Duration = Duration::from_secs(60);
 /// The Kubernetes job of release 2925fb2b writes a backup under this name, and then renames it after
 /// its time, without the `Z`. An interrupted job leaves it behind.
 const UNNAMED: &str = "new";
@@ -79,7 +79,7 @@ fn sort_name(path: &Path) -> PathBuf {
     }
 }
 
-fn time_of(name: &str) -> Option<SystemTime> {
+pub(super) fn time_of(name: &str) -> Option<SystemTime> {
     let (day, time) = name.split_once('T')?;
     humantime::parse_rfc3339(&format!("{day}T{}", time.replace('-', ":"))).ok()
 }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use machine::{Chunk, FileId, snapshot};
 
+use crate::content::Scope;
 use crate::durable::{self, hex};
 use crate::limits::MANIFEST_BYTES_MAX;
 use crate::{Access, Error, Manifest, Source, content};
@@ -125,8 +126,12 @@ impl Backup {
     /// # Errors
     /// [`Error::State`] when it does not match, or cannot be read.
     pub fn check(&self) -> Result<(), Error> {
+        self.check_in(Scope::All)
+    }
+
+    pub(crate) fn check_in(&self, scope: Scope) -> Result<(), Error> {
         snapshot::verify(&self.directory.join(STATE), &self.manifest.snapshot)?;
-        content::check(&self.directory.join(STATE), &self.directory)
+        content::check(&self.directory.join(STATE), &self.directory, scope)
     }
 
     /// Counts the accounts, sessions, invitations and integrations that a restore would bring back.

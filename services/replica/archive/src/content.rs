@@ -9,10 +9,11 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
 
 use files::ChunkStore;
-use machine::{Chunk, FileId, snapshot};
+use machine::{Chunk, ChunkHash, FileId, snapshot};
 
 use crate::Error;
 use crate::durable::io;
@@ -75,14 +76,38 @@ pub(crate) fn read_deleted(backup: &Path) -> Result<Vec<FileId>, Error> {
         .collect())
 }
 
-/// Reads all chunks of a backup.
-pub(crate) fn check(state: &Path, backup: &Path) -> Result<(), Error> {
+/// Which chunks a check reads.
+#[derive(Clone, Copy)]
+pub(crate) enum Scope {
+    All,
+    /// Skips hard links to an earlier backup, so that a new backup reads only what it has written.
+    Unshared,
+}
+
+impl Scope {
+    pub(crate) fn includes(self, path: &Path) -> bool {
+        matches!(self, Self::All) || !path.metadata().is_ok_and(|found| found.nlink() > 1)
+    }
+}
+
+/// Where a plain backup has a chunk.
+#[must_use]
+pub fn chunk_path(backup: &Path, file: FileId, hash: &ChunkHash) -> PathBuf {
+    let name = files::chunk_name(file, hash);
+    backup.join(files::DIRECTORY).join(name)
+}
+
+/// Reads the chunks of a backup.
+pub(crate) fn check(state: &Path, backup: &Path, scope: Scope) -> Result<(), Error> {
     let path = backup.join(files::DIRECTORY);
     let missing = read_missing(backup);
     let missing: BTreeSet<&str> = missing.lines().collect();
     let store = ChunkStore::new(backup);
     let mut damaged = BTreeSet::new();
     for_each_chunk(state, |Chunk { file, hash, .. }| {
+        if !scope.includes(&chunk_path(backup, file, &hash)) {
+            return Ok(());
+        }
         // Only reads: a backup may be on a read-only disk.
         let is_whole = store.verify(file, &hash).map_err(io("read", &path))?;
         if !is_whole && !missing.contains(file.0.to_string().as_str()) {

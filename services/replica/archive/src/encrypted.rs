@@ -12,6 +12,7 @@
 
 mod index;
 mod partial;
+mod previous;
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read as _};
@@ -21,12 +22,14 @@ use files::{ChunkStore, Content};
 use sha2::{Digest as _, Sha256};
 
 use crate::backup::{MANIFEST, STATE, SUMS};
+use crate::content::Scope;
 use crate::durable::{self, io};
 use crate::encryption::{DecryptError, Identities};
 use crate::{Backup, Error, Manifest};
 
-pub use index::{Index, Label, Part};
+pub use index::{Checksums, Index, Label, Part, Sum};
 pub use partial::PartialEncrypted;
+pub use previous::PreviousEncrypted;
 
 const ENCRYPTED_STATE: &str = "state.db.age";
 const ENCRYPTED_MANIFEST: &str = "manifest.json.age";
@@ -70,9 +73,12 @@ impl EncryptedBackup {
         &self.index.label
     }
 
-    #[must_use]
-    pub fn lists(&self, part: Part) -> bool {
-        self.index.sums.contains_key(&part)
+    /// All files with their checksums, in the order of [`Part`].
+    pub(crate) fn checksums(
+        &self,
+    ) -> Result<impl Iterator<Item = Result<(Part, Sum), Error>>, Error> {
+        let lines = self.index.checksums().map_err(|why| self.unusable(why))?;
+        Ok(lines.map(|line| line.map_err(|why| self.unusable(why))))
     }
 
     /// Compares every file with its checksum.
@@ -80,19 +86,23 @@ impl EncryptedBackup {
     /// # Errors
     /// [`Error::NotABackup`] when one is missing or damaged; when the disk fails.
     pub fn check(&self) -> Result<(), Error> {
-        let mut damaged = Vec::new();
-        for part in self.index.parts() {
-            if !self.is_intact(part)? {
-                damaged.push(part);
+        self.check_in(Scope::All)
+    }
+
+    fn check_in(&self, scope: Scope) -> Result<(), Error> {
+        let (mut first, mut damaged) = (None, 0_u64);
+        for line in self.checksums()? {
+            let (part, sum) = line?;
+            let path = part.path(&self.directory);
+            if scope.includes(&path) && !is_intact(&path, &sum)? {
+                first.get_or_insert(part);
+                damaged += 1;
             }
         }
-        let found = match damaged.as_slice() {
-            [] => return Ok(()),
-            [only] => format!("{only} is missing or corrupt"),
-            [first, ..] => format!(
-                "{} files are missing or corrupt (first: {first})",
-                damaged.len()
-            ),
+        let found = match (first, damaged) {
+            (None, _) => return Ok(()),
+            (Some(only), 1) => format!("{only} is missing or corrupt"),
+            (Some(first), _) => format!("{damaged} files are missing or corrupt (first: {first})"),
         };
         Err(self.unusable(found))
     }
@@ -103,31 +113,34 @@ impl EncryptedBackup {
     /// # Errors
     /// [`Error::InvalidKey`] when no key fits; otherwise as [`Self::check`].
     pub fn decrypt(&self, identities: &Identities, into: &Path) -> Result<Backup, Error> {
-        let read = |part| {
+        let read = |part, sum| {
             let mut plain = Vec::new();
-            self.decrypt_part(part, identities, &mut plain)
+            self.decrypt_part(part, &sum, identities, &mut plain)
                 .map(|()| plain)
         };
-        let manifest = Manifest::from_json(&read(Part::Manifest)?)
-            .map_err(|why| self.unusable(format!("{ENCRYPTED_MANIFEST}: {why}")))?;
-        crate::partial::write_manifest(into, &manifest)?;
         let store = ChunkStore::for_copy(into);
-        for part in self.index.parts() {
+        for line in self.checksums()? {
+            let (part, sum) = line?;
             match part {
+                Part::Manifest => {
+                    let manifest = Manifest::from_json(&read(part, sum)?)
+                        .map_err(|why| self.unusable(format!("{ENCRYPTED_MANIFEST}: {why}")))?;
+                    crate::partial::write_manifest(into, &manifest)?;
+                }
                 Part::State => {
                     let path = into.join(STATE);
                     let mut state = durable::create_new(&path).map_err(io("create", &path))?;
-                    self.decrypt_part(part, identities, &mut state)?;
+                    self.decrypt_part(part, &sum, identities, &mut state)?;
                 }
                 Part::Chunk { file, .. } => {
-                    let content = Content::new(read(part)?.into());
+                    let content = Content::new(read(part, sum)?.into());
                     store.put(file, &content).map_err(io("write to", into))?;
                 }
                 Part::Missing | Part::Lost => {
                     durable::create_directory(&into.join(files::DIRECTORY))?;
                     durable::copy_new(&part.path(&self.directory), &part.path(into))?;
                 }
-                Part::Manifest | Part::Label => {}
+                Part::Label => {}
             }
         }
         Backup::open(into)
@@ -136,6 +149,7 @@ impl EncryptedBackup {
     fn decrypt_part(
         &self,
         part: Part,
+        sum: &Sum,
         identities: &Identities,
         output: &mut dyn io::Write,
     ) -> Result<(), Error> {
@@ -146,7 +160,7 @@ impl EncryptedBackup {
             return Ok(());
         };
         // A damaged header looks like a wrong key.
-        if !self.is_intact(part)? {
+        if !is_intact(&path, sum)? {
             return Err(self.unusable(format!("{part} is missing or corrupt")));
         }
         Err(match error {
@@ -158,18 +172,17 @@ impl EncryptedBackup {
         })
     }
 
-    fn is_intact(&self, part: Part) -> Result<bool, Error> {
-        let path = part.path(&self.directory);
-        match sha256_of_file(&path) {
-            Ok(sum) => Ok(self.index.sums.get(&part) == Some(&sum)),
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(false),
-            Err(error) => Err(io("read", &path)(error)),
-        }
-    }
-
     fn unusable(&self, found: String) -> Error {
         let path = self.directory.clone();
         Error::NotABackup { path, found }
+    }
+}
+
+fn is_intact(path: &Path, sum: &Sum) -> Result<bool, Error> {
+    match sha256_of_file(path) {
+        Ok(found) => Ok(found == *sum),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(io("read", path)(error)),
     }
 }
 

@@ -41,7 +41,7 @@ mod durable;
 pub use audit::Audit;
 pub use backup::Backup;
 pub use compaction::compact;
-pub use content::{Gaps, LOST as LOST_LIST, MISSING as MISSING_LIST};
+pub use content::{Gaps, LOST as LOST_LIST, MISSING as MISSING_LIST, chunk_path};
 pub use create::{
     CreatedCluster, Plan, PlannedVoter, Source, create_cluster, next_restore_generation,
 };
@@ -58,5 +58,5 @@ pub use partial::{PartialBackup, PartialCopy, PartialFiles};
 pub use paxos::entry::{Chain, Entry, EntryKind};
 pub use rehearsal::{find_panics, recording_panics, rehearse};
 pub use replay::{BatchOutcome, Replay, apply_batch};
-pub use stored::StoredBackup;
+pub use stored::{StoredBackup, StoredChunk};
 pub use survivor::{Report, Survivor, Voter};

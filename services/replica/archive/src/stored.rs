@@ -1,11 +1,22 @@
 //! A backup of either kind, for the steps that need no key.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
+use machine::{Chunk, FileId};
 use uuid::Uuid;
 
 use crate::encrypted::{EncryptedBackup, Label, Part};
-use crate::{Backup, Error, Manifest};
+use crate::{Backup, Error, Manifest, chunk_path};
+
+/// A chunk as it is on the disk.
+#[derive(Clone, Debug)]
+pub struct StoredChunk {
+    pub file: FileId,
+    /// Of the stored bytes, so in an encrypted backup it reveals nothing about the content.
+    pub sha256: [u8; 32],
+    pub path: PathBuf,
+}
 
 #[derive(Debug)]
 pub enum StoredBackup {
@@ -47,6 +58,28 @@ impl StoredBackup {
         }
     }
 
+    /// The chunks that the backup contains, ordered by their files. Reads them page by page.
+    ///
+    /// # Errors
+    /// When the state or the list of checksums cannot be read.
+    pub fn chunks(
+        &self,
+    ) -> Result<Box<dyn Iterator<Item = Result<StoredChunk, Error>> + Send + '_>, Error> {
+        Ok(match self {
+            Self::Plain(backup) => Box::new(plain_chunks(backup)),
+            Self::Encrypted(backup) => {
+                Box::new(backup.checksums()?.filter_map(|line| match line {
+                    Ok((part @ Part::Chunk { file, .. }, sha256)) => {
+                        let path = backup.directory().join(part.to_string());
+                        Some(Ok(StoredChunk { file, sha256, path }))
+                    }
+                    Ok(_) => None,
+                    Err(error) => Some(Err(error)),
+                }))
+            }
+        })
+    }
+
     /// See [`Backup::FILES`].
     #[must_use]
     pub const fn files(&self) -> &'static [&'static str] {
@@ -55,4 +88,27 @@ impl StoredBackup {
             Self::Encrypted(_) => &EncryptedBackup::FILES,
         }
     }
+}
+
+fn plain_chunks(backup: &Backup) -> impl Iterator<Item = Result<StoredChunk, Error>> {
+    let missing = crate::content::read_missing(backup.directory());
+    let missing: BTreeSet<u64> = missing.lines().filter_map(|id| id.parse().ok()).collect();
+    let (mut page, mut after) = (Vec::new().into_iter(), None);
+    std::iter::from_fn(move || {
+        loop {
+            if page.len() == 0 {
+                page = match backup.chunks(after) {
+                    Ok(chunks) => chunks.into_iter(),
+                    Err(error) => return Some(Err(error)),
+                };
+            }
+            after = Some(page.next()?);
+            let Chunk { file, hash, .. } = after?;
+            let path = chunk_path(backup.directory(), file, &hash);
+            if !missing.contains(&file.0) || path.exists() {
+                let sha256 = hash;
+                return Some(Ok(StoredChunk { file, sha256, path }));
+            }
+        }
+    })
 }

@@ -211,7 +211,10 @@ impl State {
         for name in names.iter().take(PAGE_NAMES) {
             elements.push(match name.ends_with('/') {
                 true => format!("<CommonPrefixes><Prefix>{name}</Prefix></CommonPrefixes>"),
-                false => format!("<Contents><Key>{name}</Key></Contents>"),
+                false => {
+                    let size = self.objects.get(name).map_or(0, Vec::len);
+                    format!("<Contents><Key>{name}</Key><Size>{size}</Size></Contents>")
+                }
             });
         }
         if names.len() > PAGE_NAMES

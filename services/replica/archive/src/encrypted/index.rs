@@ -1,8 +1,10 @@
 //! What can be read of an encrypted backup without a key: `backup.json` and `SHA256SUMS`.
 
 use std::collections::BTreeMap;
+use std::fmt;
+use std::fs::File;
+use std::io::{BufRead as _, BufReader, ErrorKind, Lines, Read, Write as _};
 use std::path::{Path, PathBuf};
-use std::{fmt, fs};
 
 use files::DIRECTORY;
 use machine::{Chunk, FileId};
@@ -120,83 +122,136 @@ impl fmt::Display for Part {
     }
 }
 
-pub(super) type Sums = BTreeMap<Part, [u8; 32]>;
+pub type Sum = [u8; 32];
+pub(super) type Sums = BTreeMap<Part, Sum>;
 
-/// A label and checksums that agree with each other.
+/// A label and checksums that agree with each other. The checksums stay on the disk, because there is
+/// one for each chunk.
 #[derive(Debug)]
 pub struct Index {
     pub label: Label,
-    pub(super) sums: Sums,
+    list: PathBuf,
 }
 
 impl Index {
     /// The name of the file with the checksums.
     pub const SUMS: &str = SUMS;
 
-    /// Decodes the two files.
+    /// Verifies the content of `backup.json` and the file with the checksums.
     ///
     /// # Errors
     /// The reason why they cannot be used.
-    pub fn parse(json: &[u8], list: &[u8]) -> Result<Self, String> {
-        let mut sums = Sums::new();
-        for (line, number) in String::from_utf8_lossy(list).lines().zip(1_u64..) {
-            let parsed = line
-                .split_once("  ")
-                .and_then(|(sum, name)| Some((Part::parse(name)?, unhex(sum)?.try_into().ok()?)));
-            let (part, sum) =
-                parsed.ok_or_else(|| format!("line {number} of {SUMS} is corrupt"))?;
-            sums.insert(part, sum);
+    pub fn open(json: &[u8], list: &Path) -> Result<Self, String> {
+        let (mut required, mut count) = (Sums::new(), 0);
+        for line in Checksums::open(list)? {
+            let (part, sum) = line?;
+            if Part::REQUIRED.contains(&part) {
+                required.insert(part, sum);
+            }
+            count += 1;
         }
-        if let Some(part) = Part::REQUIRED.iter().find(|part| !sums.contains_key(part)) {
+        if let Some(part) = Part::REQUIRED
+            .iter()
+            .find(|part| !required.contains_key(part))
+        {
             return Err(format!("{SUMS} does not list {part}"));
         }
-        if sums.get(&Part::Label) != Some(&durable::sha256(json)) {
+        if required.get(&Part::Label) != Some(&durable::sha256(json)) {
             return Err(format!("{MANIFEST} does not match its checksum"));
         }
         let label = Label::from_json(json).ok_or_else(|| {
             format!("{MANIFEST} has an unknown format: use the version that wrote it")
         })?;
-        if sums.len() != label.checksums {
+        if count != label.checksums {
             return Err(format!(
-                "{SUMS} lists {} files instead of {}",
-                sums.len(),
+                "{SUMS} lists {count} files instead of {}",
                 label.checksums
             ));
         }
-        Ok(Self { label, sums })
+        let list = list.to_path_buf();
+        Ok(Self { label, list })
     }
 
-    pub fn parts(&self) -> impl Iterator<Item = Part> {
-        self.sums.keys().copied()
-    }
-
-    #[must_use]
-    pub fn matches(&self, part: Part, stored: &[u8]) -> bool {
-        self.sums.get(&part) == Some(&durable::sha256(stored))
+    /// # Errors
+    /// The reason why the list cannot be read.
+    pub fn checksums(&self) -> Result<Checksums, String> {
+        Checksums::open(&self.list)
     }
 
     pub(super) fn read(directory: &Path) -> Result<Self, Error> {
         let json = durable::read_small(&directory.join(MANIFEST), MANIFEST_BYTES_MAX)?;
-        let path = directory.join(SUMS);
-        let list = fs::read(&path).map_err(io("read", &path))?;
-        Self::parse(&json, &list).map_err(|found| Error::NotABackup {
+        Self::open(&json, &directory.join(SUMS)).map_err(|found| Error::NotABackup {
             path: directory.to_path_buf(),
             found,
         })
     }
 
-    /// `sums`: of all files except the label.
-    pub(super) fn write(directory: &Path, mut label: Label, mut sums: Sums) -> Result<(), Error> {
-        label.checksums = sums.len() + 1;
+    /// `sums`: of all files except the label and the chunks. `chunk_lines`: has `chunks` lines.
+    pub(super) fn write(
+        directory: &Path,
+        mut label: Label,
+        mut sums: Sums,
+        chunks: usize,
+        mut chunk_lines: impl Read,
+    ) -> Result<(), Error> {
+        label.checksums = sums.len() + chunks + 1;
         let path = directory.join(MANIFEST);
         let mut json =
             serde_json::to_vec_pretty(&label).map_err(|error| io("encode", &path)(error.into()))?;
         json.push(b'\n');
         sums.insert(Part::Label, durable::sha256(&json));
-        let lines = sums
-            .iter()
-            .map(|(part, sum)| format!("{}  {part}\n", hex(sum)));
-        durable::write_new(&directory.join(SUMS), lines.collect::<String>().as_bytes())?;
+        let list = directory.join(SUMS);
+        let mut write = || {
+            let mut file = durable::create_new(&list)?;
+            file.write_all(lines(&sums).as_bytes())?;
+            std::io::copy(&mut chunk_lines, &mut file)?;
+            file.sync_all()
+        };
+        write().map_err(io("write", &list))?;
         durable::write_new(&path, &json)
+    }
+}
+
+pub(super) fn lines(sums: &Sums) -> String {
+    let line = |(part, sum): (&Part, &Sum)| format!("{}  {part}\n", hex(sum));
+    sums.iter().map(line).collect()
+}
+
+/// Reads `SHA256SUMS`, which every release writes in the order of [`Part`].
+#[derive(Debug)]
+pub struct Checksums {
+    lines: Lines<BufReader<File>>,
+    number: u64,
+    last: Option<Part>,
+}
+
+impl Checksums {
+    fn open(list: &Path) -> Result<Self, String> {
+        let file = File::open(list).map_err(|error| format!("cannot read {SUMS}: {error}"))?;
+        Ok(Self {
+            lines: BufReader::new(file).lines(),
+            number: 0,
+            last: None,
+        })
+    }
+}
+
+impl Iterator for Checksums {
+    type Item = Result<(Part, Sum), String>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        let line = match self.lines.next()? {
+            Err(error) if error.kind() != ErrorKind::InvalidData => {
+                return Some(Err(format!("cannot read {SUMS}: {error}")));
+            }
+            line => line.unwrap_or_default(),
+        };
+        self.number += 1;
+        let parsed = line
+            .split_once("  ")
+            .and_then(|(sum, name)| Some((Part::parse(name)?, unhex(sum)?.try_into().ok()?)))
+            .filter(|(part, _)| Some(*part) > self.last);
+        self.last = parsed.map(|(part, _)| part);
+        Some(parsed.ok_or_else(|| format!("line {} of {SUMS} is corrupt", self.number)))
     }
 }

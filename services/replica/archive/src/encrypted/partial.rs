@@ -4,17 +4,23 @@
 use std::fs::{self, File};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use files::ChunkStore;
+use machine::FileId;
 
-use super::index::Sums;
-use super::{EncryptedBackup, Index, Label, Part, sha256_of_file};
+use super::index::{Sums, lines};
+use super::{EncryptedBackup, Index, Label, Part, Sum, is_intact, sha256_of_file};
 use crate::backup::{MANIFEST, STATE};
+use crate::content::Scope;
 use crate::durable::{self, io};
 use crate::encryption::Recipients;
 use crate::partial::{create_partial, rename_partial};
 use crate::{Error, Gaps, PartialFiles};
+
+/// The chunks' lines of `SHA256SUMS`, until the lines that precede them are known.
+const CHUNK_LINES: &str = "chunks.tmp";
 
 /// Several threads may add files. Dropping it deletes the directory.
 #[derive(Debug)]
@@ -22,7 +28,9 @@ pub struct PartialEncrypted {
     target: PathBuf,
     directory: PathBuf,
     label: Label,
+    /// Of the files that are not in [`CHUNK_LINES`].
     sums: Mutex<Sums>,
+    flushed_chunks: AtomicUsize,
 }
 
 impl PartialEncrypted {
@@ -36,7 +44,14 @@ impl PartialEncrypted {
             directory: create_partial(target)?,
             label,
             sums: Mutex::default(),
+            flushed_chunks: AtomicUsize::new(0),
         })
+    }
+
+    /// Where the backup is until it is published.
+    #[must_use]
+    pub fn directory(&self) -> &Path {
+        &self.directory
     }
 
     /// Encrypts the verified state and its manifest.
@@ -70,34 +85,61 @@ impl PartialEncrypted {
         Ok(())
     }
 
-    /// Creates a file for the caller to write. [`Self::publish`] verifies it against `original`.
+    /// Creates a file for the caller to write. [`Self::publish`] verifies it against `sum`.
     ///
     /// # Errors
     /// When the disk fails.
-    pub fn create_copy(&self, part: Part, original: &Index) -> Result<File, Error> {
-        self.sums().extend(original.sums.get_key_value(&part));
+    pub fn create_copy(&self, part: Part, sum: Sum) -> Result<File, Error> {
+        self.sums().insert(part, sum);
         self.create(part)
     }
 
-    /// Adds a hard link to a file of `previous`, or a copy where links are impossible. Returns `false`
-    /// if that file is damaged or unreadable. See [`Label::shares_chunks_with`].
+    /// Adds a hard link to a file of the previous backup, or a copy where links are impossible. Returns
+    /// `false` if that file is missing, or was read and is damaged. `verify`: reads it even for a link.
     ///
     /// # Errors
     /// When the disk fails.
-    pub fn link(&self, part: Part, previous: &EncryptedBackup) -> Result<bool, Error> {
-        if !previous.is_intact(part).unwrap_or(false) {
+    pub fn link(&self, part: Part, from: &Path, sum: Sum, verify: bool) -> Result<bool, Error> {
+        let is_damaged = || !is_intact(from, &sum).unwrap_or(false);
+        if verify && is_damaged() {
             return Ok(false);
         }
-        let (from, to) = (part.path(&previous.directory), part.path(&self.directory));
+        let to = part.path(&self.directory);
         durable::create_directory(durable::parent(&to))?;
-        if fs::hard_link(&from, &to).is_err() {
-            durable::copy_new(&from, &to)?;
+        if fs::hard_link(from, &to).is_err() {
+            if !verify && is_damaged() {
+                return Ok(false);
+            }
+            durable::copy_new(from, &to)?;
         }
-        self.sums().extend(previous.index.sums.get_key_value(&part));
+        self.sums().insert(part, sum);
         Ok(true)
     }
 
-    /// Verifies the backup and gives it its final name, durably.
+    /// Moves the checksums of the added chunks from memory to the disk. Chunks that are added later must
+    /// follow them in the order of [`Part`].
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn flush(&self) -> Result<(), Error> {
+        let chunks = self.sums().split_off(&Part::Chunk {
+            file: FileId(0),
+            start: 0,
+        });
+        // On Linux, one call in `publish` covers all chunks.
+        if !cfg!(target_os = "linux") {
+            self.sync(&chunks).map_err(io("sync", &self.directory))?;
+        }
+        let path = self.directory.join(CHUNK_LINES);
+        let file = File::options().append(true).create(true).open(&path);
+        file.and_then(|mut file| file.write_all(lines(&chunks).as_bytes()))
+            .map_err(io("write", &path))?;
+        self.flushed_chunks
+            .fetch_add(chunks.len(), Ordering::SeqCst);
+        Ok(())
+    }
+
+    /// Verifies the files that are not links, and gives the backup its final name, durably.
     ///
     /// # Errors
     /// When a file does not match its checksum; when the disk fails; [`Error::Exists`] when the name was
@@ -111,21 +153,30 @@ impl PartialEncrypted {
                 self.add(part, list.as_bytes())?;
             }
         }
+        self.flush()?;
         let sums = std::mem::take(&mut *self.sums());
-        self.sync(&sums).map_err(io("sync", &self.directory))?;
-        Index::write(&self.directory, self.label.clone(), sums)?;
-        EncryptedBackup::open(&self.directory)?.check()?;
+        let synced = ChunkStore::for_copy(&self.directory).sync();
+        synced
+            .and_then(|()| self.sync(&sums))
+            .map_err(io("sync", &self.directory))?;
+        let path = self.directory.join(CHUNK_LINES);
+        let chunk_lines = File::open(&path).map_err(io("read", &path))?;
+        let chunks = self.flushed_chunks.load(Ordering::SeqCst);
+        Index::write(
+            &self.directory,
+            self.label.clone(),
+            sums,
+            chunks,
+            chunk_lines,
+        )?;
+        fs::remove_file(&path).map_err(io("remove", &path))?;
+        EncryptedBackup::open(&self.directory)?.check_in(Scope::Unshared)?;
         rename_partial(&self.directory, &self.target)?;
         EncryptedBackup::open(&self.target)
     }
 
     fn sync(&self, sums: &Sums) -> std::io::Result<()> {
-        // On Linux, this one call covers all chunks. Elsewhere it does nothing.
-        ChunkStore::for_copy(&self.directory).sync()?;
         for part in sums.keys() {
-            if cfg!(target_os = "linux") && matches!(part, Part::Chunk { .. }) {
-                continue;
-            }
             let path = part.path(&self.directory);
             for path in path.ancestors().take_while(|path| *path != self.directory) {
                 File::open(path)?.sync_all()?;

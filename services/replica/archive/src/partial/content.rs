@@ -8,7 +8,7 @@ use files::ChunkStore;
 use machine::{Chunk, FileId, snapshot};
 
 use crate::backup::STATE;
-use crate::content::{LOST, MISSING, PAGE};
+use crate::content::{LOST, MISSING, PAGE, Scope};
 use crate::durable::{self, io};
 use crate::{Backup, Error, Gaps};
 
@@ -84,7 +84,7 @@ impl PartialFiles {
         &self.gaps
     }
 
-    /// Gives the backup its final name, durably.
+    /// Verifies the state and the chunks that are not links, and gives the backup its final name, durably.
     ///
     /// # Errors
     /// When the content of a file is missing; when the disk fails; [`Error::Exists`] when the name was
@@ -104,7 +104,7 @@ impl PartialFiles {
             durable::sync_directory(&files)?;
         }
         self.store.sync().map_err(io("sync", &self.directory))?;
-        Backup::open(&self.directory)?.check()?;
+        Backup::open(&self.directory)?.check_in(Scope::Unshared)?;
         super::rename_partial(&self.directory, &self.target)?;
         Backup::open(&self.target)
     }

@@ -185,7 +185,7 @@ async fn keeps_good_copies_beside_failed_and_foreign_ones() -> Result<()> {
 /// A download that breaks off or arrives damaged is repeated. A chunk that the bucket has lost is reported.
 async fn fetches_through_failures(series: &Series, name: &str) -> Result<()> {
     let (s3, url) = (&series.s3, format!("s3://bucket/chat/{name}"));
-    let folder = format!("{name}/files/{}/", series.file);
+    let folder = format!("/chunks/{:0>20}-", series.file);
     s3.fail_once("GET", "state.db", Fault::BreakOff);
     s3.fail_once("GET", &folder, Fault::Garble);
     let (output, fetched) = series.run(&["backup", "fetch", &url, "whole"], "").await?;
