@@ -19,8 +19,8 @@ spec:
   failedJobsHistoryLimit: 3
   jobTemplate:
     spec:
+      # There is no deadline, because a backup grows with the data. It fails if a replica or the bucket is silent.
       backoffLimit: 2
-      activeDeadlineSeconds: 21600
       template:
         metadata:
           labels:
