@@ -96,7 +96,8 @@ impl Error {
     /// Whether the credentials lack the permission for this request.
     #[must_use]
     pub fn is_denied(&self) -> bool {
-        self.has_code("AccessDenied")
+        matches!(self, Self::Refused { status, .. } | Self::Status(status)
+            if *status == StatusCode::FORBIDDEN)
     }
 
     /// Whether the storage denies access to one object, for example because it is in cold storage or
