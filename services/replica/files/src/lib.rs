@@ -220,22 +220,16 @@ impl ChunkStore {
         Ok(())
     }
 
-    /// The files with chunks here, in no order.
+    /// The files with chunks here, in no order. Reads the directory as it goes.
     ///
     /// # Errors
     /// When the disk fails.
-    pub fn files(&self) -> io::Result<Vec<FileId>> {
-        let entries = match fs::read_dir(&self.directory) {
-            Ok(entries) => entries,
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-            Err(error) => return Err(error),
-        };
-        let mut files = Vec::new();
-        for entry in entries {
-            let name = entry?.file_name();
-            files.extend(name.to_str().and_then(|name| name.parse().ok()).map(FileId));
+    pub fn files(&self) -> io::Result<FileIds> {
+        match fs::read_dir(&self.directory) {
+            Ok(entries) => Ok(FileIds(Some(entries))),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(FileIds(None)),
+            Err(error) => Err(error),
         }
-        Ok(files)
     }
 
     fn create_directory(&self, file: FileId) -> io::Result<PathBuf> {
@@ -264,6 +258,21 @@ impl ChunkStore {
 
     fn path(&self, file: FileId, hash: &ChunkHash) -> PathBuf {
         self.directory.join(chunk_name(file, hash))
+    }
+}
+
+/// See [`ChunkStore::files`].
+#[derive(Debug)]
+pub struct FileIds(Option<fs::ReadDir>);
+
+impl Iterator for FileIds {
+    type Item = io::Result<FileId>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        self.0.as_mut()?.find_map(|entry| match entry {
+            Ok(entry) => Some(Ok(FileId(entry.file_name().to_str()?.parse().ok()?))),
+            Err(error) => Some(Err(error)),
+        })
     }
 }
 
@@ -356,7 +365,7 @@ mod tests {
     fn returns_what_was_stored() {
         let directory = tempfile::tempdir().unwrap();
         let store = ChunkStore::new(directory.path());
-        assert_eq!(store.files().unwrap(), []);
+        assert_eq!(store.files().unwrap().count(), 0);
         let hash = *content().hash();
         assert_eq!(
             parse_chunk_name(&chunk_name(FILE, &hash)),
@@ -370,10 +379,10 @@ mod tests {
         }
         assert!(store.has(FILE, &hash));
         assert_eq!(store.get(FILE, &hash).unwrap(), Some(content()));
-        assert_eq!(store.files().unwrap(), [FILE]);
+        assert!(store.files().unwrap().map(Result::unwrap).eq([FILE]));
         store.delete(FILE).unwrap();
         store.delete(FILE).unwrap();
-        assert_eq!(store.files().unwrap(), []);
+        assert_eq!(store.files().unwrap().count(), 0);
     }
 
     #[test]

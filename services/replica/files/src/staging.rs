@@ -141,7 +141,7 @@ mod tests {
         let stage = |file| store.stage(FileId(file), &content).unwrap().unwrap();
         let staged = [stage(1), stage(2)];
         let _abandoned = stage(3);
-        assert_eq!(store.files().unwrap(), []);
+        assert_eq!(store.files().unwrap().count(), 0);
 
         // A plain file is in the place of the first directory.
         fs::write(store.directory_of(FileId(1)), "").unwrap();

@@ -7,28 +7,31 @@
 
 mod batch;
 mod collect;
+mod compare;
+mod schedule;
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
-use machine::{Chunk, ChunkHash, FileChange, FileId};
+use machine::FileChange;
 use paxos::ids::Slot;
 use tokio::time::{Instant, sleep, timeout};
 
+use self::schedule::Schedule;
 use crate::files::Progress;
 use crate::files::backlog::Backlog;
 use crate::files::sources::Sources;
 use crate::files::storage::Storage;
 use crate::lifecycle::stage::Member;
 use crate::limits::{
-    FILE_BACKLOG_MAX, FILE_BATCH_CHUNKS_MAX, FILE_CHECK_INTERVAL, FILE_CHECK_PAUSE,
-    FILE_CHUNKS_PAGE, FILE_FAILURE_DELAY, FILE_REPAIR_INTERVAL, FILE_RETRY_DELAY,
+    FILE_BATCH_CHUNKS_MAX, FILE_FAILURE_DELAY, FILE_REPAIR_INTERVAL, FILE_RETRY_DELAY,
     FILE_STANDBY_INTERVAL,
 };
 use crate::log_throttle::LogThrottle;
 use crate::wakeups;
 
 /// Runs until it is dropped.
-pub(crate) async fn run(member: &Member) {
+pub(crate) async fn run(member: &Member, data: &Path) {
     let now = Instant::now();
     let mut repair = Repair {
         member,
@@ -43,14 +46,14 @@ pub(crate) async fn run(member: &Member) {
         log_throttle: LogThrottle::default(),
     };
     repair.storage().discard_staged().await;
-    let mut verify_at = now + FILE_CHECK_INTERVAL;
+    let mut schedule = Schedule::load(data).await;
     let mut compare_at = now;
     loop {
         // Only the daily comparison reads the chunks, so that a start costs little.
-        let verify = repair.is_compared && Instant::now() >= verify_at;
+        let verify = repair.is_compared && schedule.is_due();
         if (verify || !repair.is_compared) && Instant::now() >= compare_at {
-            match Box::pin(repair.compare(verify)).await {
-                Ok(()) if verify => verify_at = Instant::now() + FILE_CHECK_INTERVAL,
+            match Box::pin(repair.compare(verify.then_some(&mut schedule))).await {
+                Ok(()) if verify => schedule.finish().await,
                 Ok(()) => {}
                 Err(error) => {
                     tracing::warn!(error, "cannot compare the files with the state, will retry");
@@ -176,58 +179,5 @@ impl<'a> Repair<'a> {
             let chunks = self.backlog.counts().missing();
             tracing::warn!(chunks, error, "cannot fetch file chunks, will retry");
         }
-    }
-
-    /// Compares the whole state with the storage. `verify`: reads every chunk on the disk, and deletes
-    /// damaged ones.
-    async fn compare(&mut self, verify: bool) -> Result<(), String> {
-        self.has_missed_changes = false;
-        let in_bucket = self.storage().in_bucket().await;
-        let in_bucket = in_bucket.map_err(|error| format!("list the bucket: {error}"))?;
-        self.collect_all(in_bucket.as_ref()).await?;
-        let applied = self.member.signals.applied();
-        let mut after: Option<Chunk> = None;
-        loop {
-            let read = move |reader: &mut machine::Reader| reader.chunks(after, FILE_CHUNKS_PAGE);
-            let reads = &self.member.reads;
-            let page = reads.read_without_deadline(Slot::GENESIS.0, read).await;
-            let page = page.map_err(|error| error.to_string())?.value;
-            let Some(last) = page.last().copied() else {
-                break;
-            };
-            after = Some(last);
-            for Chunk { file, hash, .. } in page {
-                let is_here = match &in_bucket {
-                    Some(chunks) => chunks.contains(&(file, hash)),
-                    None => self.is_on_disk(file, hash, verify).await,
-                };
-                if !is_here {
-                    self.backlog.add((file, hash));
-                }
-            }
-            // To verify 100,000 chunks takes more than an hour. Repairs and deletions must not wait so long.
-            if verify || self.backlog.counts().untried > FILE_BACKLOG_MAX {
-                self.catch_up().await;
-            }
-        }
-        self.is_compared = !self.has_missed_changes;
-        if in_bucket.is_some() {
-            self.catch_up().await;
-            if self.backlog.counts().unavailable() == 0
-                && let Err(error) = self.storage().empty_disk(applied).await
-            {
-                tracing::warn!(%error, "cannot delete local copies of files that were moved to the bucket");
-            }
-        }
-        Ok(())
-    }
-
-    async fn is_on_disk(&self, file: FileId, hash: ChunkHash, verify: bool) -> bool {
-        if !verify {
-            return self.storage().has(file, hash).await.unwrap_or_default();
-        }
-        sleep(FILE_CHECK_PAUSE).await;
-        let found = self.storage().get(file, hash).await;
-        found.is_ok_and(|data| data.is_some())
     }
 }

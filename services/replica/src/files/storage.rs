@@ -4,20 +4,24 @@
 //! Each cluster has a folder of its own in the bucket, named by its id. A restored cluster has a new
 //! id, so it never deletes what the old one still needs.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-use bucket::Bucket;
+use bucket::{Bucket, Listing};
 use bytes::Bytes;
-use files::{ChunkStore, Content, Staged, chunk_name, parse_chunk_name};
+use files::{ChunkStore, Content, FileIds, Staged, chunk_name, parse_chunk_name};
 use machine::{ChunkHash, FileId};
 use ops::background::Background;
 use paxos::ids::Slot;
 use uuid::Uuid;
 
+use crate::limits::FILE_CHUNKS_PAGE;
+
 pub(crate) type ChunkKey = (FileId, ChunkHash);
+/// Files with their stored chunks.
+pub(crate) type StoredFiles = BTreeMap<FileId, BTreeSet<ChunkHash>>;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Storage {
@@ -167,22 +171,22 @@ impl Storage {
         .await
     }
 
-    pub(crate) async fn files_on_disk(&self) -> io::Result<Vec<FileId>> {
-        self.on_disk(ChunkStore::files).await
+    pub(crate) async fn files_on_disk(&self) -> io::Result<DiskPages<'_>> {
+        Ok(DiskPages {
+            storage: self,
+            rest: Some(self.on_disk(ChunkStore::files).await?),
+        })
     }
 
-    /// All chunks in the bucket; `None` without one. Faster than to ask for each.
-    pub(crate) async fn in_bucket(&self) -> io::Result<Option<BTreeSet<ChunkKey>>> {
-        let Some(shared) = &self.bucket else {
-            return Ok(None);
-        };
+    /// Lists the chunks in the bucket; `None` without one. Faster than to ask for each.
+    pub(crate) fn in_bucket(&self) -> Option<BucketPages<'_>> {
+        let shared = self.bucket.as_ref()?;
         let folder = format!("{}/", shared.cluster);
-        let names = shared.bucket.list(&folder).await;
-        let names = names.map_err(io::Error::other)?;
-        let chunks = names
-            .iter()
-            .filter_map(|name| parse_chunk_name(name.strip_prefix(&folder)?));
-        Ok(Some(chunks.collect()))
+        Some(BucketPages {
+            listing: shared.bucket.pages(&folder),
+            folder,
+            unfinished: StoredFiles::new(),
+        })
     }
 
     /// Looks for a chunk that the bucket lacks: on the disk, from before the setting or from a backup,
@@ -212,8 +216,9 @@ impl Storage {
 
     /// Frees the disk of files that are in the bucket: all that were created up to this slot.
     pub(crate) async fn empty_disk(&self, up_to: Slot) -> io::Result<()> {
-        for file in self.on_disk(ChunkStore::files).await? {
-            if file.created_at() <= up_to {
+        let mut pages = self.files_on_disk().await?;
+        while let Some(page) = pages.next().await? {
+            for file in page.into_iter().filter(|file| file.created_at() <= up_to) {
                 self.on_disk(move |disk| disk.delete(file)).await?;
             }
         }
@@ -228,6 +233,55 @@ impl Storage {
         let done = self.background.handle().spawn_blocking(move || work(&disk));
         done.await
             .unwrap_or_else(|_| Err(io::Error::other("this replica is stopping")))
+    }
+}
+
+pub(crate) struct DiskPages<'a> {
+    storage: &'a Storage,
+    rest: Option<FileIds>,
+}
+
+impl DiskPages<'_> {
+    pub(crate) async fn next(&mut self) -> io::Result<Option<Vec<FileId>>> {
+        let Some(mut rest) = self.rest.take() else {
+            return Ok(None);
+        };
+        let read = self.storage.on_disk(move |_| {
+            let page = rest.by_ref().take(FILE_CHUNKS_PAGE as usize);
+            Ok((page.collect::<io::Result<Vec<FileId>>>()?, rest))
+        });
+        let (page, rest) = read.await?;
+        self.rest = (!page.is_empty()).then_some(rest);
+        Ok(self.rest.is_some().then_some(page))
+    }
+}
+
+pub(crate) struct BucketPages<'a> {
+    listing: Listing<'a>,
+    folder: String,
+    /// The last file of the previous page, which may have more chunks on the next one.
+    unfinished: StoredFiles,
+}
+
+impl BucketPages<'_> {
+    /// The next files, each with all its chunks. They come in the alphabetical order of their ids.
+    pub(crate) async fn next(&mut self) -> io::Result<Option<StoredFiles>> {
+        let page = self.listing.next_page().await.map_err(io::Error::other)?;
+        let mut files = std::mem::take(&mut self.unfinished);
+        let Some(page) = page else {
+            return Ok((!files.is_empty()).then_some(files));
+        };
+        let mut last = files.keys().next().copied();
+        for object in page {
+            let name = object.name.strip_prefix(&self.folder);
+            if let Some((file, hash)) = name.and_then(parse_chunk_name) {
+                files.entry(file).or_default().insert(hash);
+                last = Some(file);
+            }
+        }
+        self.unfinished
+            .extend(last.and_then(|last| files.remove_entry(&last)));
+        Ok(Some(files))
     }
 }
 

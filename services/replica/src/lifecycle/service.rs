@@ -313,7 +313,7 @@ async fn run_member(
         () = scrub::log(&member) => Ended::Stopping,
         () = scrub::state(&member, shared.data()) => Ended::Stopping,
         () = wipe::run(&member, shared.data()) => Ended::Stopping,
-        () = repair::run(&member) => Ended::Stopping,
+        () = repair::run(&member, shared.data()) => Ended::Stopping,
         ended = wait_for_end(&member, shared) => ended,
         epoch = wait_for_removal(&member, shared) => Ended::Removed(epoch),
         () = shared.stopping.cancelled() => Ended::Stopping,

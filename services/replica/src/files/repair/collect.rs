@@ -3,11 +3,12 @@
 //! Must hold: no chunk of an incomplete file is deleted, however old it is (`arrivals` says why).
 
 use std::collections::BTreeSet;
+use std::io;
 
 use machine::{ChunkHash, FileId, FinalContent};
 
 use super::Repair;
-use crate::files::storage::ChunkKey;
+use crate::files::storage::StoredFiles;
 use crate::limits::FILE_CHUNKS_PAGE;
 
 impl Repair<'_> {
@@ -40,43 +41,56 @@ impl Repair<'_> {
         }
     }
 
-    /// Collects in the whole storage. `in_bucket`: the chunks in the bucket, if there is one.
-    pub(super) async fn collect_all(
-        &mut self,
-        in_bucket: Option<&BTreeSet<ChunkKey>>,
-    ) -> Result<(), String> {
-        let mut files = self.backlog.files();
-        match in_bucket {
-            Some(chunks) => files.extend(chunks.iter().map(|chunk| chunk.0)),
-            None => match self.storage().files_on_disk().await {
-                Ok(found) => files.extend(found),
-                // The comparison goes on, and counts the chunks that it cannot find as missing.
-                Err(error) => tracing::warn!(%error, "cannot list the files on the disk"),
-            },
-        }
-        let files: Vec<FileId> = files.into_iter().collect();
+    /// Drops the chunks from the backlog that the log can never name.
+    pub(super) async fn collect_backlog(&mut self) -> Result<(), String> {
+        let files: Vec<FileId> = self.backlog.files().into_iter().collect();
         for page in files.chunks(FILE_CHUNKS_PAGE as usize) {
-            let mut complete = Vec::new();
-            for (file, content) in self.final_contents(page.to_vec()).await? {
-                match content {
-                    FinalContent::Deleted => self.delete(file).await,
-                    FinalContent::Chunks(named) => complete.push((file, named)),
-                }
-            }
-            let Some(chunks) = in_bucket else {
-                for (file, named) in &complete {
-                    self.backlog.keep_only(*file, named);
-                }
-                if let Err(error) = self.storage().tidy_disk(complete).await {
-                    tracing::warn!(%error, "cannot delete unreferenced chunks");
-                }
-                continue;
-            };
-            for (file, named) in complete {
-                self.keep_only(file, &named, hashes_of(chunks, file)).await;
+            for (file, named) in self.delete_or_list(page.to_vec()).await? {
+                self.backlog.keep_only(file, &named);
             }
         }
         Ok(())
+    }
+
+    /// Collects on the whole disk.
+    pub(super) async fn collect_disk(&mut self) -> Result<(), String> {
+        // The comparison goes on, and counts the chunks that it cannot find as missing.
+        let warn = |error: &io::Error| tracing::warn!(%error, "cannot list the files on the disk");
+        let Ok(mut pages) = self.storage().files_on_disk().await.inspect_err(warn) else {
+            return Ok(());
+        };
+        while let Ok(Some(page)) = pages.next().await.inspect_err(warn) {
+            let complete = self.delete_or_list(page).await?;
+            if let Err(error) = self.storage().tidy_disk(complete).await {
+                tracing::warn!(%error, "cannot delete unreferenced chunks");
+            }
+        }
+        Ok(())
+    }
+
+    /// Collects in one page of the bucket.
+    pub(super) async fn collect_listed(&mut self, listed: &StoredFiles) -> Result<(), String> {
+        let files = listed.keys().copied().collect();
+        for (file, named) in self.delete_or_list(files).await? {
+            let stored = listed.get(&file).cloned().unwrap_or_default();
+            self.keep_only(file, &named, stored).await;
+        }
+        Ok(())
+    }
+
+    /// Deletes the content of the deleted files, and returns the complete files with their chunks.
+    async fn delete_or_list(
+        &mut self,
+        files: Vec<FileId>,
+    ) -> Result<Vec<(FileId, BTreeSet<ChunkHash>)>, String> {
+        let mut complete = Vec::new();
+        for (file, content) in self.final_contents(files).await? {
+            match content {
+                FinalContent::Deleted => self.delete(file).await,
+                FinalContent::Chunks(named) => complete.push((file, named)),
+            }
+        }
+        Ok(complete)
     }
 
     async fn keep_only(
@@ -102,9 +116,4 @@ impl Repair<'_> {
         let found = self.member.reads.read_without_deadline(0, read).await;
         found.map_err(|error| error.to_string())
     }
-}
-
-fn hashes_of(chunks: &BTreeSet<ChunkKey>, file: FileId) -> BTreeSet<ChunkHash> {
-    let of_file = chunks.range((file, [0_u8; 32])..=(file, [u8::MAX; 32]));
-    of_file.map(|chunk| chunk.1).collect()
 }
