@@ -151,8 +151,17 @@ impl Client {
 
     /// Uploads a file with one request, and returns its id.
     pub async fn upload(&self, name: &str, content: &[u8]) -> Result<String> {
-        let request = self.http("PUT", &format!("files/{name}"))?;
-        let answer = request.body(content.to_vec()).send().await?;
+        let answer = loop {
+            let request = self.http("PUT", &format!("files/{name}"))?;
+            let answer = request.body(content.to_vec()).send().await?;
+            // On a fast machine, a series of uploads reaches the write limit.
+            match answer.headers().get("retry-after") {
+                Some(seconds) if answer.status() == 429 => {
+                    tokio::time::sleep(Duration::from_secs(seconds.to_str()?.parse()?)).await;
+                }
+                _ => break answer,
+            }
+        };
         let answer: Value = answer.error_for_status()?.json().await?;
         Ok(answer["file"]["id"].as_str().context("no id")?.to_owned())
     }
