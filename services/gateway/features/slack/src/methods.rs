@@ -152,7 +152,8 @@ methods! {
     "reactions.remove", Write, marks::unreact, "channel timestamp name", "";
     "search.messages", Read, search::messages, "query count page sort",
         "Searches the caller's rooms with [Chatterbox's syntax](../use/search.md), and finds at most 500 \
-         messages, newest first. `total` is a lower bound until the last page. During and shortly \
+         messages. They are newest first unless you pass `sort=score`, which is the default in Slack. \
+         `total` is a lower bound until the last page. During and shortly \
          after a large import, results may be incomplete, and the response does not indicate this.";
     "team.info", Read, users::team_info, "", "";
     "team.profile.get", Read, profiles::team_fields, "",
