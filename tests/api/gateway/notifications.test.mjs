@@ -52,9 +52,13 @@ test("the count leaves out a blocked person's messages, and hidden conversations
 
   await bea.ok("PUT", `/rooms/${room}/hidden`, { hidden: true });
   await blocked.post({ id: room }, "hidden");
-  await bea.ok("PUT", `/me/blocked/${blocked.id}`, { blocked: false });
+  // The job must have passed the hidden message before the block ends.
   await post("@Bea second");
-  assert.equal((await push.next()).payload.app_badge, 2);
+  assert.equal((await push.next()).payload.body, "@Bea second");
+  await bea.ok("PUT", `/me/blocked/${blocked.id}`, { blocked: false });
+  await post("@Bea third");
+  const { body, app_badge } = (await push.next()).payload;
+  assert.deepEqual([body, app_badge], ["@Bea third", 3]);
 });
 
 test("rejects an invalid app URL or language", async () => {

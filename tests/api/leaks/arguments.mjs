@@ -140,6 +140,7 @@ const slack = ({ view, room, ts, file, author, team, scheduled }) => ({
   scheduled_message_id: `Q${scheduled.replaceAll("-", "")}`,
   query: KEYWORD,
   count: 100,
+  sort: "score",
   page: 1,
   usergroup: slackId("S", team.group),
   include_users: true,

@@ -58,7 +58,9 @@ pub(crate) fn program(programs: Option<&Path>, name: &str) -> Result<PathBuf> {
 pub async fn observe(programs: Option<&Path>) -> Result<(Names, Names)> {
     let replica = [metrics_setting("CHATTERBOX_REPLICA_METRICS")];
     let gateway = [metrics_setting("CHATTERBOX_GATEWAY_METRICS")];
-    let mut cluster = Cluster::start_of(programs, 1, &replica, &gateway).await?;
+    let burst = ("CHATTERBOX_GATEWAY_SENDS_BURST", "1000".to_owned());
+    let settings = [gateway[0].clone(), burst];
+    let mut cluster = Cluster::start_of(programs, 1, &replica, &settings).await?;
     let answers = dialogue::hold(&cluster.gateway_urls[0]).await?;
     let mut metrics = Names::new();
     for (variable, address) in replica.into_iter().chain(gateway) {

@@ -89,7 +89,8 @@ methods! {
     "chat.getPermalink", Read, chat::permalink, "channel message_ts", "";
     "chat.postEphemeral", Bot, chat::post_ephemeral,
         "channel user text markdown_text blocks attachments thread_ts",
-        "The user sees the message only if the web app is open when it is sent.";
+        "The user sees the message only if the web app is open when it is sent. In a direct room, returns \
+         `restricted_action` if the user has blocked the bot.";
     "chat.postMessage", Write, chat::post,
         "channel text markdown_text blocks attachments mrkdwn thread_ts reply_broadcast username icon_emoji",
         "`channel` can be a room id, a room name, a user id, or `@` followed by a user's name.";
@@ -110,7 +111,9 @@ methods! {
         "channel oldest latest inclusive limit cursor", "Returns at most 200 messages per page.";
     "conversations.info", Read, conversations::info, "channel", "";
     "conversations.invite", Write, membership::invite, "channel users force",
-        "A bot needs **Manage rooms**. Accepts at most 100 users per call.";
+        "A bot needs **Manage rooms**. Accepts at most 100 users per call. A user who has blocked the caller \
+         is listed in `errors`. With `force`, the other users are still added; without it, the call stops \
+         at that user.";
     "conversations.join", Write, membership::join, "channel",
         "A bot needs **List and join public rooms**.";
     "conversations.kick", Write, membership::kick, "channel user",
