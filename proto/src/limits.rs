@@ -204,3 +204,6 @@ pub const CONFIRMATION_VALID_MINUTES: u32 = 24 * 60;
 pub const SCHEDULED_PER_PERSON_MAX: i64 = 100;
 /// Enough for next year's birthday. A later time is more likely a mistake.
 pub const SCHEDULED_AHEAD_DAYS_MAX: u64 = 366;
+
+/// Words in a search request, and as many excluded ones.
+pub const SEARCH_WORDS_MAX: usize = 16;

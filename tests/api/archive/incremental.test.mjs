@@ -253,6 +253,31 @@ test("a running backup fails if its copy was deleted as abandoned", async () => 
   assert.ok(!(await bucket.keys(slow.copy)).includes(`${slow.copy}/backup.json`));
 });
 
+test("a running backup fails if another one has claimed its name", async () => {
+  const slow = await holdBackup(new Series());
+  await bucket.write(
+    `${slow.copy}/cluster-id.txt`,
+    Buffer.from(`${cluster}\nshared-files\n${randomUUID()}\n`),
+  );
+  slow.command.resume();
+  assert.match(await slow.command.error(), /another backup of this cluster has the same name/);
+  assert.ok(!(await bucket.keys(slow.copy)).includes(`${slow.copy}/state.db`));
+});
+
+test("a copy that is being replaced no longer counts as finished", async () => {
+  const folder = randomUUID();
+  const places = ["--data", team.cluster.data, "--copy-to", bucket.url(folder)];
+  const backUp = () => run("backup", path.join(team.path("named"), "nightly"), ...places);
+  const isFinished = async () => (await bucket.keys(folder)).includes(`${folder}/nightly/backup.json`);
+  await backUp().output();
+  bucket.intercept = ({ method, url }) => method === "PUT" && url.includes("/state.db") && DENIED;
+  assert.match(await backUp().error(), /cannot upload state\.db/);
+  assert.equal(await isFinished(), false);
+  bucket.intercept = undefined;
+  await backUp().output();
+  assert.equal(await isFinished(), true);
+});
+
 test("a backup waits while another deletes chunks, and then uploads what it needs", async () => {
   const series = new Series();
   await series.backUp();

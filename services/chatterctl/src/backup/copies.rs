@@ -8,7 +8,7 @@
 
 use std::path::Path;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use archive::encrypted::EncryptedBackup;
 use archive::{Backup, CONTENT_DIRECTORY, LOST_LIST, MISSING_LIST, StoredBackup};
 use bucket::Bucket;
@@ -25,8 +25,11 @@ use super::shared::{self, Previous, Store};
 pub(super) const PARALLEL: usize = 8;
 /// The object with the [`Owner`].
 const OWNER: &str = "cluster-id.txt";
+const NAME_IS_TAKEN: &str =
+    "another backup of this cluster has the same name: schedule the backups at different times";
 
-/// The first line of [`OWNER`] is the id. A copy that shares chunks names their folder in a second line.
+/// The first line of [`OWNER`] is the id. A copy that shares chunks names their folder in a second line,
+/// and its upload by a random id in a third.
 #[derive(Clone, Copy)]
 pub(super) struct Owner {
     pub(super) cluster: Uuid,
@@ -45,12 +48,13 @@ impl Owner {
         }))
     }
 
-    async fn write(self, copy: &Bucket) -> Result<(), bucket::Error> {
-        let text = match self.shares_chunks {
-            true => format!("{}\n{}\n", self.cluster, shared::FOLDER),
+    /// Returns the content of the object.
+    async fn write(self, copy: &Bucket) -> Result<Bytes, bucket::Error> {
+        let text = Bytes::from(match self.shares_chunks {
+            true => format!("{}\n{}\n{}\n", self.cluster, shared::FOLDER, Uuid::new_v4()),
             false => format!("{}\n", self.cluster),
-        };
-        copy.put(OWNER, Bytes::from(text)).await
+        });
+        copy.put(OWNER, text.clone()).await.map(|()| text)
     }
 }
 
@@ -100,24 +104,33 @@ async fn send(
     output: &mut Output,
 ) -> anyhow::Result<u64> {
     let cluster = backup.cluster_id();
-    // Two clusters with one schedule choose the same names. A key that may only write cannot
-    // check this, and must still be able to send.
-    if series::is_ours(name)
-        && let Ok(Folder::Complete(other) | Folder::Incomplete(other)) = inspect(bucket, name).await
-        && other != cluster
-    {
-        bail!(
-            "cluster {other} already has a backup with this name: give each cluster a folder of its \
-         own"
-        );
-    }
     let (copy, store) = (bucket.subfolder(name), Store::new(bucket, cluster));
+    // Two hosts with one schedule choose the same names. A key that may only write cannot
+    // check this, and must still be able to send.
+    match inspect(bucket, name).await {
+        Ok(Folder::Complete(other) | Folder::Incomplete(other)) if series::is_ours(name) => {
+            ensure!(other != cluster, NAME_IS_TAKEN);
+            bail!(
+                "cluster {other} already has a backup with this name: give each cluster a folder of \
+                 its own"
+            );
+        }
+        // The operator has chosen this name again. Until the upload ends, the copy is a mix of two.
+        Ok(Folder::Complete(_)) => {
+            output.line(&format!("Replacing the backup in {} …", copy.url()))?;
+            match copy.delete(Backup::MANIFEST).await {
+                Err(error) if error.is_denied() => {}
+                deleted => deleted?,
+            }
+        }
+        _ => {}
+    }
     let shares_chunks = store.is_listable().await?;
     let owner = Owner {
         cluster,
         shares_chunks,
     };
-    owner.write(&copy).await?;
+    let claim = owner.write(&copy).await?;
     let uploaded = if shares_chunks {
         // Without permission to read, the previous copy is unknown.
         let previous = previous(bucket, cluster).await.ok().flatten();
@@ -129,6 +142,10 @@ async fn send(
         ));
         upload_own_chunks(&copy, backup).await?
     };
+    // Of two backups that both found the name free, the later claim wins.
+    if let Ok(Some(latest)) = copy.find(OWNER).await {
+        ensure!(latest == claim, NAME_IS_TAKEN);
+    }
     let lists = [MISSING_LIST, LOST_LIST].map(|list| format!("{CONTENT_DIRECTORY}/{list}"));
     let lists = lists.iter().map(String::as_str);
     let lists = lists.filter(|list| backup.directory().join(list).exists());

@@ -13,6 +13,7 @@ use std::ops::Range;
 use content::emoji::with_emoji;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
+use proto::limits::SEARCH_WORDS_MAX;
 use proto::v1::{SearchFilter, SearchRequest};
 
 use crate::api::validate;
@@ -154,6 +155,12 @@ pub(crate) fn parse(input: &str, now: &ZonedDateTime) -> Result<SearchQuery, Err
             Some(operator) => query.add_filter(operator, &token.text, now)?,
             None => query.add_word(token),
         }
+    }
+    // Replicas ignore further words. That only widens a search, unless they are alternatives.
+    if !query.alternatives.is_empty() && query.words.len() > SEARCH_WORDS_MAX {
+        return Err(Error::bad_request(format!(
+            "q: a search with OR can have at most {SEARCH_WORDS_MAX} words or phrases"
+        )));
     }
     let is_word = |word: &String| word.contains(is_searchable);
     if !query.has_file && !query.is_filter_alone() && !query.words.iter().any(is_word) {
@@ -364,6 +371,10 @@ mod tests {
         }
         let error = parse("from:ann OR from:ben").unwrap_err();
         assert!(error.message.starts_with("q: OR joins words"));
+        let alternatives = |count| parse(&vec!["x"; count].join(" OR "));
+        assert!(
+            alternatives(SEARCH_WORDS_MAX).is_ok() && alternatives(SEARCH_WORDS_MAX + 1).is_err()
+        );
     }
 
     /// Property: a query means the same with the signs that phones and word processors put in.

@@ -131,8 +131,6 @@ pub const SEARCH_SNIPPET_CHARS: usize = 160;
 pub const PAGE_EXAMINED_MAX: usize = 1000;
 /// People that a partial name in `with:` selects. Each costs a lookup for every examined message.
 pub const SEARCH_PEOPLE_MAX: usize = 16;
-/// Words in a search request, and as many excluded ones.
-pub const SEARCH_WORDS_MAX: usize = 16;
 pub const ROOM_NAME_CHARS_MAX: usize = 64;
 /// Files of one account that no message contains yet.
 pub const UPLOADS_MAX: u64 = 100;

@@ -5,7 +5,8 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
-use crate::limits;
+use proto::limits::SEARCH_WORDS_MAX;
+
 use crate::search::forms::Forms;
 use crate::search::request::Search;
 use crate::search::words::{Word, camel_case_parts, words};
@@ -177,7 +178,7 @@ impl Terms {
     pub(super) fn of(request: &Search) -> Self {
         let has_word = |(_, typed): &(u32, &String)| !words(typed).is_empty();
         let typed = (0..).zip(&request.words).filter(has_word);
-        let mut typed = typed.take(limits::SEARCH_WORDS_MAX).peekable();
+        let mut typed = typed.take(SEARCH_WORDS_MAX).peekable();
         let mut groups: Vec<Vec<Term>> = Vec::new();
         while let Some((index, text)) = typed.next() {
             let (is_exact, is_last) = (request.exact.contains(&index), typed.peek().is_none());
@@ -191,7 +192,7 @@ impl Terms {
         let excluded = excluded.filter_map(|text| Term::new(text, true, false, ""));
         Self {
             groups,
-            excluded: excluded.take(limits::SEARCH_WORDS_MAX).collect(),
+            excluded: excluded.take(SEARCH_WORDS_MAX).collect(),
         }
     }
 
