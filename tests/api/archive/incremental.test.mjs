@@ -145,6 +145,8 @@ for (const [kind, encryptFor] of Object.entries({ plain: undefined, encrypted: k
     assert.match(await run("backup", "check", second.directory).error(), /missing or corrupt/);
 
     await rename(second.directory, path.join(series.into, LONG_AGO));
+    // The bucket still has the old name.
+    await sleep(1_000);
     const third = await series.backUp(2);
     assert.match(third.stdout, /Corrupt files in .*: 1 /);
     const links = async (name) => (await stat(path.join(third.directory, name))).nlink;
@@ -217,13 +219,13 @@ test("an interrupted copy's chunks are reused", async () => {
 });
 
 /** Starts a backup with a file that is deleted afterwards, and stops it before it uploads its database. */
-async function holdBackup(series) {
+async function holdBackup(series, object = "state.db") {
   const remove = await share(Buffer.from("only in the slow backup"));
   const slow = Object.assign(new Series(), { folder: series.folder });
   const command = slow.start(9);
   await new Promise((held) => {
     bucket.intercept = ({ method, url }) => {
-      if (method !== "PUT" || !url.includes("state.db")) return false;
+      if (method !== "PUT" || !url.includes(object)) return false;
       command.child.kill("SIGSTOP");
       held();
       return { status: 503 };
@@ -254,7 +256,7 @@ test("a running backup fails if its copy was deleted as abandoned", async () => 
 });
 
 test("a running backup fails if another one has claimed its name", async () => {
-  const slow = await holdBackup(new Series());
+  const slow = await holdBackup(new Series(), "shared-files.txt");
   await bucket.write(
     `${slow.copy}/cluster-id.txt`,
     Buffer.from(`${cluster}\nshared-files\n${randomUUID()}\n`),
