@@ -142,7 +142,7 @@ async fn send(
         ));
         upload_own_chunks(&copy, backup).await?
     };
-    // Of two backups that both found the name free, the later claim wins.
+    // Two backups can both find the name unused. Only the one that wrote the owner object last continues.
     if let Ok(Some(latest)) = copy.find(OWNER).await {
         ensure!(latest == claim, NAME_IS_TAKEN);
     }

@@ -13,7 +13,7 @@ use crate::{Backup, Error, Manifest, chunk_path};
 #[derive(Clone, Debug)]
 pub struct StoredChunk {
     pub file: FileId,
-    /// Of the stored bytes, so in an encrypted backup it reveals nothing about the content.
+    /// The hash of the stored bytes. In an encrypted backup, it reveals nothing about the content.
     pub sha256: [u8; 32],
     pub path: PathBuf,
 }

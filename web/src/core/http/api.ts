@@ -97,7 +97,7 @@ export async function findRooms(query: ListQuery): Promise<ListPage<RoomSummary>
   return { items: answer.rooms, hasMore: answer.has_more === true };
 }
 
-/** Those of these rooms that the user can see. */
+/** Fetches rooms by id, and omits rooms that the user cannot see. */
 export async function roomsWithIds(ids: readonly RoomId[]): Promise<RoomSummary[]> {
   const missing = [...new Set(ids)];
   const found: RoomSummary[] = [];

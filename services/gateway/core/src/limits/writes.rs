@@ -27,7 +27,7 @@ use frames::ids::UserId;
 use gateway_config::Options;
 
 tokio::task_local! {
-    /// Who pays for the commands of this task. Without it, each command is a request of its own.
+    /// How this task's commands count towards the write limit. If unset, each command counts separately.
     static PAYER: Cell<Payer>;
 }
 

@@ -33,7 +33,7 @@ pub(super) struct EventFrame {
 
 #[derive(Debug)]
 struct Personal {
-    /// Of the reply's thread, ascending.
+    /// The followers of the reply's thread, ascending.
     followers: Vec<u64>,
     /// The recipients of a large mention, ascending.
     audience: Vec<u64>,

@@ -55,7 +55,7 @@ impl RoomName {
 
 pub(super) struct Directory {
     pub(super) rooms: Vec<RoomSummary>,
-    /// Of each room in `rooms`.
+    /// The index of each room in `rooms`.
     positions: HashMap<RoomId, usize>,
 }
 

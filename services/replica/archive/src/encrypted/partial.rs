@@ -28,7 +28,7 @@ pub struct PartialEncrypted {
     target: PathBuf,
     directory: PathBuf,
     label: Label,
-    /// Of the files that are not in [`CHUNK_LINES`].
+    /// The checksums of the files that are not in [`CHUNK_LINES`].
     sums: Mutex<Sums>,
     flushed_chunks: AtomicUsize,
 }

@@ -47,9 +47,9 @@ pub struct Chunk {
     pub crc: u32,
 }
 
-/// Makes a snapshot of `state` in `directory`, and replaces an earlier one. Blocks its thread,
-/// while the machine keeps running. Needs as much space as
-/// the state, and the same again until the earlier snapshot is removed.
+/// Makes a snapshot of `state` in `directory`, and replaces an earlier one. Blocks its thread while the
+/// machine keeps running. Needs as much space as the state, and the same again until the earlier
+/// snapshot is removed.
 ///
 /// # Errors
 ///

@@ -81,7 +81,7 @@ pub(super) fn person(
     person
 }
 
-/// Whether each source lacks the groups claim in the way in which many providers send an empty list.
+/// Whether each source omits the groups claim, as many providers do for a user without groups.
 /// Entra ID also omits a list that is too long, and says so (group overage).
 pub(super) fn omit_groups(sources: Sources<'_>, claim: &str) -> [bool; 2] {
     let name = claim.trim_start_matches('/');
