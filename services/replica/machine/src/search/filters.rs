@@ -20,8 +20,8 @@ use crate::search::terms::Lookup;
 pub(super) struct Filters {
     /// Whether the search includes the public rooms that the user has not joined.
     pub(super) with_public: bool,
-    /// A condition on the room.
-    pub(super) scope: &'static str,
+    /// Whether the search covers only direct rooms.
+    pub(super) only_direct: bool,
     /// The conditions on the message, each after an `AND`.
     pub(super) conditions: String,
     /// Their parameters, from `?4` on.
@@ -90,7 +90,7 @@ impl Filters {
             }
             SearchFilter::Reaction => self.add_marked(marks::REACTION, &has_row("reactions", "1")),
             SearchFilter::Thread => self.add(IN_THREAD),
-            SearchFilter::Direct => self.scope = "AND r.kind = 3",
+            SearchFilter::Direct => self.only_direct = true,
         }
     }
 

@@ -13,6 +13,7 @@ use rusqlite::{CachedStatement, Connection, OptionalExtension as _, params, para
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{UserId, to_sql};
+use crate::model::room_kind::DIRECT;
 use crate::search::document::searched_text;
 use crate::search::filters::Filters;
 use crate::search::plan::{Plan, marked};
@@ -62,7 +63,11 @@ impl<'a> Scan<'a> {
         terms: &'a Terms,
         mut filters: Filters,
     ) -> rusqlite::Result<Self> {
-        let (conditions, scope) = (&filters.conditions, filters.scope);
+        let conditions = &filters.conditions;
+        let scope = match filters.only_direct {
+            true => format!("AND r.kind = {DIRECT}"),
+            false => String::new(),
+        };
         let check = connection.prepare_cached(&format!(
             "SELECT e.room, e.seq, CASE WHEN 1 {conditions} THEN 1 ELSE 0 END
              FROM state.events e CROSS JOIN state.rooms r ON r.id = e.room
@@ -228,7 +233,7 @@ impl<'a> Scan<'a> {
         if self.elsewhere != limits::SEARCH_REJECTED_MAX {
             return Ok(false);
         }
-        let only_direct = self.request.filters.contains(&SearchFilter::Direct);
+        let only_direct = self.filters.only_direct;
         let with_public = self.filters.with_public && !only_direct;
         let mut rooms = names::rooms_of(self.connection, self.user, with_public, only_direct)?;
         // No room has this id. FTS5 rejects an empty list.
