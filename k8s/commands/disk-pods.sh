@@ -4,8 +4,8 @@
 # claim NAME is disk-NAME and mounts it at /disk. No pod has two claims, which may be on two machines.
 
 JOB_POD=.spec.jobTemplate.spec.template
-# Ends a pod that a killed command has left.
-POD_LIFE_SECONDS=86400
+# Ends the shell of a pod that a killed command has left. A week is enough to copy many terabytes through it.
+POD_LIFE_SECONDS=604800
 DEFAULT_SHELL_IMAGE=busybox:1.37
 # In place of a claim: the pod gets an empty directory, and may run wherever the archiver may.
 NO_CLAIM=archive
@@ -75,7 +75,6 @@ $inherited
   ${5:-}
   nodeName: "$(machine_using "$1")"
   restartPolicy: Never
-  activeDeadlineSeconds: $POD_LIFE_SECONDS
   terminationGracePeriodSeconds: 1
   automountServiceAccountToken: false
   enableServiceLinks: false

@@ -25,6 +25,7 @@ function commandOf(series, program, file) {
   // A larger young generation saves the generator most of its garbage collections.
   if (series === "team")
     return ["node", "--max-semi-space-size=64", "tests/bench/team/bench.mjs", program, path.dirname(file)];
+  if (series === "history") return ["node", "tests/bench/history/bench.mjs", program, file];
   if (series === "import" || series === "archive")
     return ["node", `tests/bench/${series}.mjs`, program, file];
   const { QUICK, ...variables } = variablesOf(series, process.env);

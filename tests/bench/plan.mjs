@@ -10,6 +10,7 @@ export const SERIES = {
   team: { systems: ["chatterbox"], variables: ["PEOPLE", "CONNECTED", "STEPS", "WINDOW", "PATIENCE"] },
   import: { systems: ["chatterbox"], variables: ["MESSAGES"] },
   archive: { systems: ["chatterbox"], variables: ["ROUNDS"] },
+  history: { systems: ["chatterbox"], variables: ["HISTORY"] },
 };
 
 /** The tables show these two. Any other variable would make the documented method untrue. */

@@ -30,6 +30,13 @@ function archiveTables({ rounds, sizes, idleRequests }) {
   ].join("\n\n");
 }
 
+/** @param {{columns: {messages: number, isBaseline: boolean, figures: Column}[]}} data */
+function historyTable({ columns }) {
+  const head = columns.map(({ messages, isBaseline }) => `${format(messages)}${isBaseline ? ", baseline" : ""}`);
+  const labels = Object.keys(columns.at(-1).figures);
+  return table(["Messages", ...head], labels.map((label) => [label, ...columns.map(({ figures }) => figures[label])]));
+}
+
 const TABLES = {
   chat: chatTable,
   commit: commitTable,
@@ -37,6 +44,7 @@ const TABLES = {
   team: teamTable,
   import: sizesTable,
   archive: archiveTables,
+  history: historyTable,
 };
 
 /** @type {(series: string, run: Run) => string} */

@@ -35,6 +35,12 @@ function results() {
     team: run({ channel: { program: { "last push, s": "over 60" } } }),
     import: run({ sizes }),
     archive: run({ sizes, rounds: [{ cost: 1 }], idleRequests: [] }),
+    history: run({
+      columns: [
+        { messages: 1_000, isBaseline: true, figures: {} },
+        { messages: 1_000, isBaseline: false, figures: { "disk, %": 20 } },
+      ],
+    }),
   };
 }
 
@@ -63,6 +69,7 @@ test("computes ratios per round, and never counts a timeout or a missing figure 
     "syncs | – | | – | – | 0 | ≤ 6 | not measured |",
     "| over 60 | ≤ 3 | **missed** |",
     "worst step | – | ≤ 0 | not measured |",
+    "| Messages | 1,000, baseline | 1,000 |\n|---|--:|--:|\n| disk, % | – | 20 |",
     "**Incomplete:** nats-server is not installed.",
   ])
     assert.ok(text.includes(part), `${part} is not in:\n${text}`);

@@ -26,6 +26,12 @@ case $series in *chat* | *commit* | *failover*)
     }
     ;;
 esac
+case $series in *history*)
+    # The series moves the clock with this library, and reads the search index with Python.
+    docker/cluster.sh need cargo cc python3
+    [ -f target/debug/deps/libinterpose.so ] || cargo build -p interpose
+    ;;
+esac
 if [ -z "${PROGRAM:-}" ]; then
     if [ "${OPTIMISED:=release}" = dist ]; then target=dist; else target=programs; fi
     ${MAKE:-make} --no-print-directory "$target"

@@ -13,7 +13,7 @@ use anyhow::{Context as _, anyhow, ensure};
 use archive::encryption::Recipients;
 use archive::{Backup, Chunk, Manifest, PartialBackup, PartialFiles};
 use bytes::Bytes;
-use cluster_client::backup::download::{receive, request_from};
+use cluster_client::backup::download::Download;
 use cluster_client::backup::work::WorkDirectory;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use tokio::task::spawn_blocking;
@@ -135,17 +135,17 @@ impl Job {
 
     async fn download_from(&self, address: &str) -> anyhow::Result<State> {
         let work = WorkDirectory::create(self.settings.work.as_deref())?;
-        let (header, pieces) = request_from(address, self.at_least, |progress| {
+        let download = Download::begin(address, self.at_least, |progress| {
             tracing::info!("waiting for a base backup: {address} is {progress}")
         })
         .await?;
-        let manifest = Manifest::from_wire(&header, self.made_ms)?;
+        let manifest = Manifest::from_wire(download.header(), self.made_ms)?;
         ensure!(
             manifest.cluster_id == self.cluster.id,
             "it belongs to another cluster"
         );
         let mut draft = PartialBackup::begin(&work.path().join("base"), manifest.clone())?;
-        receive(&mut draft, pieces).await?;
+        download.receive(&mut draft, |_, _| {}).await?;
         let files = spawn_blocking(move || draft.finish_state()).await??;
         Ok(State {
             files,

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
-use archive::{Audit, CLOCK_TOLERANCE_MS, CreatedCluster, Plan, PlannedVoter, Source};
+use archive::{Audit, CLOCK_TOLERANCE_MS, CreatedCluster, Plan, PlannedVoter, Progress, Source};
 use clap::Args;
 use local_cluster::kind::Kind;
 use local_cluster::plan::{LOCAL_CLUSTER, Plan as LocalPlan};
@@ -11,7 +11,7 @@ use local_cluster::state::State;
 use ops::clock::now_ms;
 use proto::v1::ArchiveSettings;
 use serde_json::{Value, json};
-use terminal::{Output, duration, shell_word};
+use terminal::{Output, ProgressLine, duration, shell_word};
 
 pub(crate) struct NewCluster {
     pub(crate) plan: Plan,
@@ -88,7 +88,17 @@ impl NewCluster {
         output: &mut Output,
     ) -> anyhow::Result<()> {
         source.changes.restored_ms = Some(audit.made_ms);
-        let created = archive::create_cluster(&source, &self.plan, audit)?;
+        let mut line = ProgressLine::default();
+        let created =
+            archive::create_cluster(&source, &self.plan, audit, |progress| match progress {
+                Progress::PreparingState => line.show_step("Checking and preparing the state"),
+                Progress::Copying(to, 0) => {
+                    line.show_step(&format!("Copying the data to {}", to.display()))
+                }
+                Progress::Copying(to, chunks) => {
+                    line.show(|| format!("File chunks in {}: {chunks}", to.display()))
+                }
+            })?;
         if let Some((data, local)) = &self.local {
             State::new(local.clone()).save(data)?;
         }

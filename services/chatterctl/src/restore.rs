@@ -8,7 +8,7 @@ mod undone;
 use std::process::ExitCode;
 
 use anyhow::{Context, ensure};
-use terminal::Output;
+use terminal::{Output, ProgressLine};
 
 use self::args::{RecoveryArgs, RestoreArgs};
 use self::create::create;
@@ -38,6 +38,7 @@ pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Resu
         restore_generation: manifest.restore_generation,
     };
     let new = NewCluster::new(&args.new, &old)?;
+    ProgressLine::default().show_step("Verifying the backup");
     backup.check().context("the backup is corrupt")?;
     require_no_signal(&stop)?;
     let skipped = backup.skipped_files();

@@ -24,8 +24,8 @@ use cluster_client::status::{Services, collect};
 use futures_util::future::join_all;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::get_status_response::Phase;
-use proto::v1::{HashStateRequest, ReadLogRequest};
-use terminal::{Output, table};
+use proto::v1::{GetStatusResponse, HashStateRequest, ReadLogRequest};
+use terminal::{Output, ProgressLine, table};
 use tonic::Code;
 
 use self::deep::Checked;
@@ -38,8 +38,6 @@ const MEASURE_INTERVAL: Duration = Duration::from_millis(250);
 /// How many such intervals ahead the slot is chosen, so that no replica has passed it when it is
 /// asked.
 const INTERVALS_AHEAD: u64 = 3;
-/// How often a replica that is still working is named.
-const WAITING_INTERVAL: Duration = Duration::from_secs(30);
 /// A log row has at most 256 KiB of commands and some overhead.
 const ROW_BYTES_MAX: usize = 1024 * 1024;
 
@@ -211,14 +209,22 @@ async fn highest(members: &[Member]) -> anyhow::Result<u64> {
 
 /// Waits without a timeout, because the work grows with the history. The connection's keepalive detects a
 /// silent replica, and a replica with a stalled disk returns an error.
-async fn wait_for<T>(name: &str, work: &str, answer: impl Future<Output = T>) -> T {
-    let (mut answer, began) = (std::pin::pin!(answer), std::time::Instant::now());
+async fn wait_for<T>(
+    name: &str,
+    address: &str,
+    answer: impl Future<Output = T>,
+    describe: impl Fn(&GetStatusResponse) -> String,
+) -> T {
+    let mut answer = std::pin::pin!(answer);
     loop {
-        if let Ok(answer) = tokio::time::timeout(WAITING_INTERVAL, &mut answer).await {
-            return answer;
+        let status = async {
+            tokio::time::sleep(ProgressLine::INTERVAL).await;
+            remote::status(address).await.unwrap_or_default()
+        };
+        tokio::select! {
+            answer = &mut answer => return answer,
+            status = status => Output::stderr_line(&format!("{name} {} …", describe(&status))),
         }
-        let seconds = began.elapsed().as_secs();
-        Output::stderr_line(&format!("{name} has been {work} for {seconds} s …"));
     }
 }
 
@@ -227,7 +233,11 @@ async fn hash(member: &Member, slot: u64) -> Hashed {
         let channel = remote::channel(&member.address).await?;
         let mut admin = AdminClient::new(channel).max_decoding_message_size(ROW_BYTES_MAX);
         let answer = admin.hash_state(HashStateRequest { slot });
-        let found = match wait_for(&member.name, "hashing its state", answer).await {
+        let describe = |status: &GetStatusResponse| match status.hashed_rows {
+            0 => "is hashing its state".to_owned(),
+            rows => format!("has hashed {rows} rows of its state"),
+        };
+        let found = match wait_for(&member.name, &member.address, answer, describe).await {
             Ok(found) => found.into_inner(),
             Err(status) => {
                 let needs_retry = matches!(

@@ -30,7 +30,7 @@ pub(crate) fn start(
     let mut jobs = Jobs::start(replicas.clone());
     jobs.add(ReminderJob::new(replicas));
     jobs.add(ExpiryJob::new(replicas));
-    jobs.add(RetentionJob(replicas.clone()));
+    jobs.add(RetentionJob::new(replicas.clone()));
     jobs.add(SyncJob(sign_in.clone()));
     if let Some(outgoing) = outgoing {
         jobs.add(PushJob::new(replicas, presence, outgoing, options));

@@ -23,6 +23,12 @@ pub(crate) const BEFORE_APPLY: &str = "before_apply";
 pub(crate) const AFTER_APPLY_BEFORE_ACK: &str = "after_apply_before_ack";
 /// The state is committed, and is about to be made durable.
 pub(crate) const BEFORE_STATE_SYNC: &str = "before_state_sync";
+/// A part of the state's free pages has gone back to the file system.
+pub(crate) const AFTER_PAGES_FREED: &str = "after_pages_freed";
+/// A batch of the search index is committed.
+pub(crate) const AFTER_INDEX_BATCH: &str = "after_index_batch";
+/// One step of removing erased words from the search index is committed.
+pub(crate) const AFTER_INDEX_COMPACTED: &str = "after_index_compacted";
 
 /// The state has been copied for a snapshot, and the copy has not been checked.
 pub(crate) const AFTER_SNAPSHOT_COPIED: &str = "after_snapshot_copied";

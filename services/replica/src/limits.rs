@@ -437,6 +437,19 @@ pub const WIPE_AFTER: Duration = Duration::from_hours(1);
 pub const WIPE_INTERVAL: Duration = Duration::from_mins(10);
 /// The pause before a write-ahead log is emptied again, if a reader has prevented it.
 pub const WIPE_RETRY_DELAY: Duration = Duration::from_millis(200);
+
+/// Between two checks for free pages in `state.db`. An idle replica makes none.
+pub const FREE_SPACE_INTERVAL: Duration = Duration::from_secs(10);
+/// Free pages go back to the file system once they have this size, and this fraction of the used ones.
+/// Fewer are soon used again.
+pub const FREE_SPACE_BYTES_MIN: u64 = 1024 * 1024;
+/// See [`FREE_SPACE_BYTES_MIN`].
+pub const FREE_SPACE_SHARE: u64 = 16;
+/// Between two steps of that work, which leaves the file system's journal to the log.
+pub const FREE_SPACE_PAUSE: Duration = Duration::from_millis(10);
+
+/// How long the next deep check continues an interrupted one.
+pub const DEEP_CHECK_RESUMES_FOR: Duration = Duration::from_mins(10);
 /// How long a damaged state and the files of a removed node are kept for analysis.
 pub const ASIDE_KEPT_FOR: Duration = Duration::from_hours(7 * 24);
 /// How often unused streams, requests and snapshots are removed.

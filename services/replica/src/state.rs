@@ -13,6 +13,7 @@ pub(crate) mod search;
 
 // Copies for other replicas, hashes for comparisons, and the search for damage.
 pub(crate) mod bookmark;
+pub(crate) mod deep_check_position;
 pub(crate) mod pinned_states;
 pub(crate) mod scrub;
 pub(crate) mod snapshots;

@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::io::{self, Write};
+use std::time::{Duration, Instant};
 
 pub struct Output {
     sink: Box<dyn Write + Send>,
@@ -47,6 +48,37 @@ impl Output {
     /// Writes to stderr, ignoring errors, which cannot be reported anywhere.
     pub fn stderr_line(text: &str) {
         let _ = writeln!(io::stderr(), "{text}");
+    }
+}
+
+/// Reports the progress of long work on stderr.
+#[derive(Debug)]
+pub struct ProgressLine {
+    shown: Instant,
+}
+
+impl Default for ProgressLine {
+    fn default() -> Self {
+        Self {
+            shown: Instant::now(),
+        }
+    }
+}
+
+impl ProgressLine {
+    pub const INTERVAL: Duration = Duration::from_secs(10);
+
+    /// Writes the text unless a line was written within [`Self::INTERVAL`].
+    pub fn show(&mut self, text: impl FnOnce() -> String) {
+        if self.shown.elapsed() >= Self::INTERVAL {
+            self.show_step(&text());
+        }
+    }
+
+    /// Always writes the text.
+    pub fn show_step(&mut self, text: &str) {
+        self.shown = Instant::now();
+        Output::stderr_line(&format!("{text} …"));
     }
 }
 

@@ -15,7 +15,7 @@ use cluster_client::remote;
 use cluster_client::status::view::View;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::files_client::FilesClient;
-use terminal::Output;
+use terminal::{Output, ProgressLine};
 use tokio::task::{block_in_place, spawn_blocking};
 use tonic::transport::Channel;
 
@@ -50,6 +50,7 @@ pub(super) async fn fetch(
         allow_missing,
     };
     let (mut after, mut damaged, mut lost) = (None, BTreeSet::new(), BTreeSet::new());
+    let (mut line, mut count) = (ProgressLine::default(), 0_u64);
     loop {
         let chunks = partial.chunks(after)?;
         let Some(last) = chunks.last().copied() else {
@@ -58,8 +59,10 @@ pub(super) async fn fetch(
         after = Some(last);
         block_in_place(|| destination.begin_page(&chunks))?;
         let added = stream::iter(chunks).map(|chunk| transfer.add(chunk));
-        let added: Vec<Added> = added.buffer_unordered(PARALLEL).try_collect().await?;
-        for one in added {
+        let mut added = added.buffer_unordered(PARALLEL);
+        while let Some(one) = added.try_next().await? {
+            count += 1;
+            line.show(|| format!("File chunks saved: {count}"));
             match one.gap {
                 Some(Gap::Deleted) => partial.note_missing([one.chunk.file]),
                 Some(Gap::Lost) => {

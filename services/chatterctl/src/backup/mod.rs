@@ -24,16 +24,14 @@ use std::time::{Duration, Instant, SystemTime};
 use anyhow::{Context, bail, ensure};
 use archive::{Manifest, PartialBackup, StoredBackup};
 use bucket::Bucket;
-use cluster_client::backup::download::{receive, request_from};
+use cluster_client::backup::download::Download;
 use cluster_client::backup::record;
 use cluster_client::backup::work::WorkDirectory;
 use cluster_client::status::view::{Replica, View};
 use cluster_client::status::{Services, collect};
 use ops::clock::now_ms;
-use proto::v1::{BackupHeader, BackupPiece};
-use terminal::{Output, bytes};
+use terminal::{Output, ProgressLine, bytes};
 use tokio::task::block_in_place;
-use tonic::Streaming;
 
 use self::args::{BackupArgs, BackupCommand};
 use self::destination::Destination;
@@ -105,14 +103,17 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
             ))?;
         }
     }
-    let (header, pieces) = request_copy(&candidates, at_least, output).await?;
-    let manifest = Manifest::from_wire(&header, now_ms())?;
+    let download = request_copy(&candidates, at_least, output).await?;
+    let manifest = Manifest::from_wire(download.header(), now_ms())?;
     // SQLite needs the plain state, to verify it and to list its files.
     let plain = work
         .as_ref()
         .map_or_else(|| target.clone(), |work| work.path().join("state"));
     let mut draft = PartialBackup::begin(&plain, manifest.clone())?;
-    if let Err(error) = receive(&mut draft, pieces).await {
+    let mut line = ProgressLine::default();
+    let report =
+        |done, total| line.show(|| format!("Received {} of {}", bytes(done), bytes(total)));
+    if let Err(error) = download.receive(&mut draft, report).await {
         // Reports the first error, not one of the cleanup.
         let _ = draft.discard();
         return Err(error.context("the incomplete backup was deleted"));
@@ -209,7 +210,7 @@ async fn request_copy(
     replicas: &[&Replica],
     at_least: u64,
     output: &mut Output,
-) -> anyhow::Result<(BackupHeader, Streaming<BackupPiece>)> {
+) -> anyhow::Result<Download> {
     let mut failed = None;
     for replica in replicas {
         let (name, address) = (&replica.name, &replica.address);
@@ -217,7 +218,7 @@ async fn request_copy(
             "Copying the state of {name} at {address}, at least up to slot {at_least} …"
         ))?;
         let report = |progress| Output::stderr_line(&format!("{name} is {progress} …"));
-        match request_from(address, at_least, report).await {
+        match Download::begin(address, at_least, report).await {
             Ok(found) => return Ok(found),
             Err(error) => {
                 let error = error.context(format!("cannot request a copy from {name}"));

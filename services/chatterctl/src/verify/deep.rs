@@ -2,7 +2,7 @@
 
 use cluster_client::remote;
 use proto::v1::admin_client::AdminClient;
-use proto::v1::{DeepCheckRequest, DeepCheckResponse};
+use proto::v1::{DeepCheckRequest, DeepCheckResponse, GetStatusResponse};
 use terminal::table;
 use tonic::{Code, Status};
 
@@ -23,7 +23,7 @@ impl Checked {
         let request = async {
             let mut admin = AdminClient::new(remote::channel(address).await?);
             let answer = admin.deep_check(DeepCheckRequest {});
-            let found = super::wait_for(name, "checking its data", answer).await;
+            let found = super::wait_for(name, address, answer, progress).await;
             anyhow::Ok(found.map_err(refusal)?.into_inner())
         };
         Self {
@@ -60,6 +60,14 @@ impl Checked {
             Ok(_) => format!("DAMAGED: {}", findings.join("; ")),
         };
         vec![self.name.clone(), result]
+    }
+}
+
+fn progress(status: &GetStatusResponse) -> String {
+    match status.deep_check {
+        None => "is checking the structure of its state".to_owned(),
+        Some(done) if done.chunks == 0 => format!("has checked about {} events", done.events),
+        Some(done) => format!("has checked its state and {} file chunks", done.chunks),
     }
 }
 

@@ -1,8 +1,7 @@
 //! Rewrites the database of a stopped replica without its unused space.
 //!
-//! A deleted text is overwritten in place, which leaves its page partly empty. Letting SQLite merge such
-//! pages while the replica runs is not an option: it moves rows without erasing their old bytes, so copies
-//! of a text would outlast its deletion.
+//! A running replica returns only whole free pages, as holes in the file. Rewriting also merges the pages
+//! that are partly empty, and works on file systems without holes.
 
 use std::fs;
 use std::path::Path;

@@ -128,13 +128,23 @@ pub(crate) fn check(state: &Path, backup: &Path, scope: Scope) -> Result<(), Err
 }
 
 /// Copies the content of all files that a state names. What the source lacks stays missing, and a
-/// download reports that.
-pub(crate) fn copy(state: &Path, source: &Path, to: &Path) -> Result<(), Error> {
-    let (from, copy) = (ChunkStore::new(source), ChunkStore::for_copy(to));
+/// download reports that. Passes the number of chunks so far to `report`.
+pub(crate) fn copy(
+    state: &Path,
+    source: &Path,
+    to: &Path,
+    mut report: impl FnMut(u64),
+) -> Result<(), Error> {
+    let (from, copy, mut count) = (ChunkStore::new(source), ChunkStore::for_copy(to), 0);
     for_each_chunk(state, |Chunk { file, hash, .. }| {
-        copy.copy_from(&from, file, &hash)
-            .map(drop)
-            .map_err(io("copy the files in", source))
+        // An interrupted restore may have left the chunk, whole or torn. `get` deletes a torn one.
+        if copy.get(file, &hash).map_err(io("read", to))?.is_none() {
+            copy.copy_from(&from, file, &hash)
+                .map_err(io("copy the files in", source))?;
+        }
+        count += 1;
+        report(count);
+        Ok(())
     })?;
     copy.sync().map_err(io("sync", to))
 }

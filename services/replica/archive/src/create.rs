@@ -9,7 +9,7 @@
 //! Tests: tests/suite/restore.rs, tests/scenarios.
 
 use std::collections::BTreeSet;
-use std::fs;
+use std::fs::{self, File, TryLockError};
 use std::path::{Path, PathBuf};
 
 use machine::snapshot;
@@ -109,7 +109,7 @@ impl Plan {
             if address.len() > wal::limits::ADDRESS_BYTES_MAX || !is_host_and_port(address) {
                 return invalid(format!("address `{address}` must be host:port"));
             }
-            if !durable::is_empty(directory)? {
+            if !durable::is_empty_besides(directory, STAGING)? {
                 return Err(Error::Exists {
                     path: directory.clone(),
                     remedy: "a new cluster needs empty directories: choose different directories, or \
@@ -145,8 +145,16 @@ fn is_host_and_port(address: &str) -> bool {
     })
 }
 
+/// What [`create_cluster`] is doing.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Progress<'a> {
+    PreparingState,
+    /// Filling a voter's directory, which has this many chunks of files so far.
+    Copying(&'a Path, u64),
+}
+
 /// Creates the data directories. After a failure, `DIRECTORY/.new` may be left, which no replica
-/// reads.
+/// reads. The next call keeps the chunks that it finds there.
 ///
 /// # Errors
 /// See [`Plan::check`]; [`Error::State`] when the copy does not match its manifest; when a disk
@@ -155,23 +163,31 @@ pub fn create_cluster(
     source: &Source,
     plan: &Plan,
     audit: &Audit,
+    mut report: impl FnMut(Progress<'_>),
 ) -> Result<CreatedCluster, Error> {
     plan.check()?;
     // The parent of a new directory has to be synced below. An existing directory may be the
     // mount point of a volume, and its parent is not ours.
     let is_new = |voter: &PlannedVoter| !voter.directory.exists();
     let are_new: Vec<bool> = plan.voters.iter().map(is_new).collect();
+    let locks = plan
+        .voters
+        .iter()
+        .map(|voter| begin_staging(&voter.directory.join(STAGING)));
+    let _locks = locks.collect::<Result<Vec<_>, _>>()?;
+    report(Progress::PreparingState);
     let first_state = plan.voters[0].directory.join(STAGING).join(STATE);
     let position = prepare_state(source, &first_state)?;
     let mut logs = Vec::new();
     for voter in &plan.voters {
         let staging = voter.directory.join(STAGING);
+        let mut note_chunks = |count| report(Progress::Copying(&voter.directory, count));
+        note_chunks(0);
         if !logs.is_empty() {
-            durable::create_directory(&staging)?;
             durable::copy_new(&first_state, &staging.join(STATE))?;
         }
         logs.push(begin_log(&staging, &position)?);
-        content::copy(&source.state, &source.files, &staging)?;
+        content::copy(&source.state, &source.files, &staging, note_chunks)?;
     }
     let (backups, _) = machine::Reader::open(first_state)?.backup_status(audit.made_ms, None)?;
     let cluster_id = Uuid::new_v4();
@@ -217,9 +233,27 @@ pub fn create_cluster(
     })
 }
 
+/// Locks the directory, and removes all but the chunks that an interrupted call has left in it.
+fn begin_staging(staging: &Path) -> Result<File, Error> {
+    durable::create_directory(staging)?;
+    let lock = File::open(staging).map_err(io("open", staging))?;
+    if matches!(lock.try_lock(), Err(TryLockError::WouldBlock)) {
+        return Err(Error::Exists {
+            path: staging.to_path_buf(),
+            remedy: "another restore is writing to this directory: wait until it ends",
+        });
+    }
+    for entry in fs::read_dir(staging).map_err(io("read", staging))? {
+        let path = entry.map_err(io("read", staging))?.path();
+        if !path.ends_with(files::DIRECTORY) {
+            fs::remove_file(&path).map_err(io("remove", &path))?;
+        }
+    }
+    Ok(lock)
+}
+
 /// Checks and changes the state once, for all voters. Returns its position in the log.
 fn prepare_state(source: &Source, path: &Path) -> Result<AppliedState, Error> {
-    durable::create_directory(durable::parent(path))?;
     let copy = path.with_extension("db.part");
     durable::copy_new(&source.state, &copy)?;
     let state = snapshot::prepare_for_new_cluster(&copy, &source.manifest, &source.changes)?;

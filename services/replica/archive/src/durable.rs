@@ -97,9 +97,9 @@ pub(crate) fn sha256(bytes: &[u8]) -> [u8; 32] {
     Sha256::digest(bytes).into()
 }
 
-/// Whether a directory is missing or has no files. The `lost+found` of a new file system does not
-/// count.
-pub(crate) fn is_empty(path: &Path) -> Result<bool, Error> {
+/// Whether a directory is missing or has no entry but `name`. The `lost+found` of a new file system does
+/// not count.
+pub(crate) fn is_empty_besides(path: &Path, name: &str) -> Result<bool, Error> {
     let entries = match fs::read_dir(path) {
         Ok(entries) => entries,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(true),
@@ -107,7 +107,7 @@ pub(crate) fn is_empty(path: &Path) -> Result<bool, Error> {
     };
     for entry in entries {
         let entry = entry.map_err(io("read", path))?;
-        if entry.file_name() != "lost+found" {
+        if entry.file_name() != "lost+found" && entry.file_name() != name {
             return Ok(false);
         }
     }

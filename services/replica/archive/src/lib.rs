@@ -43,7 +43,7 @@ pub use backup::Backup;
 pub use compaction::compact;
 pub use content::{Gaps, LOST as LOST_LIST, MISSING as MISSING_LIST, chunk_path};
 pub use create::{
-    CreatedCluster, Plan, PlannedVoter, Source, create_cluster, next_restore_generation,
+    CreatedCluster, Plan, PlannedVoter, Progress, Source, create_cluster, next_restore_generation,
 };
 pub use error::Error;
 pub use files::{

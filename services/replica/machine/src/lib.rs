@@ -72,6 +72,7 @@ pub use shared::reader::{Caller, Reader, View};
 pub use storage::damage::{CheckCursor, FailingEvents};
 pub use storage::flusher::Flusher;
 pub use storage::hash::StateHash;
+pub use storage::holes::{DiskSpace, HolePuncher, occupied_bytes};
 pub use storage::interrupt::Interrupter;
 pub use storage::steps::note_panic;
 pub use suspect::Suspect;

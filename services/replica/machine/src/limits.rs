@@ -198,7 +198,22 @@ pub const EXPIRED_MESSAGES_MAX: usize = 500;
 /// Files after which such a step ends, because each may have thousands of chunks.
 pub const EXPIRED_FILES_MAX: usize = 20;
 
-/// Events that one step of an account's erasure reads: about ten milliseconds.
+/// Events after which a step of packing ends: some tens of milliseconds. A larger thread is not packed.
+pub const PACKED_EVENTS_MAX: usize = 3_000;
+
+/// How long an expired message keeps its row.
+pub const PACK_AFTER_MS: u64 = 60 * 60 * 1000;
+
+/// The part of `state.db` that one step of freeing disk space examines.
+pub const PUNCHED_BYTES_MAX: usize = 4 << 20;
+
+/// Rooms that one query of the retention job examines: some tens of milliseconds.
+pub const RETENTION_ROOMS_PAGE: usize = 2_000;
+
+/// Rooms without a policy of their own in which a preview counts messages: under a second.
+pub const RETENTION_COUNTED_ROOMS_MAX: usize = 50_000;
+
+/// Events that one step of an account's erasure or of packing scans: about ten milliseconds.
 pub const ERASURE_EVENTS_MAX: usize = 20_000;
 
 /// Former names, and rooms, that such a step visits. A direct room costs about a dozen rows.

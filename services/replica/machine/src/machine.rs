@@ -7,7 +7,9 @@
 //! entries twice or skip them. An error leaves the file as it was. Where transactions begin and end
 //! does not change the state. Tests: tests/suite/apply.
 
+use std::fs::File;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use paxos::Verified;
 use paxos::entry::{Chain, Entry};
@@ -24,6 +26,7 @@ use crate::shared::reader::Reader;
 use crate::storage::cache::Cache;
 use crate::storage::flusher::Flusher;
 use crate::storage::hash::StateHash;
+use crate::storage::holes::{self, DiskSpace, HolePuncher};
 use crate::storage::steps::Steps;
 use crate::storage::{checkpoint, condemned, hash, open, schema, steps};
 
@@ -32,6 +35,9 @@ use crate::storage::{checkpoint, condemned, hash, open, schema, steps};
 pub struct Machine {
     /// The only connection that writes.
     connection: Connection,
+    /// Opened by the first [`HolePuncher`]. Closing it would release the POSIX locks of all connections, so
+    /// it stays open as long as `connection`.
+    file: Option<Arc<File>>,
     path: PathBuf,
     /// After the last applied entry, even while its transaction is open.
     applied: Applied,
@@ -63,6 +69,7 @@ impl Machine {
         Ok(Self {
             steps: Steps::open(&path, applied.slot)?,
             connection,
+            file: None,
             path,
             committed: applied.clone(),
             applied,
@@ -195,6 +202,27 @@ impl Machine {
         self.commit()?;
         checkpoint::truncate(&self.connection)
             .map_err(|source| Error::sqlite("checkpoint", &self.path, source))
+    }
+
+    pub fn disk_space(&self) -> Result<DiskSpace, Error> {
+        holes::disk_space(&self.connection, &self.path)
+    }
+
+    /// Commits, and begins to return the free pages to the file system. `None` if the WAL cannot be
+    /// [emptied](Self::truncate_wal) now.
+    pub fn hole_puncher(&mut self) -> Result<Option<HolePuncher>, Error> {
+        if !self.truncate_wal()? {
+            return Ok(None);
+        }
+        if self.file.is_none() {
+            let file = File::options().read(true).write(true).open(&self.path);
+            self.file = Some(Arc::new(
+                file.map_err(|source| Error::io("open", &self.path, source))?,
+            ));
+        }
+        let file = self.file.clone();
+        file.map(|file| HolePuncher::new(&self.path, file))
+            .transpose()
     }
 
     /// A connection for another thread, which makes commits durable.

@@ -19,8 +19,9 @@ use crate::storage::event_rows::{ROOM_EVENT_COLUMNS, USER_EVENT_COLUMNS};
 
 /// Files whose statements read whole tables on purpose, but never while a command is applied or a
 /// client waits. And event_rows.rs, whose statements are incomplete.
-const SKIPPED_FILES: [&str; 8] = [
+const SKIPPED_FILES: [&str; 9] = [
     "damage.rs",
+    "holes.rs",
     "migrate.rs",
     "old_events.rs",
     "tables.rs",
@@ -102,6 +103,16 @@ const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
 
 /// Accepted problems: a part of the statement, a part of the problem, the reason.
 const EXCEPTIONS: &[(&str, &str, &str)] = &[
+    (
+        "SELECT eid, kind, room, ts, event FROM events",
+        "(rowid>?)",
+        "at most ERASURE_EVENTS_MAX rows",
+    ),
+    (
+        "seq >= ?2 ORDER BY seq LIMIT 1",
+        "events_by_room",
+        "takes the first row",
+    ),
     ("INSERT INTO backlog", "SCAN r", "once per search index"),
     (
         "FROM backlog",

@@ -7,6 +7,7 @@ pub(crate) mod encoded;
 pub(crate) mod event_kind;
 pub(crate) mod event_rows;
 pub(crate) mod lookup;
+pub(crate) mod packed_events;
 pub(crate) mod schema;
 pub(crate) mod sql;
 pub(crate) mod tables;
@@ -25,6 +26,7 @@ pub(crate) mod statements;
 pub(crate) mod checkpoint;
 pub(crate) mod durable;
 pub(crate) mod flusher;
+pub(crate) mod holes;
 
 pub(crate) mod active_rules;
 pub(crate) mod hash;

@@ -118,6 +118,8 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
         doubtful_chunks: files.chunks.doubtful,
         lost_chunks: files.chunks.lost,
         streams_status: true,
+        hashed_rows: member.pinned_states.hashed_rows(),
+        deep_check: member.deep_check.progress(),
         disk_stalled_ms: vitals.disk_stalled.map_or(0, millis),
         last_write_ms: Some(millis(vitals.last_write.elapsed())),
         disk_slow: vitals.is_disk_slow,
@@ -181,9 +183,9 @@ const fn role(status: &Status) -> &'static str {
     }
 }
 
-/// The size of a SQLite file with its write-ahead log.
+/// The disk space of a SQLite file with its write-ahead log.
 pub(crate) fn bytes_of(data: &Path, name: &str) -> u64 {
-    let size = |name: &str| std::fs::metadata(data.join(name)).map_or(0, |file| file.len());
+    let size = |name: &str| machine::occupied_bytes(&data.join(name));
     size(name) + size(&format!("{name}-wal"))
 }
 

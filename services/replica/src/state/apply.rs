@@ -9,6 +9,7 @@
 //! ([`Signals::applied`]). docs/adr/0012-answers-before-the-commit.md explains why results
 //! need not wait. Tests: apply/tests.rs
 
+mod free_space;
 mod pending;
 mod syncer;
 #[cfg(test)]
@@ -30,6 +31,7 @@ use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::{RegisterNode, effect, room_event};
 use uuid::Uuid;
 
+use self::free_space::FreeSpace;
 use self::pending::{Pending, size_bytes};
 use self::syncer::Syncer;
 use crate::diagnosis::findings::{Closed, Findings};
@@ -156,6 +158,8 @@ pub(crate) fn start(
 
 /// The state of the apply thread.
 struct Applier {
+    /// Dropped before `machine`, whose file its thread uses.
+    free_space: FreeSpace,
     machine: Machine,
     listeners: Listeners,
     /// Entries whose results were sent, but which are not committed.
@@ -177,6 +181,7 @@ impl Applier {
     fn new(machine: Machine, listeners: Listeners, syncer: Syncer) -> Self {
         let now = Instant::now();
         Self {
+            free_space: FreeSpace::new(now),
             machine,
             listeners,
             open: Pending::default(),
@@ -212,7 +217,12 @@ impl Applier {
 
     /// `None` if only new entries or a reader can make work.
     fn next_due(&self) -> Option<Instant> {
-        let times = [self.open.commit_at(), self.sync_at(), self.quiet_at];
+        let times = [
+            self.open.commit_at(),
+            self.sync_at(),
+            self.quiet_at,
+            self.free_space.due_at(),
+        ];
         times.into_iter().flatten().min()
     }
 
@@ -231,7 +241,11 @@ impl Applier {
         } else if is_due(self.open.commit_at()) || signals.has_waiting_readers() {
             self.commit();
         }
-        if is_due(self.quiet_at) {
+        let is_quiet = is_due(self.quiet_at);
+        if is_quiet || self.free_space.is_due(now) {
+            self.check_free_space(now);
+        }
+        if is_quiet {
             self.settle();
         }
         self.wipe_if_wanted();
@@ -245,6 +259,20 @@ impl Applier {
             self.sync();
         }
         if let Err(error) = self.machine.release_memory() {
+            fatal::state_failed(&error);
+        }
+    }
+
+    fn check_free_space(&mut self, now: Instant) {
+        let checked = self.machine.disk_space().and_then(|space| {
+            if !self.free_space.check(now, space) {
+                return Ok(());
+            }
+            self.sync();
+            self.syncer.wait_until_durable();
+            self.free_space.begin(&mut self.machine)
+        });
+        if let Err(error) = checked {
             fatal::state_failed(&error);
         }
     }

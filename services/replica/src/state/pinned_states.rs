@@ -35,6 +35,8 @@ struct Inner {
     slot: AtomicU64,
     /// The slot that a caller waits for, and where the apply thread sends the pinned state.
     request: Mutex<Option<(Slot, Reply)>>,
+    /// The progress of the running hash.
+    hashed_rows: AtomicU64,
     /// One permit, held from the request until the pinned connection is closed.
     permit: Arc<Semaphore>,
 }
@@ -55,6 +57,7 @@ impl PinnedStates {
             signals,
             slot: AtomicU64::new(0),
             request: Mutex::new(None),
+            hashed_rows: AtomicU64::new(0),
             permit: Arc::new(Semaphore::new(1)),
         }))
     }
@@ -93,6 +96,9 @@ impl PinnedStates {
         permit: OwnedSemaphorePermit,
     ) -> Result<(Applied, StateHash), RpcError> {
         let inner = Arc::clone(&self.0);
+        // A hash that outlived its caller would make the next caller wait, and be of no use to it.
+        let waiting = Arc::new(());
+        let caller = Arc::downgrade(&waiting);
         let task = tokio::task::spawn_blocking(move || {
             let pinned = match pinned.try_recv() {
                 Ok(pinned) => pinned?,
@@ -105,7 +111,11 @@ impl PinnedStates {
                     required: slot,
                 });
             }
-            let hash = pinned.state_hash();
+            let hash = pinned.state_hash_while(|| {
+                inner.hashed_rows.fetch_add(1, Ordering::Relaxed);
+                caller.strong_count() > 0
+            });
+            inner.hashed_rows.store(0, Ordering::Relaxed);
             let hash = hash.inspect_err(|error| inner.signals.note_state_error(error))?;
             // Close the file first: the next caller may open it, and a snapshot may replace it.
             drop(pinned);
@@ -113,6 +123,10 @@ impl PinnedStates {
             Ok((applied, hash))
         });
         task.await.unwrap_or(Err(RpcError::Stopping))
+    }
+
+    pub(crate) fn hashed_rows(&self) -> u64 {
+        self.0.hashed_rows.load(Ordering::Relaxed)
     }
 
     /// Reads the present state on a new connection, whose cache cannot hide damage. Waits for a

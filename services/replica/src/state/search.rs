@@ -25,6 +25,7 @@ use tokio::time::{sleep, sleep_until, timeout, timeout_at};
 pub(crate) use self::schedule::Changes;
 use self::schedule::{Round, Schedule};
 use crate::driver::signals::Signals;
+use crate::failpoints;
 use crate::limits::{
     SEARCH_BATCH_PAUSE, SEARCH_BATCH_TIMEOUT, SEARCH_CATCH_UP_TIMEOUT, SEARCH_RETRY_DELAY,
     WIPE_RETRY_DELAY,
@@ -176,7 +177,10 @@ impl SearchIndex {
         let is_wiped = loop {
             let mut writer = self.writer.lock().await;
             match self.with_index(&mut writer, Index::compact) {
-                Some(true) => drop(writer),
+                Some(true) => {
+                    drop(writer);
+                    failpoints::pass(failpoints::AFTER_INDEX_COMPACTED);
+                }
                 Some(false) => break self.with_index(&mut writer, Index::truncate_wal),
                 None => break None,
             }
@@ -198,6 +202,7 @@ impl SearchIndex {
             let Progress {
                 indexed, backlog, ..
             } = index.catch_up()?;
+            failpoints::pass(failpoints::AFTER_INDEX_BATCH);
             METRICS.search_backlog(backlog);
             self.indexed.store(indexed.0, Ordering::Release);
             if indexed >= target {

@@ -36,7 +36,7 @@ pub(crate) fn back_up_and_restore(
         accepted: None,
         new_cluster: Default::default(),
     };
-    archive::create_cluster(&source, &plan, &audit)?;
+    archive::create_cluster(&source, &plan, &audit, |_| {})?;
     Ok(directory)
 }
 

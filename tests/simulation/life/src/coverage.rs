@@ -39,6 +39,8 @@ pub(crate) enum Goal {
     Expired,
     /// A step has deleted a room of an erased account.
     Purged,
+    /// The queries have run on a state with packed events.
+    Packed,
     FindingAccepted,
     SkippedStepRefused,
     /// A token that another token has created was seen to work.
@@ -73,6 +75,7 @@ impl Coverage {
             Goal::LeaseTakenOver,
             Goal::Expired,
             Goal::Purged,
+            Goal::Packed,
             Goal::FindingAccepted,
             Goal::SkippedStepRefused,
             Goal::ChildWorks,

@@ -60,6 +60,7 @@ async fn get(
         now_ms: now_ms(),
         preview: (preview.days.is_some() || preview.hold.is_some()).then_some(change),
         holds: None,
+        after_room: None,
     };
     let found = replicas.reads.query_as_admin(request).await?;
     let room = |room: v1::RoomRetention| RoomRetention {

@@ -39,7 +39,7 @@ fn recovers_every_row_that_continues_the_log() {
     let (source, skipped) = opened.export_state(&scratch).unwrap();
     assert!(skipped.is_empty(), "{skipped:?}");
     let target = root.path().join("new");
-    create_cluster(&source, &plan(&target, 1), &audit()).unwrap();
+    create_cluster(&source, &plan(&target, 1), &audit(), |_| {}).unwrap();
     let made = Machine::open(target.join("r1/state.db")).unwrap();
     assert_eq!(
         (made.applied().slot, made.applied().chain),

@@ -110,7 +110,7 @@ fn refuses_damaged_backup() {
     let made = backup(&root.path().join("late"), 40);
     flip(&made.directory().join("state.db"), 30_000);
     let target = root.path().join("new");
-    let refused = create_cluster(&made.source(), &plan(&target, 3), &audit());
+    let refused = create_cluster(&made.source(), &plan(&target, 3), &audit(), |_| {});
     assert!(matches!(refused, Err(Error::State(_))), "{refused:?}");
     assert!(!target.join("r1/log.db").exists());
 }
@@ -122,7 +122,7 @@ fn starts_new_cluster_after_the_backup() {
     let root = tempfile::tempdir().unwrap();
     let made = backup(&root.path().join("b"), 20);
     let target = root.path().join("new");
-    let cluster = create_cluster(&made.source(), &plan(&target, 3), &audit()).unwrap();
+    let cluster = create_cluster(&made.source(), &plan(&target, 3), &audit(), |_| {}).unwrap();
     let last = entries(20).pop().unwrap();
     let mut hashes = Vec::new();
     for (index, disk) in cluster.disks.iter().enumerate() {
@@ -181,23 +181,47 @@ fn starts_new_cluster_after_the_backup() {
 fn creates_distinct_clusters_in_empty_directories() {
     let root = tempfile::tempdir().unwrap();
     let made = backup(&root.path().join("b"), 3);
-    let one = create_cluster(&made.source(), &plan(&root.path().join("1"), 1), &audit()).unwrap();
-    let two = create_cluster(&made.source(), &plan(&root.path().join("2"), 1), &audit()).unwrap();
+    let one = create_cluster(
+        &made.source(),
+        &plan(&root.path().join("1"), 1),
+        &audit(),
+        |_| {},
+    )
+    .unwrap();
+    let two = create_cluster(
+        &made.source(),
+        &plan(&root.path().join("2"), 1),
+        &audit(),
+        |_| {},
+    )
+    .unwrap();
     assert_ne!(one.cluster_id, two.cluster_id);
     assert_ne!(one.disks, two.disks);
-    let over = create_cluster(&made.source(), &plan(&root.path().join("1"), 3), &audit());
+    let over = create_cluster(
+        &made.source(),
+        &plan(&root.path().join("1"), 3),
+        &audit(),
+        |_| {},
+    );
     assert!(matches!(over, Err(Error::Exists { .. })), "{over:?}");
     assert!(!root.path().join("1/r2").exists(), "nothing was created");
     // The mount point of a new volume.
     let volume = root.path().join("3/r1");
     fs::create_dir_all(volume.join("lost+found")).unwrap();
-    create_cluster(&made.source(), &plan(&root.path().join("3"), 1), &audit()).unwrap();
+    create_cluster(
+        &made.source(),
+        &plan(&root.path().join("3"), 1),
+        &audit(),
+        |_| {},
+    )
+    .unwrap();
     assert!(volume.join("log.db").exists());
     for voters in [0, 8] {
         let bad = create_cluster(
             &made.source(),
             &plan(&root.path().join("4"), voters),
             &audit(),
+            |_| {},
         );
         assert!(matches!(bad, Err(Error::InvalidPlan(_))), "{bad:?}");
     }
@@ -224,7 +248,13 @@ fn restricts_backup_and_new_cluster_to_their_owner() {
     let made = backup(&root.path().join("above/b"), 3);
     let volume = root.path().join("new/r1");
     fs::create_dir_all(&volume).unwrap();
-    create_cluster(&made.source(), &plan(&root.path().join("new"), 2), &audit()).unwrap();
+    create_cluster(
+        &made.source(),
+        &plan(&root.path().join("new"), 2),
+        &audit(),
+        |_| {},
+    )
+    .unwrap();
     let mut found = Vec::new();
     modes(&root.path().join("above"), &mut found);
     modes(&root.path().join("new/r2"), &mut found);
@@ -267,7 +297,7 @@ fn ends_sessions_and_invitations_on_request_and_keeps_integrations() {
             ..made.source()
         };
         let target = root.path().join(format!("new-{end_sessions}"));
-        create_cluster(&source, &plan(&target, 3), &audit()).unwrap();
+        create_cluster(&source, &plan(&target, 3), &audit(), |_| {}).unwrap();
         let mut hashes = Vec::new();
         for replica in ["r1", "r2", "r3"] {
             let state = target.join(replica).join("state.db");
@@ -294,7 +324,7 @@ fn ends_sessions_and_invitations_on_request_and_keeps_integrations() {
 }
 
 /// A failed restore leaves no directory that a replica would start on, so no cluster can form
-/// without its state.
+/// without its state. The next restore can use the same directories.
 #[test]
 fn leaves_no_replica_after_failed_restore() {
     let root = tempfile::tempdir().unwrap();
@@ -304,11 +334,14 @@ fn leaves_no_replica_after_failed_restore() {
         ..made.source()
     };
     let target = root.path().join("new");
-    assert!(create_cluster(&source, &plan(&target, 2), &audit()).is_err());
+    assert!(create_cluster(&source, &plan(&target, 2), &audit(), |_| {}).is_err());
     assert!(!target.join("r1/log.db").exists() && !target.join("r2/log.db").exists());
-    let again = create_cluster(&made.source(), &plan(&target, 2), &audit());
-    assert!(
-        matches!(again, Err(Error::Exists { .. })),
-        "the staging directory is reported: {again:?}"
-    );
+    let running = std::fs::File::open(target.join("r2/.new")).unwrap();
+    running.lock().unwrap();
+    let again = || create_cluster(&made.source(), &plan(&target, 2), &audit(), |_| {});
+    let beside = again().unwrap_err().to_string();
+    assert!(beside.contains("another restore"), "{beside}");
+    drop(running);
+    again().unwrap();
+    assert!(target.join("r2/log.db").exists());
 }

@@ -5,6 +5,7 @@ mod deleted_rooms;
 mod erased_accounts;
 mod hold_lists;
 pub(crate) mod holds;
+mod packing;
 mod purges;
 mod queries;
 pub(crate) mod rows;

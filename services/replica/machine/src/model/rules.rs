@@ -126,6 +126,8 @@ impl Rule {
     pub(crate) const SAFE_SYNCS: Self = Self(14);
     /// A reminder for a past time is due now.
     pub(crate) const PAST_REMINDERS: Self = Self(14);
+    /// The events of expired threads move into blocks.
+    pub(crate) const PACKING: Self = Self(14);
 }
 
 /// All rules up to a batch version.

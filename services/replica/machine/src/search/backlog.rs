@@ -11,11 +11,11 @@ use rusqlite::{Connection, Row, params};
 
 use crate::limits;
 use crate::model::error::StorageError;
-use crate::model::ids::{from_sql, to_sql};
+use crate::model::ids::{RoomId, Seq, from_sql, to_sql};
 use crate::search::document::Document;
 use crate::storage::event_kind::room_event_kind as kind;
-use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
+use crate::storage::{event_rows, packed_events};
 
 /// The index finishes this span of time, about 19 hours, in all rooms before it goes further back. So a
 /// batch writes to few periods, and to few pages of them.
@@ -75,6 +75,7 @@ pub(super) struct Batch {
     pub(super) added: BTreeMap<i64, Document>,
     /// The room and `seq` of changed messages, and the value for `removed`.
     changed: BTreeSet<(i64, i64, bool)>,
+    packed: packed_events::Finder,
     events: i64,
     bytes: usize,
 }
@@ -183,9 +184,19 @@ impl Batch {
         seq: i64,
         erases: bool,
     ) -> Result<(), StorageError> {
-        if self.changed.insert((room, seq, erases))
-            && let Some((eid, document)) = Document::current(connection, room, seq)?
-        {
+        if !self.changed.insert((room, seq, erases)) {
+            return Ok(());
+        }
+        let found = match Document::current(connection, room, seq)? {
+            None => {
+                let packed =
+                    self.packed
+                        .find(connection, RoomId(from_sql(room)), Seq(from_sql(seq)))?;
+                packed.map(|(id, _)| (id.to_sql(), None))
+            }
+            found => found,
+        };
+        if let Some((eid, document)) = found {
             *self.removed.entry(eid).or_default() |= erases || document.is_none();
             if let Some(document) = document {
                 self.add(eid, document);

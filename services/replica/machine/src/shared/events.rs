@@ -6,15 +6,13 @@
 //! tests/suite/apply/properties.rs.
 
 use proto::v1::{Effect, RoomEvent, UserEvent, effect, room_event, user_event};
-use rusqlite::params;
 
 use crate::model::error::{Error, StorageError};
 use crate::model::ids::{EventId, RoomId, Seq, UserId, next, to_sql};
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
-use crate::storage::event_kind::room_event_kind;
 use crate::storage::sql::Sql as _;
-use crate::storage::{event_kind, event_rows};
+use crate::storage::{event_kind, event_rows, lookup};
 
 impl Context<'_> {
     /// Stores an event under the next `seq` of its room.
@@ -124,9 +122,6 @@ impl Context<'_> {
     }
 
     pub(crate) fn is_message(&self, room: RoomId, seq: Seq) -> rusqlite::Result<bool> {
-        self.connection.exists(
-            "SELECT 1 FROM events WHERE room = ?1 AND seq = ?2 AND kind = ?3",
-            params![room, seq, room_event_kind::MESSAGE],
-        )
+        lookup::is_message(self.connection, room, seq)
     }
 }

@@ -24,6 +24,7 @@ use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::verify;
 use crate::storage::damage::FailingEvents;
 use crate::storage::durable::with_suffix;
+use crate::storage::holes::occupied_bytes;
 use crate::storage::{damage, durable, open, schema};
 
 const NAME: &str = "snapshot.db";
@@ -100,9 +101,8 @@ pub fn make_despite(
 /// The size of the copy that [`make`] is writing, and that of the state.
 #[must_use]
 pub fn copied_bytes(state: &Path, directory: &Path) -> (u64, u64) {
-    let size = |path: &Path| std::fs::metadata(path).map_or(0, |found| found.len());
-    let copied = size(&with_suffix(&directory.join(NAME), ".new"));
-    (copied, size(state).max(copied))
+    let copied = occupied_bytes(&with_suffix(&directory.join(NAME), ".new"));
+    (copied, occupied_bytes(state).max(copied))
 }
 
 impl Snapshot {

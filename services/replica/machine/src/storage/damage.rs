@@ -48,8 +48,11 @@ use crate::storage::{checksum, event_rows, schema};
 /// Tables whose size does not depend on the number of messages.
 const SMALL_TABLES: [&str; 6] = ["applied", "nodes", "rooms", "watched", "settings", "jobs"];
 
-/// Tables whose keys are event ids, and whose rows end with a checksum.
+/// Tables whose keys are event ids.
 const EVENT_TABLES: [&str; 2] = ["events", "user_events"];
+
+/// Tables whose rows begin with their key and end with a checksum.
+const CHECKED_TABLES: [&str; 3] = ["events", "user_events", "packed_events"];
 
 /// The slot of the file without its WAL, if it has one and can be read without it. Must run before
 /// SQLite opens the file, which applies the WAL.
@@ -100,7 +103,7 @@ pub(crate) fn check_at_open(
 /// Where a background check continues.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub struct CheckCursor {
-    /// An index into [`EVENT_TABLES`].
+    /// An index into [`CHECKED_TABLES`].
     table: usize,
     /// The last key that was checked.
     after: i64,
@@ -129,7 +132,7 @@ pub(crate) fn check_rows(
     from: CheckCursor,
     rows: u32,
 ) -> Result<CheckCursor, StorageError> {
-    let name = EVENT_TABLES.get(from.table).copied().unwrap_or_default();
+    let name = CHECKED_TABLES.get(from.table).copied().unwrap_or_default();
     let Some(table) = TABLES.iter().find(|table| table.name == name) else {
         return Ok(CheckCursor::default());
     };
@@ -139,13 +142,15 @@ pub(crate) fn check_rows(
     let (mut checked, mut after) = (0, from.after);
     while let Some(row) = found.next()? {
         checksum::require_intact(row, values)?;
-        after = row.get("eid")?;
-        require_indexed(connection, name, after, row)?;
+        after = row.get(0)?;
+        if EVENT_TABLES.contains(&name) {
+            require_indexed(connection, name, after, row)?;
+        }
         checked += 1;
     }
     Ok(match checked < rows {
         false => CheckCursor { after, ..from },
-        true if from.table + 1 < EVENT_TABLES.len() => CheckCursor {
+        true if from.table + 1 < CHECKED_TABLES.len() => CheckCursor {
             table: from.table + 1,
             after: 0,
         },
@@ -241,7 +246,7 @@ fn for_each_event(
     mut visit: impl FnMut(&rusqlite::Row<'_>, usize) -> Result<(), StorageError>,
 ) -> Result<(), StorageError> {
     for table in TABLES {
-        if !EVENT_TABLES.contains(&table.name) {
+        if !CHECKED_TABLES.contains(&table.name) {
             continue;
         }
         let mut statement = connection.prepare(&table.rows())?;

@@ -24,18 +24,18 @@
 use paxos::ids::Slot;
 use proto::v1::{
     AccountCreated, Done, FileCreated, GroupCreated, InvitationCreated, MessagePosted, RoomChanged,
-    SenderSessionOpened, outcome, room_event,
+    RoomEvent, SenderSessionOpened, outcome, room_event,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::StorageError;
-use crate::model::ids::{EventId, UserId, from_sql, to_sql};
+use crate::model::ids::{EventId, RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
 use crate::storage::statements::HotStatements;
+use crate::storage::{event_rows, packed_events};
 
 /// Values of `dedupe.kind`. A number never changes its meaning.
 mod kind {
@@ -45,6 +45,7 @@ mod kind {
     pub(super) const ROOM_CHANGED: i64 = 4;
     pub(super) const REFUSAL: i64 = 5;
     pub(super) const PRODUCER_SESSION_OPENED: i64 = 6;
+    pub(super) const MESSAGE_PACKED: i64 = 7;
     pub(super) const INVITATION_CREATED: i64 = 40;
     pub(super) const FILE_CREATED: i64 = 41;
     pub(super) const GROUP_CREATED: i64 = 90;
@@ -90,12 +91,15 @@ pub(crate) fn find_answer<'a>(
     let number = number.map(from_sql);
     let result = match (kind, number) {
         (kind::MESSAGE_POSTED, None) => {
-            let event = EventId::from_sql(place);
-            let posted = outcome::Result::MessagePosted(message_posted(connection, event)?);
-            return Ok(Some(FirstAnswer {
-                slot: event.slot(),
-                result: posted,
-            }));
+            let query = format!("{} WHERE e.eid = ?1", event_rows::ROOM_EVENT_COLUMNS);
+            let row =
+                connection.find_row(&query, [place], |row| Ok(event_rows::room_event(row)))?;
+            return message_posted(row.transpose()?.as_ref(), place).map(Some);
+        }
+        (kind::MESSAGE_PACKED, Some(room)) => {
+            let mut packed = packed_events::Finder::default();
+            let event = packed.find(connection, RoomId(room), Seq(from_sql(place)))?;
+            return message_posted(event, place).map(Some);
         }
         (kind::ACCOUNT_CREATED, Some(user)) => {
             let name = account_name(connection, UserId(user), Slot(from_sql(place)))?;
@@ -275,24 +279,52 @@ fn insert<'a>(
     Ok(())
 }
 
-fn message_posted(connection: &Connection, event: EventId) -> Result<MessagePosted, StorageError> {
-    let query = format!("{} WHERE e.eid = ?1", event_rows::ROOM_EVENT_COLUMNS);
-    let mut statement = connection.prepare_cached(&query)?;
-    let mut found = statement.query([event.to_sql()])?;
-    let row = found.next()?.map(event_rows::room_event).transpose()?;
-    let Some((_, posted)) = row else {
+/// Makes the answer to a message lead to its packed event, which has no key of its own.
+pub(crate) fn note_packed(
+    connection: &Connection,
+    cid: &[u8],
+    id: EventId,
+    message: &RoomEvent,
+) -> rusqlite::Result<()> {
+    // A gateway (author 0) sends reminders and scheduled messages.
+    connection.run(
+        "UPDATE dedupe SET kind = ?4, place = ?5, number = ?6
+         WHERE cid = ?1 AND author IN (?2, 0) AND place = ?3 AND kind = 1",
+        params![
+            cid,
+            UserId(message.author),
+            id.to_sql(),
+            kind::MESSAGE_PACKED,
+            Seq(message.seq),
+            RoomId(message.room)
+        ],
+    )
+}
+
+fn message_posted(
+    event: Option<&(EventId, RoomEvent)>,
+    place: i64,
+) -> Result<FirstAnswer, StorageError> {
+    let Some((
+        id,
+        posted @ RoomEvent {
+            kind: Some(room_event::Kind::Message(message)),
+            ..
+        },
+    )) = event
+    else {
         return Err(StorageError::Damaged(format!(
-            "{event:?} is missing, but its command has an answer"
+            "the message {place} is missing, but its command has an answer"
         )));
     };
-    let Some(room_event::Kind::Message(message)) = posted.kind else {
-        return Err(StorageError::Damaged(format!("{event:?} is not a message")));
-    };
-    Ok(MessagePosted {
-        room: posted.room,
-        seq: posted.seq,
-        msg_no: message.msg_no,
-        timestamp_ms: posted.timestamp_ms,
+    Ok(FirstAnswer {
+        slot: id.slot(),
+        result: outcome::Result::MessagePosted(MessagePosted {
+            room: posted.room,
+            seq: posted.seq,
+            msg_no: message.msg_no,
+            timestamp_ms: posted.timestamp_ms,
+        }),
     })
 }
 

@@ -71,6 +71,8 @@ const LATER_TABLES: &[&str] = &[
     "held_accounts",
     "held_rooms",
     "room_purges",
+    "packed_events",
+    "packing",
 ];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format
@@ -118,6 +120,14 @@ impl fmt::Debug for StateHash {
 }
 
 pub(crate) fn state_hash(connection: &Connection) -> Result<StateHash, StorageError> {
+    state_hash_with(connection, || Ok(()))
+}
+
+/// Calls `note_row` for each row. Its error ends the work.
+pub(crate) fn state_hash_with(
+    connection: &Connection,
+    mut note_row: impl FnMut() -> Result<(), StorageError>,
+) -> Result<StateHash, StorageError> {
     let mut hash = Sha256::new();
     hash.update(HASHED_FORMAT.to_le_bytes());
     for table in TABLES {
@@ -137,6 +147,7 @@ pub(crate) fn state_hash(connection: &Connection) -> Result<StateHash, StorageEr
         let mut rows = statement.query([])?;
         let mut rows_count: u64 = 0;
         while let Some(row) = rows.next()? {
+            note_row()?;
             rows_count += 1;
             for (column, split) in columns.iter().enumerate() {
                 let Some(split) = split else {

@@ -5,8 +5,8 @@ use rusqlite::{Connection, params};
 
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, Seq, from_sql};
-use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
+use crate::storage::{event_rows, packed_events};
 
 /// The event as it was written.
 pub(crate) fn event_at(
@@ -20,8 +20,20 @@ pub(crate) fn event_at(
     );
     let mut statement = connection.prepare_cached(&query)?;
     let mut found = statement.query(params![room, seq])?;
-    let event = found.next()?.map(event_rows::room_event).transpose()?;
-    Ok(event.map(|(_, event)| event))
+    match found.next()? {
+        Some(row) => Ok(Some(event_rows::room_event(row)?.1)),
+        None => packed_events::Finder::default().event(connection, room, seq),
+    }
+}
+
+/// Whether there is such a message, which may be deleted but not packed.
+pub(crate) fn is_message(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> rusqlite::Result<bool> {
+    let query = "SELECT 1 FROM events WHERE room = ?1 AND seq = ?2 AND kind = 1";
+    connection.exists(query, params![room, seq])
 }
 
 /// The first message of the thread, if the reply is shown only in that thread and is not deleted.

@@ -667,8 +667,9 @@ CREATE TABLE dedupe (
     author INTEGER NOT NULL, -- 0 for a sign-up
     kind   INTEGER NOT NULL, -- 1 message posted, 2 account created, 3 done, 4 room changed,
                              -- 5 refusal, 6 producer session opened, 40 invitation created,
-                             -- 41 file created, 90 group created
-    place  INTEGER NOT NULL, -- message posted: the `eid` of its event; else the slot
+                             -- 41 file created, 90 group created,
+                             -- 7 message posted and since packed
+    place  INTEGER NOT NULL, -- message posted: the `eid` of its event; packed: its `seq`; else the slot
     number INTEGER,          -- the id of the account, room, session or invitation;
                              -- refusal: its number (refusal.rs); else NULL
     PRIMARY KEY (cid, author)
@@ -890,4 +891,18 @@ CREATE TABLE room_purges (
     user       INTEGER PRIMARY KEY,
     after_room INTEGER, -- the rooms up to this id are examined; NULL: all are
     held_room  INTEGER  -- the first of its rooms that a hold keeps; NULL for none
+) STRICT;
+
+-- The events of expired threads, which have no rows in `events` (packed_events.rs).
+CREATE TABLE packed_events (
+    id     INTEGER PRIMARY KEY, -- `room << 31 | seq >> 5`
+    events BLOB    NOT NULL,    -- `Block`, encoded
+    crc    INTEGER NOT NULL     -- CRC-32 of all columns before it (checksum.rs)
+) STRICT;
+
+-- How far expired messages are packed (retention/packing.rs). No row before the first step.
+CREATE TABLE packing (
+    id          INTEGER PRIMARY KEY CHECK (id = 1),
+    after_event INTEGER NOT NULL, -- the events up to this `eid` are examined
+    examined    INTEGER NOT NULL  -- so are this many messages that the next `deleted` event lists
 ) STRICT;

@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 86] = [
+pub(crate) const TABLES: [Table; 88] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -470,5 +470,15 @@ pub(crate) const TABLES: [Table; 86] = [
         name: "room_purges",
         columns: "user, after_room, held_room",
         key: &["user"],
+    },
+    Table {
+        name: "packed_events",
+        columns: "id, events, crc",
+        key: &["id"],
+    },
+    Table {
+        name: "packing",
+        columns: "id, after_event, examined",
+        key: &["id"],
     },
 ];

@@ -94,6 +94,7 @@ mod storage {
     mod damage;
     mod erasure;
     mod flusher;
+    mod holes;
     mod migrate;
     mod old_events;
     mod open;

@@ -35,6 +35,7 @@ use crate::peers::directory::Directory;
 use crate::peers::{self, Callers, LocalNode, Peers};
 use crate::state::apply;
 use crate::state::apply::Listeners;
+use crate::state::deep_check_position::DeepCheckPosition;
 use crate::state::pinned_states::PinnedStates;
 use crate::state::reads::Reads;
 use crate::state::reported_voters::ReportedVoters;
@@ -75,6 +76,8 @@ pub(crate) struct Member {
     pub(crate) snapshots: Snapshots,
     /// Hashes of the state, for `chatterbox verify`.
     pub(crate) pinned_states: PinnedStates,
+    /// How far `chatterbox verify --deep` has come.
+    pub(crate) deep_check: DeepCheckPosition,
     /// Entries that fail, and bugs.
     pub(crate) findings: Arc<Findings>,
     /// The archiver's latest report.
@@ -212,6 +215,7 @@ impl Member {
             archiver: ArchiverWatch::new(started),
             snapshots,
             pinned_states,
+            deep_check: DeepCheckPosition::default(),
             interruptions: Interruptions::default(),
             started,
             stop,

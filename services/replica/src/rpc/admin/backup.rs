@@ -25,7 +25,9 @@ pub(super) async fn backup(
     let request = pb::SnapshotRequest {
         at_least: request.at_least,
         with_progress: request.with_progress,
-        ..Default::default()
+        sha256: request.sha256,
+        offset: request.offset,
+        hello: None,
     };
     let pieces = member.snapshots.serve("a backup", request).await?;
     let cluster = Arc::clone(&member.cluster);

@@ -15,16 +15,20 @@ use crate::lifecycle::stage::Member;
 use crate::limits::{
     DEEP_CHECK_CHUNK_TIMEOUT, DEEP_CHECK_EVENTS, DEEP_CHECK_PAUSE, FILE_CHUNKS_PAGE, SCRUB_SLOTS,
 };
+use crate::state::deep_check_position::{Part, Position};
 
 /// Checks the state, the log and the chunks. Dropping the future ends the check after its current
-/// portion.
+/// portion, and the next check continues there.
 pub(super) async fn run(member: &Member) -> Result<pb::DeepCheckResponse, RpcError> {
     let check = async {
         // Commands are acknowledged before their transaction is committed. A read waits for that.
         member.reads.read(0, |_| Ok(())).await?;
-        let state_finding = state(member).await?;
+        let mut position = member.deep_check.resume(Instant::now().into_std());
+        let state_finding = state(member, &mut position).await?;
+        // The log has a bounded size, so it is always checked whole.
         let log_finding = log(member).await?;
-        let files_finding = files(member).await?;
+        let files_finding = files(member, position).await?;
+        member.deep_check.clear();
         Ok::<_, RpcError>(pb::DeepCheckResponse {
             state_finding,
             log_finding,
@@ -37,20 +41,33 @@ pub(super) async fn run(member: &Member) -> Result<pb::DeepCheckResponse, RpcErr
     }
 }
 
-/// The first damage in `state.db`.
-async fn state(member: &Member) -> Result<Option<String>, RpcError> {
+/// The first damage in `state.db`. Without any, `position` is among the files afterwards.
+async fn state(member: &Member, position: &mut Position) -> Result<Option<String>, RpcError> {
     let states = &member.pinned_states;
-    if let Err(error) = states.inspect(Reader::check_as_at_start).await? {
-        return Ok(Some(error.finding()));
-    }
-    let mut from = CheckCursor::default();
     loop {
-        let check = move |reader: &mut Reader| reader.check_events(from, DEEP_CHECK_EVENTS);
-        match states.inspect(check).await? {
-            Ok(next) if next == CheckCursor::default() => return Ok(None),
-            Ok(next) => from = next,
+        let checked = match position.part {
+            Part::Structure => {
+                let checked = states.inspect(Reader::check_as_at_start).await?;
+                checked.map(|()| Part::Events(CheckCursor::default()))
+            }
+            Part::Events(from) => {
+                let check = move |reader: &mut Reader| reader.check_events(from, DEEP_CHECK_EVENTS);
+                position.progress.events += u64::from(DEEP_CHECK_EVENTS);
+                states
+                    .inspect(check)
+                    .await?
+                    .map(|next| match next == CheckCursor::default() {
+                        true => Part::Files(None),
+                        false => Part::Events(next),
+                    })
+            }
+            Part::Files(_) => return Ok(None),
+        };
+        match checked {
+            Ok(part) => position.part = part,
             Err(error) => return Ok(Some(error.finding())),
         }
+        member.deep_check.advance(*position);
     }
 }
 
@@ -90,8 +107,12 @@ async fn log(member: &Member) -> Result<Option<String>, RpcError> {
 }
 
 /// Reads every chunk that the state names, and describes those that are missing or damaged.
-async fn files(member: &Member) -> Result<Option<String>, RpcError> {
-    let (mut after, mut count, mut first) = (None::<Chunk>, 0_u64, None::<u64>);
+async fn files(member: &Member, mut position: Position) -> Result<Option<String>, RpcError> {
+    let (mut after, is_state_intact) = match position.part {
+        Part::Files(after) => (after, true),
+        Part::Structure | Part::Events(_) => (None, false),
+    };
+    let (mut count, mut first) = (0_u64, None::<u64>);
     loop {
         let list = move |reader: &mut Reader| reader.chunks(after, FILE_CHUNKS_PAGE);
         let page = match member.pinned_states.inspect(list).await? {
@@ -102,6 +123,7 @@ async fn files(member: &Member) -> Result<Option<String>, RpcError> {
             break;
         };
         after = Some(last);
+        position.progress.chunks += page.len() as u64;
         // A majority is enough for an upload, so the newest chunks may still be on their way here.
         // Once there is a finding, waiting would only make its count more exact.
         let deadline = Instant::now() + DEEP_CHECK_CHUNK_TIMEOUT;
@@ -114,6 +136,11 @@ async fn files(member: &Member) -> Result<Option<String>, RpcError> {
         if first.is_none() {
             first = bad.first().map(|chunk| chunk.file.0);
         }
+        // The position stays before a finding, so that a resumed check reports it too.
+        if is_state_intact && first.is_none() {
+            position.part = Part::Files(after);
+        }
+        member.deep_check.advance(position);
     }
     Ok(first.map(|file| format!("missing or damaged chunks: {count}, the first in file {file}")))
 }

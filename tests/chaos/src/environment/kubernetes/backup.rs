@@ -25,6 +25,7 @@ impl Kubernetes {
             .backup(BackupRequest {
                 at_least,
                 with_progress: false,
+                ..BackupRequest::default()
             })
             .await?
             .into_inner();

@@ -115,6 +115,7 @@ async fn a_snapshot_outlives_its_caller() -> Result<()> {
         let request = BackupRequest {
             at_least: 0,
             with_progress: true,
+            ..BackupRequest::default()
         };
         anyhow::Ok(admin.backup(request).await?.into_inner())
     };

@@ -80,8 +80,9 @@ impl Draw<'_> {
     }
 
     pub(super) fn expire_messages(&mut self) -> (u64, Body) {
-        let is_for_accounts = !self.team.history.erased.is_empty() && self.chance(400);
-        let room = if is_for_accounts {
+        // The room 0 stands for erased accounts, deleted rooms and packing.
+        let has_work = !self.team.history.erased.is_empty() || !self.team.deleted.is_empty();
+        let room = if has_work && self.chance(400) {
             0
         } else {
             self.message().room

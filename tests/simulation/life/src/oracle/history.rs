@@ -13,7 +13,7 @@ use proto::v1::{
 use crate::team::{Message, Purpose, Team};
 use crate::violation::{Checked, require};
 
-fn room_events(effects: &[Effect]) -> impl Iterator<Item = &RoomEvent> {
+pub(super) fn room_events(effects: &[Effect]) -> impl Iterator<Item = &RoomEvent> {
     effects.iter().filter_map(|one| match &one.kind {
         Some(effect::Kind::Room(event)) => Some(event),
         _ => None,

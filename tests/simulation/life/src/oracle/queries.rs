@@ -4,6 +4,7 @@
 //! Every answer is searched for marks as a whole, in its debug output, so a new field is covered
 //! without a change here.
 
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 
 use machine::search::{Index, Search};
@@ -339,6 +340,7 @@ impl Inspection<'_> {
                 ..SetRetention::default()
             }),
             holds: None,
+            after_room: None,
         };
         let retention = self.reader.retention(&request)?.value;
         self.shows_admins(user, "retention", retention.as_ref())?;
@@ -449,6 +451,14 @@ impl Inspection<'_> {
         let team = self.team;
         let effects = all_effects(&mut self.reader)?;
         self.shows(GATEWAY, "tail", &effects)?;
+        let mut counts = BTreeMap::<u64, u64>::new();
+        for event in super::history::room_events(&effects) {
+            let count = counts.entry(event.room).or_default();
+            *count += 1;
+            if *count < event.seq {
+                self.coverage.reach(Goal::Packed);
+            }
+        }
         // After the first possible event, and so also those that count as sent.
         let page = self.reader.notifications(1)?.value;
         for one in page.iter().flat_map(|page| &page.notifications) {

@@ -72,15 +72,16 @@ impl<'c, L: List> Newest<'c, L> {
 }
 
 /// The lowest `seq` of a room whose event is not older than `eid`. `known`: a `seq` for which this
-/// holds. Within a room, both numbers ascend together.
+/// holds. Within a room, both numbers ascend together. A packed event counts as the next one with a row.
 fn first_seq_from(
     connection: &Connection,
     room: RoomId,
     eid: i64,
     known: i64,
 ) -> rusqlite::Result<i64> {
-    let mut statement =
-        connection.prepare_cached("SELECT eid FROM events WHERE room = ?1 AND seq = ?2")?;
+    let mut statement = connection.prepare_cached(
+        "SELECT eid FROM events WHERE room = ?1 AND seq >= ?2 ORDER BY seq LIMIT 1",
+    )?;
     let (mut low, mut high) = (1, known);
     while low < high {
         let middle = low + (high - low) / 2;

@@ -105,11 +105,10 @@ pub(super) fn link(
     let mentions = spans(&mentionable, body)?;
     let (thread_ms, thread_author) = match reply_to {
         0 => (0, 0),
-        root => connection.row(
-            "SELECT ts, author FROM events WHERE room = ?1 AND seq = ?2",
-            params![RoomId(event.room), Seq(root)],
-            |row| Ok((from_sql(row.get(0)?), from_sql(row.get(1)?))),
-        )?,
+        root => {
+            let root = known_event(connection, RoomId(event.room), Seq(root))?;
+            (root.timestamp_ms, root.author)
+        }
     };
     Ok(LinkedEvent {
         event: Some(event),

@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use rusqlite::Connection;
+use rusqlite::Error::SqliteFailure;
+use rusqlite::{Connection, ffi};
 
 use crate::model::applied::Applied;
 use crate::model::error::Error;
@@ -41,7 +42,18 @@ impl PinnedState {
     /// A hash over every row, equal on all replicas at the same slot. Takes about a second per
     /// million messages.
     pub fn state_hash(&self) -> Result<StateHash, Error> {
-        hash::state_hash(&self.connection).map_err(|error| error.at("read", &self.path))
+        self.state_hash_while(|| true)
+    }
+
+    /// As [`Self::state_hash`]. Calls `goes_on` for each row, and fails as an interrupted read if that
+    /// returns `false`.
+    pub fn state_hash_while(&self, mut goes_on: impl FnMut() -> bool) -> Result<StateHash, Error> {
+        let note_row = || match goes_on() {
+            true => Ok(()),
+            false => Err(SqliteFailure(ffi::Error::new(ffi::SQLITE_INTERRUPT), None).into()),
+        };
+        hash::state_hash_with(&self.connection, note_row)
+            .map_err(|error| error.at("read", &self.path))
     }
 }
 

@@ -12,12 +12,12 @@ use crate::features::messages::message_states;
 use crate::features::threads::thread_states;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{RoomId, Seq, from_sql};
+use crate::model::ids::{RoomId, Seq, from_sql, to_sql_saturating};
 use crate::model::refusal::ReadRefusal;
 use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
-use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
+use crate::storage::{event_rows, packed_events};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HistoryRange {
@@ -66,37 +66,45 @@ pub(crate) fn page(
     range: HistoryRange,
     limit: usize,
 ) -> Result<History, StorageError> {
-    let (condition, order, bound, is_descending) = match range {
-        HistoryRange::Newest => ("<=", "DESC", Seq(u64::MAX), true),
-        HistoryRange::Before(seq) => ("<", "DESC", seq, true),
-        HistoryRange::After(seq) => (">", "ASC", seq, false),
+    let (condition, order, bound, first) = match range {
+        HistoryRange::Newest => ("<=", "DESC", u64::MAX, head.0),
+        HistoryRange::Before(Seq(seq)) => ("<", "DESC", seq, seq.saturating_sub(1).min(head.0)),
+        HistoryRange::After(Seq(seq)) => (">", "ASC", seq, seq.saturating_add(1)),
     };
+    let is_descending = !matches!(range, HistoryRange::After(_));
     let query = format!(
         "{} WHERE e.room = ?1 AND e.seq {condition} ?2 ORDER BY e.seq {order} LIMIT ?3",
         event_rows::ROOM_EVENT_COLUMNS
     );
-    // SQLite's integers are signed, and no `seq` is that high.
-    let bound = i64::try_from(bound.0).unwrap_or(i64::MAX);
-    let limit = limit.min(limits::HISTORY_EVENTS_MAX) as i64;
+    let limit = limit.min(limits::HISTORY_EVENTS_MAX);
     let mut statement = connection.prepare_cached(&query)?;
-    let mut found = statement.query(params![room, bound, limit])?;
-    let mut events = Vec::new();
-    let mut bytes_count = 0;
-    while let Some(row) = found.next()? {
-        let (_, mut event) = event_rows::room_event(row)?;
+    let mut rows = statement.query(params![room, to_sql_saturating(bound), limit as i64])?;
+    let (mut events, mut bytes_count) = (Vec::new(), 0);
+    let (mut seq, mut next_row, mut packed) = (first, None, packed_events::Finder::default());
+    // A page that reaches its size limit drops events at its far end, so that it has no gap.
+    while (1..=head.0).contains(&seq)
+        && events.len() < limit
+        && bytes_count < limits::PAGE_BYTES_MAX
+    {
+        if next_row.is_none() {
+            next_row = rows.next()?.map(event_rows::room_event).transpose()?;
+        }
+        let event = match next_row.take_if(|(_, event)| event.seq == seq) {
+            Some((_, event)) => Some(event),
+            None => packed.event(connection, room, Seq(seq))?,
+        };
+        let mut event = event.ok_or_else(|| {
+            StorageError::Damaged(format!(
+                "the history of {room} has a gap at event {seq}; its head is {head:?}"
+            ))
+        })?;
         message_states::add_current_state(connection, &mut event)?;
         bytes_count += event.encoded_len();
         events.push(event);
-        // Drops events at the far end of the page, so that it has no gap.
-        if bytes_count >= limits::PAGE_BYTES_MAX {
-            break;
-        }
+        seq = if is_descending { seq - 1 } else { seq + 1 };
     }
     if is_descending {
         events.reverse();
-    }
-    if limit > 0 {
-        require_whole(&events, range, head)?;
     }
     keep_live_threads_reachable(connection, room, &mut events)?;
     Ok(History { events, head })
@@ -130,33 +138,4 @@ fn keep_live_threads_reachable(
         }
     }
     Ok(())
-}
-
-/// Checks that the page begins or ends at the requested `seq`, and has no gap.
-fn require_whole(events: &[RoomEvent], range: HistoryRange, head: Seq) -> Result<(), StorageError> {
-    let seq_of = |event: Option<&RoomEvent>| event.map(|event| event.seq);
-    let (found, expected) = match range {
-        HistoryRange::Newest => (seq_of(events.last()), Some(head.0)),
-        HistoryRange::Before(seq) => {
-            let newest = seq.0.saturating_sub(1).min(head.0);
-            (seq_of(events.last()), Some(newest))
-        }
-        HistoryRange::After(seq) => {
-            let oldest = (seq < head).then(|| seq.0 + 1);
-            (seq_of(events.first()), oldest)
-        }
-    };
-    // Events are numbered from 1.
-    let expected = expected.filter(|seq| *seq > 0);
-    let has_gap = events
-        .iter()
-        .zip(events.iter().skip(1))
-        .any(|(event, next)| next.seq != event.seq + 1);
-    if found == expected && !has_gap {
-        return Ok(());
-    }
-    Err(StorageError::Damaged(format!(
-        "expected event {expected:?} at the end of a page, found {found:?}, or a gap between \
-         events; the room's head is {head:?}"
-    )))
 }

@@ -19,7 +19,7 @@ use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
-use crate::storage::lookup::event_at;
+use crate::storage::lookup::{self, event_at};
 use crate::storage::sql::Sql as _;
 
 /// Which messages of a room to read.
@@ -257,14 +257,8 @@ pub(crate) fn related(
     limit: usize,
 ) -> Result<Option<ListMessagesResponse>, StorageError> {
     if let Related::Replies(of, _) | Related::Versions(of, _) = which {
-        let message = match i64::try_from(of.0) {
-            Ok(_) => event_at(connection, room, of)?,
-            Err(_) => None,
-        };
-        if !matches!(
-            message.and_then(|message| message.kind),
-            Some(room_event::Kind::Message(_))
-        ) {
+        // A packed message has neither replies nor versions.
+        if !lookup::is_message(connection, room, of)? {
             return Ok(None);
         }
     }

@@ -184,7 +184,8 @@ impl Context<'_> {
                 || self.continue_purge()?
                 || self.continue_room_deletion()?
                 || self.erase_next_traces()?
-                || self.cache.has_texts_to_forget(self.connection)?;
+                || self.cache.has_texts_to_forget(self.connection)?
+                || self.pack_next_threads()?;
             return Ok(answer(has_work));
         }
         let mut portion = Portion::default();

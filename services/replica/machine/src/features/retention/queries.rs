@@ -4,12 +4,12 @@ use proto::v1::{GetRetentionRequest, GetRetentionResponse, RoomRetention};
 use rusqlite::{Connection, params};
 
 use crate::features::retention::rows::{RoomRule, due};
-use crate::features::retention::{deleted_rooms, erased_accounts, hold_lists, purges};
+use crate::features::retention::{deleted_rooms, erased_accounts, hold_lists, packing, purges};
 use crate::features::rooms::group_sync;
 use crate::features::settings;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::{RoomId, UserId, from_sql};
+use crate::model::ids::{RoomId, UserId, from_sql, to_sql_saturating};
 use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::permissions::{Read, reader_role};
@@ -25,7 +25,7 @@ impl Reader {
         self.read(|connection| {
             let user = UserId(request.user);
             if user == UserId(0) {
-                return due_rooms(connection, request.now_ms).map(Some);
+                return due_rooms(connection, request).map(Some);
             }
             match (reader_role(connection, user, Read::Audit)?, &request.holds) {
                 (Some(_), None) => counted(connection, user, request).map(Some),
@@ -39,10 +39,16 @@ impl Reader {
     }
 }
 
-fn rooms(connection: &Connection) -> rusqlite::Result<Vec<(RoomId, String, i64)>> {
+/// `limit`: -1 for all.
+fn rooms(
+    connection: &Connection,
+    after: u64,
+    limit: i64,
+) -> rusqlite::Result<Vec<(RoomId, String, i64)>> {
     connection.rows(
-        "SELECT id, name, kind FROM rooms WHERE id < 4294967295 AND name_folded NOT LIKE '+!%' ORDER BY id",
-        [],
+        "SELECT id, name, kind FROM rooms
+         WHERE id > ?1 AND id < 4294967295 AND name_folded NOT LIKE '+!%' ORDER BY id LIMIT ?2",
+        [to_sql_saturating(after), limit],
         |row| Ok((RoomId(from_sql(row.get(0)?)), row.get(1)?, row.get(2)?)),
     )
 }
@@ -52,14 +58,25 @@ fn is_on(connection: &Connection, team_days: u32) -> rusqlite::Result<bool> {
         || connection.exists("SELECT 1 FROM room_retention WHERE days > 0 LIMIT 1", [])?)
 }
 
-fn due_rooms(connection: &Connection, now_ms: u64) -> Result<GetRetentionResponse, StorageError> {
+fn due_rooms(
+    connection: &Connection,
+    request: &GetRetentionRequest,
+) -> Result<GetRetentionResponse, StorageError> {
+    let now_ms = request.now_ms;
     let days = settings::rows::read(connection)?.retention_days;
     let mut found = GetRetentionResponse {
         is_on: is_on(connection, days)?,
         ..GetRetentionResponse::default()
     };
     if found.is_on {
-        for (room, ..) in rooms(connection)? {
+        // Gateways of earlier releases expect all rooms at once.
+        let limit = request
+            .after_room
+            .map_or(-1, |_| limits::RETENTION_ROOMS_PAGE as i64);
+        let rooms = rooms(connection, request.after_room.unwrap_or(0), limit)?;
+        let last = rooms.last().filter(|_| rooms.len() as i64 == limit);
+        found.next_room = last.map_or(0, |(room, ..)| room.0);
+        for (room, ..) in rooms {
             let rule = RoomRule::of(connection, room)?;
             let before_ms = rule.due_before_ms(connection, room, days, now_ms)?;
             if !due(connection, room, before_ms, 1)?.is_empty() {
@@ -75,8 +92,15 @@ fn due_rooms(connection: &Connection, now_ms: u64) -> Result<GetRetentionRespons
         found.due_rooms.insert(0, 0);
         return Ok(found);
     }
+    // These steps must not keep the job from the next page.
+    if found.due_rooms.is_empty() && found.next_room != 0 {
+        return Ok(found);
+    }
+    let is_packing_due = packing::is_due(connection, now_ms)?;
+    found.is_on |= is_packing_due.is_some();
     // Each entry erases further edits, and a quiet team causes none.
-    if erased_accounts::are_unfinished(connection)?
+    if is_packing_due == Some(true)
+        || erased_accounts::are_unfinished(connection)?
         || connection.exists("SELECT 1 FROM texts_to_forget LIMIT 1", [])?
     {
         found.due_rooms.push(0);
@@ -97,18 +121,31 @@ fn counted(
         ..GetRetentionResponse::default()
     };
     let mut left = limits::RETENTION_COUNTED_MAX;
-    for (room, name, kind) in rooms(connection)? {
+    let (mut has_skipped, mut counted_rooms) = (false, 0);
+    for (room, name, kind) in rooms(connection, 0, -1)? {
+        let is_previewed = request.preview.is_some_and(|change| change.room == room.0);
+        let stored = RoomRule::of(connection, room)?;
+        if stored == RoomRule::default() && !is_previewed {
+            if found.days == 0 {
+                continue;
+            }
+            counted_rooms += 1;
+            if counted_rooms > limits::RETENTION_COUNTED_ROOMS_MAX {
+                has_skipped = true;
+                continue;
+            }
+        }
         let is_visible = kind == room_kind::PUBLIC
             || connection.exists(
                 "SELECT 1 FROM members WHERE room = ?1 AND user = ?2",
                 params![room, user],
             )?;
         let rule = match request.preview {
-            Some(change) if change.room == room.0 && is_visible => RoomRule {
+            Some(change) if is_previewed && is_visible => RoomRule {
                 days: change.days,
-                hold: change.hold || change.days_only && RoomRule::of(connection, room)?.hold,
+                hold: change.hold || change.days_only && stored.hold,
             },
-            _ => RoomRule::of(connection, room)?,
+            _ => stored,
         };
         let count = due(
             connection,
@@ -120,7 +157,6 @@ fn counted(
         left -= count;
         let RoomRule { days, hold } = rule;
         let has_rule = rule != RoomRule::default();
-        let is_previewed = request.preview.is_some_and(|change| change.room == room.0);
         let fits = has_rule || is_previewed || found.rooms.len() < limits::RETENTION_LISTED_MAX;
         if !is_visible {
             found.due_elsewhere += count as u64;
@@ -139,6 +175,6 @@ fn counted(
         }
     }
     found.is_on = is_on(connection, found.days)?;
-    found.has_more = left == 0;
+    found.has_more = left == 0 || has_skipped;
     Ok(found)
 }

@@ -1,8 +1,9 @@
 //! Reads the effects of past slots again, for gateways that missed them.
 //!
-//! Must hold: the effects equal those that `apply` returned, in the same order, with three
-//! exceptions. Deleted messages have no text, mentions and followers are the present ones, and user
-//! events that a later one replaced are missing (events.rs). Tests: tests/suite/apply/properties.rs.
+//! Must hold: the effects equal those that `apply` returned, in the same order, with these
+//! exceptions. Deleted messages have no text, and mentions and followers are the present ones. User
+//! events that a later one replaced are missing (events.rs), as are packed events, which a client loads from
+//! the history when it sees the gap. Tests: tests/suite/apply/properties.rs.
 
 use std::collections::BTreeMap;
 
@@ -15,9 +16,9 @@ use crate::features::messages::message_states;
 use crate::features::threads::thread_states;
 use crate::limits;
 use crate::model::error::{Error, StorageError};
-use crate::model::ids::EventId;
+use crate::model::ids::{EventId, RoomId, Seq};
 use crate::shared::reader::{Reader, View};
-use crate::storage::{event_rows, schema};
+use crate::storage::{event_rows, packed_events, schema};
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct EffectsPage {
@@ -80,7 +81,7 @@ pub(crate) fn effects_between(
     let (mut effects_count, mut bytes_count) = (0, 0);
     let mut heads = BTreeMap::new();
     while let Some((event, effect)) = merge.next()? {
-        require_next(&mut heads, &effect)?;
+        require_next(connection, &mut heads, &effect)?;
         let slot = event.slot();
         let is_full = effects_count >= effects_max || bytes_count >= limits::PAGE_BYTES_MAX;
         effects_count += 1;
@@ -97,17 +98,29 @@ pub(crate) fn effects_between(
     Ok(page)
 }
 
-/// Checks that the events of each room have no gap. User events may have gaps, where later ones
+/// Checks that the events of each room have no gap, except for packed ones. User events may have gaps, where later ones
 /// replaced them. `heads`: the last `seq` of each room so far.
-fn require_next(heads: &mut BTreeMap<u64, u64>, effect: &Effect) -> Result<(), StorageError> {
+fn require_next(
+    connection: &Connection,
+    heads: &mut BTreeMap<u64, u64>,
+    effect: &Effect,
+) -> Result<(), StorageError> {
     let Some(effect::Kind::Room(event)) = &effect.kind else {
         return Ok(());
     };
+    let is_packed = |seq| {
+        let mut packed = packed_events::Finder::default();
+        packed
+            .find(connection, RoomId(event.room), Seq(seq))
+            .map(|found| found.is_some())
+    };
     match heads.insert(event.room, event.seq) {
-        Some(before) if before + 1 != event.seq => Err(StorageError::Damaged(format!(
-            "room {} continues with event {} after {before}",
-            event.room, event.seq
-        ))),
+        Some(before) if before + 1 != event.seq && !is_packed(before + 1)? => {
+            Err(StorageError::Damaged(format!(
+                "room {} continues with event {} after {before}",
+                event.room, event.seq
+            )))
+        }
         _ => Ok(()),
     }
 }

@@ -11,10 +11,14 @@ use crate::features::transfer::access::AUDIT_DETAIL;
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, Seq, from_sql, to_sql};
 use crate::storage::sql::Sql as _;
-use crate::storage::{encoded, event_rows, import_runs, lookup};
+use crate::storage::{encoded, event_rows, import_runs, lookup, packed_events};
 
 /// The events that one request scans. If all are deleted messages, the answer has about 1 MB.
 const EVENTS_SCANNED_MAX: u32 = 20_000;
+/// About as many events.
+const BLOCKS_SCANNED_MAX: u32 = 600;
+/// Marks a position among the packed events. No `eid` has this bit.
+const PACKED: u64 = 1 << 63;
 
 pub(super) fn accounts(connection: &Connection) -> Result<LocalChanges, StorageError> {
     let (mut role_changed, mut reactivated) = (BTreeSet::new(), BTreeSet::new());
@@ -36,13 +40,19 @@ pub(super) fn accounts(connection: &Connection) -> Result<LocalChanges, StorageE
     })
 }
 
-/// `after`: an `eid`.
+/// `after`: an `eid`, or [`PACKED`] with the id of a block. Blocks come last, so that packing meanwhile
+/// hides no tombstone.
 pub(super) fn tombstones(connection: &Connection, after: u64) -> Result<Tombstones, StorageError> {
+    if after & PACKED != 0 {
+        return packed_tombstones(connection, to_sql(after ^ PACKED));
+    }
     let mut statement = connection.prepare_cached(
         "SELECT eid, deleted, event, room, author, ts FROM events WHERE eid > ?1 ORDER BY eid LIMIT ?2",
     )?;
     let mut rows = statement.query(params![to_sql(after), EVENTS_SCANNED_MAX])?;
     let (mut page, mut scanned) = (Tombstones::default(), 0);
+    let first_block: Option<i64> = connection.value("SELECT min(id) FROM packed_events", [])?;
+    page.next = first_block.map_or(0, |_| PACKED);
     while let Some(row) = rows.next()? {
         scanned += 1;
         if scanned == EVENTS_SCANNED_MAX {
@@ -60,6 +70,23 @@ pub(super) fn tombstones(connection: &Connection, after: u64) -> Result<Tombston
         }
     }
     Ok(page)
+}
+
+fn packed_tombstones(connection: &Connection, after: i64) -> Result<Tombstones, StorageError> {
+    let (events, last) = packed_events::page(connection, after, BLOCKS_SCANNED_MAX)?;
+    let tombstones = events.into_iter().filter_map(|event| match event.kind {
+        Some(room_event::Kind::Message(message)) => Some(Tombstone {
+            room: event.room,
+            cid: message.cid,
+            author: event.author,
+            at_ms: event.timestamp_ms,
+        }),
+        _ => None,
+    });
+    Ok(Tombstones {
+        tombstones: tombstones.collect(),
+        next: last.map_or(0, |id| PACKED | from_sql(id)),
+    })
 }
 
 /// The current text of a message whose last edit was not imported.

@@ -2,6 +2,7 @@
 
 mod erased_accounts;
 mod holds;
+mod packing;
 mod purges;
 
 use machine::{FileChange, RoomId, Seq, UserId, limits};
@@ -86,6 +87,8 @@ fn follows_the_rule_of_a_room_before_that_of_the_team() {
     for (days, due) in [(2, shorter), (9, direct), (10, longer)] {
         team.wait(days * DAY_MS);
         assert_eq!(step(&mut team, held), [0; 0]);
+        // Packs what expired in the round before.
+        team.applied(NO_ONE, expire(0));
         assert_eq!(team.due_rooms(), [due]);
         assert_eq!(step(&mut team, due).len(), 1);
     }

@@ -226,7 +226,7 @@ fn check_in_pages(path: &Path) -> Result<u32, Error> {
     }
 }
 
-/// Property: the background check covers every row of both event tables, then starts over. It
+/// Property: the background check covers every row of the event tables, then starts over. It
 /// detects changed rows, and events that the answer to their command does not name.
 #[test]
 fn covers_all_events_in_the_background() {
@@ -245,7 +245,7 @@ fn covers_all_events_in_the_background() {
     let pages = |table| count(table) / 7 + 1;
     assert_eq!(
         check_in_pages(&path).unwrap(),
-        pages("events") + pages("user_events")
+        pages("events") + pages("user_events") + pages("packed_events")
     );
     let mut detected = 0;
     for (table, change, finding) in [

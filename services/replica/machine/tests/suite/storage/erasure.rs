@@ -5,6 +5,8 @@ use std::path::Path;
 use machine::Machine;
 
 use crate::storage::migrate;
+use crate::support::history::{DAY_MS, retention};
+use crate::support::sign_in::{OWNER, Team};
 use crate::support::{Fixture, delete, edit, post, room_effects};
 
 /// Property: after a deletion, no part of the file contains the text, not even a free one. The
@@ -28,6 +30,34 @@ fn removes_deleted_texts_from_the_disk() {
     close(&mut fixture);
     assert!(count(&path, b"kept 19") > 0);
     assert_eq!(count(&path, b"classified"), 0);
+}
+
+/// Property: a text leaves no copy behind when SQLite moves its row, because packing has deleted the rows
+/// around it. Without the patch in the build script of the crate `sqlite`, some texts stay.
+#[test]
+fn removes_deleted_texts_whose_rows_have_moved() {
+    let mut team = Team::new();
+    let rooms = ["first", "second"].map(|name| team.new_room(OWNER, name, false));
+    for batch in 0..120_usize {
+        let commands = (0..50).map(|number| {
+            let mixed = (batch * 50 + number).pow(2) % 101;
+            let text = "classified ".repeat(1 + mixed % 5);
+            post(team.fixture.fresh_cid(), OWNER, rooms[usize::from(mixed % 4 == 0)], &text)
+        });
+        let commands = commands.collect();
+        team.fixture.apply(commands);
+    }
+    for room in rooms {
+        assert_eq!(team.stored(&["classified"]), ["classified"]);
+        team.applied(OWNER, retention(room, 1, false));
+        team.wait(2 * DAY_MS);
+        team.run_retention();
+        if room != rooms[1] {
+            team.wait(DAY_MS);
+            assert!(team.run_retention() > 0, "the room is packed");
+        }
+    }
+    assert_eq!(team.stored(&["classified"]), [""; 0]);
 }
 
 /// Property: a migration removes texts that earlier releases left in free pages.

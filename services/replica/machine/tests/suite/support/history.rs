@@ -260,7 +260,7 @@ impl Team {
             user,
             now_ms,
             preview,
-            holds: None,
+            ..GetRetentionRequest::default()
         };
         self.reader().retention(&request).unwrap().value
     }

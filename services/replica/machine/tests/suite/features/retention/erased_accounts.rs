@@ -390,7 +390,9 @@ fn reads_a_bounded_number_of_events_in_a_step() {
     team.say(ANN, GENERAL, "last", 0);
     erase(&mut team, ANN, ANN, true).unwrap();
     let events = [(); 2].map(|()| team.applied(NO_ONE, expire(0)).effects.len());
-    assert_eq!((events, team.due_rooms()), ([0, 1], vec![]));
+    assert_eq!(events, [0, 1]);
+    // Packing has to pass the same events once.
+    assert_eq!(team.run_retention(), 1);
 }
 
 #[test]

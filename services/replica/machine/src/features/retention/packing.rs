@@ -1,0 +1,217 @@
+//! Packs what remains of expired messages, so that their pages become free (storage/packed_events.rs).
+//!
+//! The steps follow the `deleted` events of retention, room deletion and erasure, an hour behind. Until
+//! then, a gateway that catches up still finds the rows.
+//!
+//! Must hold: a thread is packed whole, with all edits, reactions and pins, and only when all its messages
+//! are deleted. So no row refers to a packed event, except for `deleted` events and import keys.
+//! Tests: tests/suite/features/retention/packing.rs.
+
+use std::collections::BTreeSet;
+
+use proto::v1::{RoomEvent, room_event};
+use rusqlite::{Connection, params};
+
+use crate::limits;
+use crate::model::error::StorageError;
+use crate::model::ids::{EventId, RoomId, Seq, from_sql};
+use crate::model::rules::Rule;
+use crate::shared::context::Context;
+use crate::storage::event_kind::room_event_kind;
+use crate::storage::sql::Sql as _;
+use crate::storage::{active_rules, dedupe, event_rows, packed_events};
+
+/// What follows the position in `packing`.
+enum Next {
+    Nothing,
+    /// A deletion that is too recent.
+    Waiting,
+    /// Many events without a deletion, up to this `eid`.
+    Skip(i64),
+    Due(Deletion),
+}
+
+/// A `deleted` event that lists expired messages.
+struct Deletion {
+    eid: i64,
+    room: RoomId,
+    expired: Vec<u64>,
+    /// How many of those earlier steps have examined.
+    examined: usize,
+}
+
+fn next(connection: &Connection, now_ms: u64) -> Result<Next, StorageError> {
+    let query = "SELECT after_event, examined FROM packing WHERE id = 1";
+    let position = connection.find_row(query, [], |row| row.try_into())?;
+    let (after, examined): (i64, u32) = position.unwrap_or_default();
+    let mut statement = connection.prepare_cached(
+        "SELECT eid, kind, room, ts, event FROM events WHERE eid > ?1 ORDER BY eid",
+    )?;
+    let mut events = statement.query([after])?;
+    let mut eid = after;
+    for _ in 0..limits::ERASURE_EVENTS_MAX {
+        let Some(row) = events.next()? else {
+            return Ok(Next::Nothing);
+        };
+        eid = row.get(0)?;
+        if row.get::<_, i64>(1)? == room_event_kind::DELETED
+            && let Some(room_event::Kind::Deleted(deleted)) = event_rows::kind_of(row.get_ref(4)?)?
+            && !deleted.expired.is_empty()
+        {
+            if from_sql(row.get(3)?).saturating_add(limits::PACK_AFTER_MS) > now_ms {
+                return Ok(Next::Waiting);
+            }
+            return Ok(Next::Due(Deletion {
+                eid,
+                room: RoomId(from_sql(row.get(2)?)),
+                expired: deleted.expired,
+                examined: examined as usize,
+            }));
+        }
+    }
+    Ok(Next::Skip(eid))
+}
+
+/// `Some(true)`: a step has work now. `Some(false)`: it will have within an hour.
+pub(super) fn is_due(connection: &Connection, now_ms: u64) -> Result<Option<bool>, StorageError> {
+    if !active_rules::stored(connection)?.has(Rule::PACKING) {
+        return Ok(None);
+    }
+    Ok(match next(connection, now_ms)? {
+        Next::Nothing => None,
+        Next::Waiting => Some(false),
+        Next::Skip(_) | Next::Due(_) => Some(true),
+    })
+}
+
+impl Context<'_> {
+    /// Takes the next step, and returns whether there was one.
+    pub(super) fn pack_next_threads(&self) -> Result<bool, StorageError> {
+        let mut rows = 0;
+        while self.rules.has(Rule::PACKING) && rows < limits::PACKED_EVENTS_MAX {
+            let (after, examined) = match next(self.connection, self.timestamp.0)? {
+                Next::Nothing | Next::Waiting => break,
+                Next::Skip(eid) => {
+                    rows = limits::PACKED_EVENTS_MAX;
+                    (eid, 0)
+                }
+                Next::Due(deletion) => {
+                    // Finding a deletion can cost as much as packing a hundred events.
+                    rows += limits::PACKED_EVENTS_MAX / 20;
+                    match pack_threads(self.connection, &deletion, &mut rows)? {
+                        Some(examined) => (deletion.eid - 1, examined as i64),
+                        None => (deletion.eid, 0),
+                    }
+                }
+            };
+            self.connection.run(
+                "INSERT OR REPLACE INTO packing (id, after_event, examined) VALUES (1, ?1, ?2)",
+                [after, examined],
+            )?;
+        }
+        Ok(rows > 0)
+    }
+}
+
+/// Adds the rows that it reads to `rows`. Returns the next value of `examined` if the step ends early.
+fn pack_threads(
+    connection: &Connection,
+    deletion: &Deletion,
+    rows: &mut usize,
+) -> Result<Option<usize>, StorageError> {
+    let (mut roots, mut events, mut stopped_at) = (BTreeSet::new(), Vec::new(), None);
+    for (index, seq) in deletion.expired.iter().enumerate().skip(deletion.examined) {
+        if *rows >= limits::PACKED_EVENTS_MAX {
+            stopped_at = Some(index);
+            break;
+        }
+        if let Some(root) = root_of(connection, deletion.room, Seq(*seq), rows)?
+            && roots.insert(root.1.seq)
+        {
+            events.extend(deleted_thread(connection, deletion, root, rows)?);
+        }
+    }
+    for (id, event) in &events {
+        if let Some(room_event::Kind::Message(message)) = &event.kind {
+            dedupe::note_packed(connection, &message.cid, *id, event)?;
+            for statement in [
+                "DELETE FROM message_states WHERE room = ?1 AND seq = ?2",
+                "DELETE FROM thread_markers WHERE room = ?1 AND thread = ?2 AND following = 1",
+            ] {
+                connection.run(statement, params![deletion.room, Seq(event.seq)])?;
+            }
+        }
+    }
+    packed_events::pack(connection, events)?;
+    Ok(stopped_at)
+}
+
+/// The first message of the thread, unless it is packed or the thread is too deep.
+fn root_of(
+    connection: &Connection,
+    room: RoomId,
+    mut seq: Seq,
+    rows: &mut usize,
+) -> Result<Option<(EventId, RoomEvent)>, StorageError> {
+    let query = format!(
+        "{} WHERE e.room = ?1 AND e.seq = ?2",
+        event_rows::ROOM_EVENT_COLUMNS
+    );
+    // Through the API, a reply can answer another reply.
+    for _ in 0..limits::PACKED_EVENTS_MAX {
+        *rows += 1;
+        let found = connection.find_row(&query, params![room, seq], |row| {
+            Ok(event_rows::room_event(row))
+        })?;
+        let found = found.transpose()?;
+        match found.as_ref().and_then(|(_, event)| event.kind.as_ref()) {
+            Some(room_event::Kind::Message(message)) if message.reply_to != 0 => {
+                seq = Seq(message.reply_to)
+            }
+            _ => return Ok(found),
+        }
+    }
+    Ok(None)
+}
+
+/// All events of a thread. None if it is too large for one step, or has a message that is not deleted or an
+/// event after the deletion. The deletion of its last message then examines it again.
+fn deleted_thread(
+    connection: &Connection,
+    deletion: &Deletion,
+    root: (EventId, RoomEvent),
+    rows: &mut usize,
+) -> Result<Vec<(EventId, RoomEvent)>, StorageError> {
+    // Descending, so that a thread that is still in use is recognised by its latest reply.
+    let query = format!(
+        "{} WHERE e.room = ?1 AND e.reply_to = ?2 ORDER BY e.kind DESC, e.seq DESC",
+        event_rows::ROOM_EVENT_COLUMNS
+    );
+    let is_final = |(id, event): &(EventId, RoomEvent)| {
+        id.to_sql() < deletion.eid
+            && !matches!(&event.kind, Some(room_event::Kind::Message(message)) if !message.deleted)
+    };
+    if !is_final(&root) {
+        return Ok(Vec::new());
+    }
+    let mut statement = connection.prepare_cached(&query)?;
+    let (mut messages, mut thread) = (vec![Seq(root.1.seq)], vec![root]);
+    while let Some(message) = messages.pop() {
+        let mut found = statement.query(params![deletion.room, message])?;
+        while let Some(row) = found.next()? {
+            *rows += 1;
+            let event = event_rows::room_event(row)?;
+            match &event.1.kind {
+                // Clients and the search index learn of deletions only from these.
+                Some(room_event::Kind::Deleted(_)) => continue,
+                _ if !is_final(&event) || thread.len() >= limits::PACKED_EVENTS_MAX => {
+                    return Ok(Vec::new());
+                }
+                Some(room_event::Kind::Message(_)) => messages.push(Seq(event.1.seq)),
+                _ => {}
+            }
+            thread.push(event);
+        }
+    }
+    Ok(thread)
+}

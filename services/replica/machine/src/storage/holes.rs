@@ -1,0 +1,117 @@
+//! Returns the free pages of `state.db` to the file system while the machine runs.
+//!
+//! SQLite shrinks a file only by rewriting it, or with `auto_vacuum`, which files of earlier releases lack.
+//! But `secure_delete` fills free pages with zeros, and a hole in a file reads as zeros too. So punching a
+//! hole changes no byte, and a crash at any moment loses nothing.
+//!
+//! Must hold: nothing writes to the file between reading a page and punching it. Only a checkpoint
+//! writes there, and none can run during a read transaction that began with an empty WAL.
+//! Tests: tests/suite/storage/holes.rs.
+
+use std::fs::File;
+use std::io;
+use std::os::unix::fs::{FileExt as _, MetadataExt as _};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use rusqlite::Connection;
+use rustix::fs::SeekFrom;
+use rustix::io::Errno;
+
+use crate::limits;
+use crate::model::error::Error;
+use crate::storage::{open, schema};
+
+/// The disk space of `state.db`, without its WAL.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct DiskSpace {
+    /// The bytes of the pages that hold data.
+    pub used: u64,
+    /// The bytes that the file occupies beyond those.
+    pub unused: u64,
+}
+
+pub(crate) fn disk_space(connection: &Connection, path: &Path) -> Result<DiskSpace, Error> {
+    let query = "SELECT (page_count - freelist_count) * page_size
+                 FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+    let used = connection.query_row(query, [], |row| row.get(0).map(i64::unsigned_abs));
+    let used = used.map_err(|source| Error::sqlite("read", path, source))?;
+    let unused = occupied_bytes(path).saturating_sub(used);
+    Ok(DiskSpace { used, unused })
+}
+
+/// The length of a file without its holes; 0 if it is missing.
+#[must_use]
+pub fn occupied_bytes(path: &Path) -> u64 {
+    let found = path.metadata();
+    found.map_or(0, |found| found.len().min(512 * found.blocks()))
+}
+
+/// One pass over the file. The WAL grows until this is dropped.
+#[derive(Debug)]
+pub struct HolePuncher {
+    /// Its open transaction prevents checkpoints.
+    _reader: Connection,
+    file: Arc<File>,
+    path: PathBuf,
+    offset: u64,
+}
+
+impl HolePuncher {
+    /// The WAL must be empty.
+    pub(crate) fn new(path: &Path, file: Arc<File>) -> Result<Self, Error> {
+        let reader = open::open_reader(path)?;
+        let begun = reader.execute_batch("BEGIN");
+        begun.map_err(|source| Error::sqlite("read", path, source))?;
+        schema::read_applied(&reader).map_err(|error| error.at("read", path))?;
+        Ok(Self {
+            _reader: reader,
+            file,
+            path: path.to_path_buf(),
+            offset: 0,
+        })
+    }
+
+    /// Examines the next [`limits::PUNCHED_BYTES_MAX`]. Returns whether more may follow.
+    pub fn step(&mut self) -> Result<bool, Error> {
+        self.punch_next()
+            .map_err(|source| Error::io("free the unused pages of", &self.path, source))
+    }
+
+    fn punch_next(&mut self) -> io::Result<bool> {
+        const PAGE: usize = limits::SQLITE_PAGE_BYTES as usize;
+        self.offset = match rustix::fs::seek(&*self.file, SeekFrom::Data(self.offset)) {
+            Err(Errno::NXIO) => return Ok(false),
+            data => data?,
+        };
+        let mut bytes = vec![0; limits::PUNCHED_BYTES_MAX];
+        let count = self.file.read_at(&mut bytes, self.offset)?;
+        bytes.truncate(count);
+        let pages = bytes.as_chunks::<PAGE>().0.iter();
+        let are_free: Vec<bool> = pages.map(|page| *page == [0; PAGE]).collect();
+        for run in are_free.chunk_by(|one, next| one == next) {
+            let length = (run.len() * PAGE) as u64;
+            if run.first() == Some(&true) {
+                punch(&self.file, self.offset, length)?;
+            }
+            self.offset += length;
+        }
+        Ok(!are_free.is_empty())
+    }
+}
+
+#[cfg(target_os = "linux")]
+fn punch(file: &File, offset: u64, length: u64) -> io::Result<()> {
+    use rustix::fs::FallocateFlags as Flags;
+    Ok(rustix::fs::fallocate(
+        file,
+        Flags::PUNCH_HOLE | Flags::KEEP_SIZE,
+        offset,
+        length,
+    )?)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn punch(_: &File, _: u64, _: u64) -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
+}

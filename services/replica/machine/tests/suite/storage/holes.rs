@@ -1,0 +1,70 @@
+//! Returning free pages to the file system.
+
+use machine::occupied_bytes;
+
+use crate::support::history::{DAY_MS, GENERAL, retention, said};
+use crate::support::sign_in::{ANN, OWNER, Team};
+
+/// A team with more than one step of free pages, and a message that has not expired.
+fn after_retention() -> (Team, u64) {
+    let (mut team, text) = (Team::new(), "long ".repeat(600));
+    for part in 0..60 {
+        team.import(
+            GENERAL,
+            (1..=50).map(|key| said(50 * part + key, ANN, &text)),
+        );
+    }
+    team.say(ANN, GENERAL, "kept", 0);
+    assert!(team.fixture.machine.truncate_wal().unwrap());
+    let full = occupied_bytes(&team.fixture.path());
+    team.applied(OWNER, retention(0, 30, false));
+    team.run_retention();
+    team.wait(DAY_MS);
+    team.run_retention();
+    (team, full)
+}
+
+#[test]
+fn frees_the_disk_without_changing_a_byte() {
+    let (mut team, full) = after_retention();
+    let path = team.fixture.path();
+    let mut puncher = team.fixture.machine.hole_puncher().unwrap().unwrap();
+    let before = std::fs::read(&path).unwrap();
+    assert!(team.fixture.machine.disk_space().unwrap().unused > full / 2);
+    while puncher.step().unwrap() {}
+    assert!(std::fs::read(&path).unwrap() == before);
+    let left = occupied_bytes(&path);
+    assert!(left < full / 5, "{left} of {full} bytes");
+}
+
+/// Property: no checkpoint fills a free page between the moment when it is read and its punching.
+#[test]
+fn keeps_what_is_written_during_a_pass() {
+    let (mut team, _) = after_retention();
+    let (path, mut texts) = (team.fixture.path(), team.texts(GENERAL));
+    let mut puncher = team.fixture.machine.hole_puncher().unwrap().unwrap();
+    let before = std::fs::read(&path).unwrap();
+    while puncher.step().unwrap() {
+        for _ in 0..10 {
+            texts.push("new ".repeat(750));
+            team.say(ANN, GENERAL, &texts[texts.len() - 1], 0);
+        }
+        team.fixture.machine.finish_checkpoint().unwrap();
+        assert!(std::fs::read(&path).unwrap() == before);
+    }
+    assert!(texts.len() > 20, "several steps");
+    drop(puncher);
+    assert!(team.fixture.machine.truncate_wal().unwrap());
+    assert_eq!(team.texts(GENERAL), texts);
+    team.reader().check_deeply().unwrap();
+}
+
+#[test]
+fn waits_for_a_reader_of_an_older_state() {
+    let mut team = Team::new();
+    let pinned = team.reader().pin().unwrap();
+    team.say(ANN, GENERAL, "later", 0);
+    assert!(team.fixture.machine.hole_puncher().unwrap().is_none());
+    drop(pinned);
+    assert!(team.fixture.machine.hole_puncher().unwrap().is_some());
+}
