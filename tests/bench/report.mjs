@@ -32,9 +32,14 @@ function archiveTables({ rounds, sizes, idleRequests }) {
 
 /** @param {{columns: {messages: number, isBaseline: boolean, figures: Column}[]}} data */
 function historyTable({ columns }) {
-  const head = columns.map(({ messages, isBaseline }) => `${format(messages)}${isBaseline ? ", baseline" : ""}`);
+  const head = columns.map(
+    ({ messages, isBaseline }) => `${format(messages)}${isBaseline ? ", baseline" : ""}`,
+  );
   const labels = Object.keys(columns.at(-1).figures);
-  return table(["Messages", ...head], labels.map((label) => [label, ...columns.map(({ figures }) => figures[label])]));
+  return table(
+    ["Messages", ...head],
+    labels.map((label) => [label, ...columns.map(({ figures }) => figures[label])]),
+  );
 }
 
 const TABLES = {

@@ -83,16 +83,22 @@ pub(crate) fn pass(name: &'static str) {
 /// Like [`pass`], but does something else before it aborts.
 #[cfg(feature = "failpoints")]
 pub(crate) fn pass_after(name: &'static str, first: impl FnOnce()) {
+    use tokio::runtime::{Handle, RuntimeFlavor};
+
     if !are_enabled() || !fail::list().iter().any(|(set, _)| set == name) {
         return;
     }
-    // While the driver is held here, its streams and the services have to go on.
-    tokio::task::block_in_place(|| {
+    let stop = || {
         fail::fail_point!(name, |_| {
             first();
             abort(name)
         });
-    });
+    };
+    match Handle::try_current().map(|runtime| runtime.runtime_flavor()) {
+        // While the driver is held here, its streams and the services have to go on.
+        Ok(RuntimeFlavor::MultiThread) => tokio::task::block_in_place(stop),
+        _ => stop(),
+    }
 }
 
 #[cfg(feature = "failpoints")]

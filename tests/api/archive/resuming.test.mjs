@@ -19,18 +19,27 @@ const general = slack.channel("general", [hanna]);
 // Much more than the buffers of a connection hold.
 for (const number of upTo(10_000)) slack.post(general, hanna, `${number} ${"-".repeat(3_500)}`);
 await team.run("import", "slack", await slack.writeFolder(team.path("slack"))).output();
-await team.owner.post({ id: 1 }, "", { files: [await team.owner.upload("file.bin", randomBytes(2_500_000))] });
+await team.owner.post({ id: 1 }, "", {
+  files: [await team.owner.upload("file.bin", randomBytes(2_500_000))],
+});
 
 test("continues a backup where it was when its replica was killed", async () => {
   const target = team.path("backup");
   const backup = team.run("backup", target);
-  const received = () => stat(`${target}.partial/state.db.part`).then(({ size }) => size > 0, () => false);
+  const received = () =>
+    stat(`${target}.partial/state.db.part`).then(
+      ({ size }) => size > 0,
+      () => false,
+    );
   await backup.holdWhen(received);
   await team.cluster.halt(["r1"]);
   await team.cluster.revive();
   backup.resume();
   assert.match(await backup.output(), /; verified/);
-  assert.match(await readFile(path.join(team.cluster.data, "logs", "r1.log"), "utf8"), /sending a snapshot.*offset\W+[1-9]/);
+  assert.match(
+    await readFile(path.join(team.cluster.data, "logs", "r1.log"), "utf8"),
+    /sending a snapshot.*offset\W+[1-9]/,
+  );
 });
 
 test("keeps the whole chunks of an interrupted restore, and replaces a torn one", async () => {
@@ -39,13 +48,18 @@ test("keeps the whole chunks of an interrupted restore, and replaces a torn one"
   const staging = path.join(data, "r1", ".new");
   await cp(backup, staging, { recursive: true });
   const entries = await readdir(path.join(backup, "files"), { recursive: true });
-  const [torn, whole] = entries.filter((name) => /[0-9a-f]{64}$/.test(name)).map((name) => path.join("files", name));
+  const [torn, whole] = entries
+    .filter((name) => /[0-9a-f]{64}$/.test(name))
+    .map((name) => path.join("files", name));
   await truncate(path.join(staging, torn), 100);
   const { ino } = await stat(path.join(staging, whole));
 
   const restore = new Command(CHATTERBOX, ["restore", backup, "--data", data, "--replicas", "1"]);
   await restore.output();
-  assert.match((await restore.ended).stderr, /Verifying the backup.*preparing the state.*Copying the data to/s);
+  assert.match(
+    (await restore.ended).stderr,
+    /Verifying the backup.*preparing the state.*Copying the data to/s,
+  );
   assert.equal((await stat(path.join(data, "r1", whole))).ino, ino);
   assert.deepEqual(await readFile(path.join(data, "r1", torn)), await readFile(path.join(backup, torn)));
 });

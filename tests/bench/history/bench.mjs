@@ -9,31 +9,26 @@ import { once } from "node:events";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
-import { Client, GENERAL } from "../../support/client.mjs";
+import { GENERAL } from "../../support/client.mjs";
 import { Command } from "../../support/command.mjs";
 import { PASSWORD } from "../../support/credentials.mjs";
 import { DAY_MS, MovedClock } from "../../support/moved-clock.mjs";
-import { copyData, keptHistory, poll, startCluster, untilIndexed } from "./data.mjs";
-import { HISTORY_MS, SEARCHERS } from "./export.mjs";
+import { copyData, keptHistory, poll, signInAll, startCluster, untilIndexed } from "./data.mjs";
+import { HISTORY_MS } from "./export.mjs";
 import { diskBytes, readNumber, secondsOf, slowestAcknowledgement, untilIdle } from "./probes.mjs";
 import { slowestSearch, withLimitedMemory } from "./search.mjs";
 
+/** @typedef {import("../../support/client.mjs").Client} Client */
 /** @typedef {import("../../support/cluster.mjs").Cluster} Cluster */
 /** @typedef {import("./data.mjs").History} History */
 /** @typedef {Record<string, number | string | undefined>} Column */
 /** @typedef {{cluster: Cluster, history: History, owner: Client, searchers: Client[]}} Team */
 
+const DATABASES = ["state.db", "search.db"];
 /** How long retention may hide a new message before the probes stop. */
 const PROBE_SECONDS_MAX = 30;
 /** Longer than the pauses of packing and of freeing pages. */
 const SETTLED_SECONDS = 30;
-
-/** @type {(cluster: Cluster, name: string) => Promise<Client>} */
-async function signedIn(cluster, name) {
-  const client = new Client(cluster.url);
-  assert.equal(await client.signIn(name, PASSWORD), "signed_in");
-  return client;
-}
 
 /** @type {(team: Team) => Promise<Column>} */
 async function search({ cluster, history, searchers }) {
@@ -93,7 +88,9 @@ async function backUpAndRestore({ cluster, owner }) {
   const slowest = await slowestAcknowledgement(owner, async () => {
     seconds = await secondsOf(() => cluster.ctl("backup", backup));
   });
-  const restore = await secondsOf(() => new Command(cluster.program, ["restore", backup, "--data", restored]).output());
+  const restore = await secondsOf(() =>
+    new Command(cluster.program, ["restore", backup, "--data", restored]).output(),
+  );
   for (const folder of [backup, restored]) rmSync(folder, { recursive: true });
   return {
     "backup, s": seconds,
@@ -128,10 +125,12 @@ async function freeSpace({ cluster, owner }) {
 /** @type {(team: Team) => Promise<Column>} */
 async function retention(team) {
   const { cluster, history, owner } = team;
-  const disk = () => diskBytes(cluster, "state.db") + diskBytes(cluster, "search.db");
-  const before = disk();
+  const before = diskBytes(cluster, DATABASES);
+  const after = () => diskBytes(cluster, [...DATABASES, ...DATABASES.map((name) => `${name}-wal`)]);
   await owner.ok("POST", "/me/confirm", { password: PASSWORD });
-  await owner.ok("PUT", "/retention", { days: Math.round((Date.now() - history.startMs - 0.9 * HISTORY_MS) / DAY_MS) });
+  await owner.ok("PUT", "/retention", {
+    days: Math.round((Date.now() - history.startMs - 0.9 * HISTORY_MS) / DAY_MS),
+  });
   let [seconds, found] = [0, 0];
   const isDone = async () => {
     if (Number.isFinite(found)) found = Math.max(found, await findNewMessage(owner));
@@ -148,7 +147,7 @@ async function retention(team) {
     "slowest acknowledgement during retention, ms": slowest,
     "freeing the space, s": freed?.seconds,
     "slowest acknowledgement while it is freed, ms": freed?.slowest,
-    "disk afterwards, % of before": freed && (100 * disk()) / before,
+    "disk afterwards, % of before": freed && (100 * after()) / before,
   };
 }
 
@@ -159,11 +158,11 @@ async function measure(program, folder, messages) {
   copyData(folder, copy);
   const cluster = await startCluster(program, copy);
   try {
-    const [owner, ...searchers] = await Promise.all(["owner", ...Object.keys(SEARCHERS)].map((name) => signedIn(cluster, name)));
+    const [owner, ...searchers] = await signInAll(cluster);
     await untilIndexed(owner);
     await untilIdle(cluster, 3);
     const column = {};
-    for (const name of ["state.db", "search.db"]) column[`\`${name}\`, MB`] = diskBytes(cluster, name) / 1e6;
+    for (const name of DATABASES) column[`\`${name}\`, MB`] = diskBytes(cluster, [name]) / 1e6;
     for (const step of [search, newReplica, backUpAndRestore, retention]) {
       const figures = await step({ cluster, history, owner, searchers });
       console.log(figures);
@@ -189,6 +188,10 @@ const columns = [];
 for (const [name, binary, messages] of runs) {
   console.log(`${name} with ${messages} messages`);
   const folder = path.resolve(path.dirname(file), "history", `${name}-${messages}`);
-  columns.push({ messages, isBaseline: name === "baseline", figures: await measure(binary, folder, messages) });
+  columns.push({
+    messages,
+    isBaseline: name === "baseline",
+    figures: await measure(binary, folder, messages),
+  });
   writeFileSync(file, JSON.stringify({ columns }));
 }

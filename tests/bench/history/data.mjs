@@ -49,11 +49,6 @@ async function fill(cluster, history) {
     console.log(`imported ${end} of ${history.messages} messages`);
   }
   rmSync(zip);
-  for (const line of (await cluster.ctl("import", "links")).trim().split(/\r?\n/)) {
-    const [name, , url] = line.split(",");
-    if (name in SEARCHERS)
-      await new Client(cluster.url).ok("POST", "/sign-in/password", { link: path.basename(url), password: PASSWORD });
-  }
   await untilIndexed(owner);
 }
 
@@ -71,6 +66,20 @@ export async function keptHistory(program, folder, messages) {
   }
   writeFileSync(description, JSON.stringify(history));
   return history;
+}
+
+/** Sets the searchers' passwords, and returns the owner followed by them. @type {(cluster: Cluster) => Promise<Client[]>} */
+export async function signInAll(cluster) {
+  const links = await cluster.ctl("import", "links");
+  const clients = [];
+  for (const name of ["owner", ...Object.keys(SEARCHERS)]) {
+    const client = new Client(cluster.url);
+    const link = new RegExp(`^"${name}",.*/([^/"]+)"`, "m").exec(links)?.[1];
+    if (link) await client.ok("POST", "/sign-in/password", { link, password: PASSWORD });
+    await client.ok("POST", "/sign-in", { name, password: PASSWORD });
+    clients.push(client);
+  }
+  return clients;
 }
 
 /** Syncs the copy, so that writing it does not delay what is measured. @type {(from: string, to: string) => void} */

@@ -37,9 +37,12 @@ const byZipf = (items, random) => items[Math.floor(0.5 * (2 * items.length + 1) 
 export const WORDS = (() => {
   const [random, words] = [seeded(1), new Set(ENGLISH.split(/\s+/))];
   const letter = (letters) => letters[Math.floor(random() * letters.length)];
-  const syllable = () => letter("bcdfghklmnprsstv") + letter("aeeiou") + (random() < 0.4 ? letter("lnrst") : "");
+  const syllable = () =>
+    letter("bcdfghklmnprsstv") + letter("aeeiou") + (random() < 0.4 ? letter("lnrst") : "");
   while (words.size < VOCABULARY)
-    words.add(Array.from({ length: words.size < 2_000 ? 2 : 2 + Math.floor(3 * random()) }, syllable).join(""));
+    words.add(
+      Array.from({ length: words.size < 2_000 ? 2 : 2 + Math.floor(3 * random()) }, syllable).join(""),
+    );
   return [...words];
 })();
 
@@ -58,7 +61,11 @@ function addRooms(slack, startMs) {
     const writers = Array.from({ length }, (_, index) => people[(37 * rank + index) % PEOPLE]);
     const members = [...writers, ...searchers.filter((one) => rank >= one.firstRoom).map((one) => one.user)];
     const fields = { created: Math.floor(startMs / 1_000) - 1 };
-    return { json: slack[rank % 5 === 4 ? "group" : "channel"](roomName(rank), members, fields), writers, roots: [] };
+    return {
+      json: slack[rank % 5 === 4 ? "group" : "channel"](roomName(rank), members, fields),
+      writers,
+      roots: [],
+    };
   });
 }
 
@@ -95,5 +102,8 @@ export function exportPart({ messages, startMs }, first, end) {
     if (random() < 0.12) slack.react(message, byZipf(EMOJI, random), ...new Set([someone(), someone()]));
   }
   const day = new Date(startMs + (first * HISTORY_MS) / messages).toISOString().slice(0, 10);
-  return [...lists, ...rooms.map(({ json }) => [`${json.name}/${day}.json`, JSON.stringify(slack.history(json))])];
+  return [
+    ...lists,
+    ...rooms.map(({ json }) => [`${json.name}/${day}.json`, JSON.stringify(slack.history(json))]),
+  ];
 }

@@ -1,7 +1,7 @@
 // Observes a running cluster from outside: a sender's latency, a replica's CPU and disk, and its index.
 
 import { execFile } from "node:child_process";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -41,7 +41,8 @@ export async function slowestAcknowledgement(sender, work) {
 }
 
 /** @param {Cluster} cluster */
-export const replicaPid = async (cluster) => (await cluster.state()).processes.find(({ name }) => name === "r1").pid;
+export const replicaPid = async (cluster) =>
+  (await cluster.state()).processes.find(({ name }) => name === "r1").pid;
 
 /** Waits until the replica has used under 5 % of a core for this long. @type {(cluster: Cluster, seconds: number) => Promise<void>} */
 export async function untilIdle(cluster, seconds) {
@@ -59,12 +60,9 @@ export async function untilIdle(cluster, seconds) {
   }, 0);
 }
 
-/** The disk space of a database with its write-ahead log. @type {(cluster: Cluster, name: string) => number} */
-export function diskBytes(cluster, name) {
-  const folder = path.join(cluster.data, "r1");
-  const files = readdirSync(folder).filter((file) => file.startsWith(name));
-  return files.reduce((sum, file) => sum + 512 * statSync(path.join(folder, file)).blocks, 0);
-}
+/** The disk space of the replica's files. @type {(cluster: Cluster, names: string[]) => number} */
+export const diskBytes = (cluster, names) =>
+  names.reduce((sum, name) => sum + 512 * statSync(path.join(cluster.data, "r1", name)).blocks, 0);
 
 /** NaN while the database lacks the table. @type {(database: string, query: string) => Promise<number>} */
 export function readNumber(database, query) {

@@ -37,7 +37,8 @@ export async function slowestSearch(searchers, history) {
     for (const query of queries(history)) {
       const times = [];
       let status = 200;
-      const search = async () => ({ status } = await searcher.send("GET", `/search?q=${encodeURIComponent(query)}`));
+      const search = async () =>
+        ({ status } = await searcher.send("GET", `/search?q=${encodeURIComponent(query)}`));
       while (times.length < ROUNDS && status === 200) times.push(1_000 * (await secondsOf(search)));
       if (status !== 200) return { median: `fails with ${status}`, single: `fails with ${status}` };
       results.push({ searcher: number, query, median: median(times), single: Math.max(...times) });
@@ -75,7 +76,12 @@ export async function withLimitedMemory(cluster, work) {
     await cluster.ctl("down");
     execFileSync("sync");
     for (const name of ["state.db", "search.db"])
-      execFileSync("dd", [`if=${path.join(cluster.data, "r1", name)}`, "iflag=nocache", "count=0", "status=none"]);
+      execFileSync("dd", [
+        `if=${path.join(cluster.data, "r1", name)}`,
+        "iflag=nocache",
+        "count=0",
+        "status=none",
+      ]);
     await up();
     writeFileSync(path.join(cgroup, "cgroup.procs"), String(await replicaPid(cluster)));
     return await work();

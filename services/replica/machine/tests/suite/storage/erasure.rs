@@ -42,7 +42,12 @@ fn removes_deleted_texts_whose_rows_have_moved() {
         let commands = (0..50).map(|number| {
             let mixed = (batch * 50 + number).pow(2) % 101;
             let text = "classified ".repeat(1 + mixed % 5);
-            post(team.fixture.fresh_cid(), OWNER, rooms[usize::from(mixed % 4 == 0)], &text)
+            post(
+                team.fixture.fresh_cid(),
+                OWNER,
+                rooms[usize::from(mixed % 4 == 0)],
+                &text,
+            )
         });
         let commands = commands.collect();
         team.fixture.apply(commands);
