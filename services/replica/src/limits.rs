@@ -253,6 +253,9 @@ pub const SNAPSHOT_RETRY_DELAY: Duration = Duration::from_millis(500);
 /// After the last chunk, the log keeps the rows that follow the snapshot for this time plus the time that
 /// making and sending it took. The receiver has to check it before it fetches them.
 pub const SNAPSHOT_ROWS_KEPT_FOR: Duration = Duration::from_secs(30);
+/// The same for another replica, which is silent while it checks and installs the snapshot. The log's size
+/// limit for slow nodes applies meanwhile.
+pub const SNAPSHOT_ROWS_KEPT_FOR_PEER: Duration = Duration::from_hours(1);
 /// How long a request for the hash of the state waits for its slot.
 pub const HASH_SLOT_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -435,6 +438,8 @@ pub const DEEP_CHECK_PAUSE: Duration = Duration::from_millis(250);
 pub const WIPE_AFTER: Duration = Duration::from_hours(1);
 /// … and how often such deletions are looked for.
 pub const WIPE_INTERVAL: Duration = Duration::from_mins(10);
+/// Instead of that interval after a start, because a wipe may have become due while the replica was down.
+pub const WIPE_FIRST_DELAY: Duration = Duration::from_mins(2);
 /// The pause before a write-ahead log is emptied again, if a reader has prevented it.
 pub const WIPE_RETRY_DELAY: Duration = Duration::from_millis(200);
 

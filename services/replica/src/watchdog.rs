@@ -22,6 +22,7 @@ use crate::limits::{
     DISK_PROBE_INTERVAL, DISK_PROOF_MAX_AGE, DISK_STALL_THRESHOLD, LONG_STALL,
     PROGRESS_STALL_THRESHOLD, WATCHDOG_INTERVAL, WATCHDOG_INTERVAL_MAX,
 };
+use crate::state::snapshots;
 use crate::wakeups;
 use probe::Probe;
 
@@ -191,7 +192,10 @@ pub(crate) async fn run(member: &Member, data: &Path) {
             apply.check(applied.0, is_applying, elapsed, PROGRESS_STALL_THRESHOLD),
         ];
         report.disk_stalled = stalls.into_iter().flatten().max();
-        let expects_entries = is_behind && report.disk_stalled.is_none() && !status.no_space;
+        let expects_entries = is_behind
+            && report.disk_stalled.is_none()
+            && !status.no_space
+            && !snapshots::fetch::is_arriving();
         report.stuck = fetch.check(
             decided.0,
             expects_entries,

@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { cp, readdir, readFile, stat, truncate } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { cp, mkdir, readdir, readFile, rm, stat, truncate, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 
@@ -23,23 +24,41 @@ await team.owner.post({ id: 1 }, "", {
   files: [await team.owner.upload("file.bin", randomBytes(2_500_000))],
 });
 
-test("continues a backup where it was when its replica was killed", async () => {
+/** Returns the output of a backup whose replica is killed once `part` exists in it, and restarted after `meanwhile`. */
+async function backUpAcrossCrash(part, meanwhile) {
+  await team.owner.post({ id: 1 }, "needs a new snapshot");
   const target = team.path("backup");
   const backup = team.run("backup", target);
-  const received = () =>
-    stat(`${target}.partial/state.db.part`).then(
-      ({ size }) => size > 0,
-      () => false,
-    );
-  await backup.holdWhen(received);
+  await backup.holdWhen(async () => existsSync(`${target}.partial/${part}`));
   await team.cluster.halt(["r1"]);
-  await team.cluster.revive();
+  await meanwhile?.();
   backup.resume();
-  assert.match(await backup.output(), /; verified/);
-  assert.match(
-    await readFile(path.join(team.cluster.data, "logs", "r1.log"), "utf8"),
-    /sending a snapshot.*offset\W+[1-9]/,
-  );
+  await team.cluster.revive();
+  return backup.output();
+}
+
+test("continues a backup where it was when its replica was killed", async () => {
+  assert.doesNotMatch(await backUpAcrossCrash("state.db.part"), /Starting again/);
+  const log = await readFile(path.join(team.cluster.data, "logs", "r1.log"), "utf8");
+  assert.equal(new Set(log.match(/(?<=sending a snapshot.*slot\W+)\w+/g)).size, 1);
+  assert.equal(log.match(/sending a snapshot/g).length, 2);
+});
+
+test("starts a backup again if its replica has lost the snapshot", async () => {
+  const lose = () => rm(path.join(team.cluster.data, "r1", "snapshot"), { recursive: true });
+  assert.match(await backUpAcrossCrash("state.db.part", lose), /Starting again.*; verified/s);
+});
+
+test("waits for a replica that restarts before it has sent the files", async () => {
+  assert.doesNotMatch(await backUpAcrossCrash("state.db"), /skipped/);
+});
+
+test("drops the files of an interrupted restore of another backup", async () => {
+  const [backup, data] = [team.path("backup"), team.path("restored")];
+  await team.run("backup", backup).output();
+  await mkdir(path.join(data, "r1/.new/files/999999999"), { recursive: true });
+  await new Command(CHATTERBOX, ["restore", backup, "--data", data, "--replicas", "1"]).output();
+  assert.ok(!existsSync(path.join(data, "r1/files/999999999")));
 });
 
 test("keeps the whole chunks of an interrupted restore, and replaces a torn one", async () => {
@@ -47,6 +66,8 @@ test("keeps the whole chunks of an interrupted restore, and replaces a torn one"
   await team.run("backup", backup).output();
   const staging = path.join(data, "r1", ".new");
   await cp(backup, staging, { recursive: true });
+  const [sha256] = /^\w+(?= +state.db$)/m.exec(await readFile(path.join(backup, "SHA256SUMS"), "utf8"));
+  await writeFile(path.join(staging, "source.sha256"), sha256);
   const entries = await readdir(path.join(backup, "files"), { recursive: true });
   const [torn, whole] = entries
     .filter((name) => /[0-9a-f]{64}$/.test(name))

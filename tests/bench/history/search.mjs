@@ -23,6 +23,7 @@ function queries({ startMs }) {
     ...["the", "deploy", WORDS[1_000], RARE_WORD, "st", "st*", '"to the"', "git.example.org/deploy"],
     ...["release deploy", `${RARE_WORD} the`, `${RARE_WORD} OR deploy`, `deploy in:${roomName(ROOMS - 1)}`],
     ...[`from:${FORMER_COLLEAGUE}`, `deploy from:${FORMER_COLLEAGUE}`, "from:person77", "has:pin"],
+    ...[`with:${FORMER_COLLEAGUE}`, "is:dm t*"],
     ...[`on:${early}`, `deploy before:${early}`, `the before:${early}`],
   ];
 }

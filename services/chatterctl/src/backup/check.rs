@@ -23,7 +23,8 @@ use terminal::Output;
 use crate::interrupt::require_no_signal;
 use crate::new_cluster::{NewCluster, NewClusterArgs, OldCluster, audit};
 
-/// Time until the restored cluster is ready. A large state is read several times on the way.
+/// Time until the restored cluster is ready. The restore is complete by then, and a start does not grow
+/// with the history.
 const READY_SECONDS: u64 = 600;
 
 #[derive(Debug, Args)]

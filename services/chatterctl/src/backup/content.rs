@@ -7,10 +7,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Instant;
 
 use anyhow::{Context, bail};
 use archive::{Chunk, Content, PartialFiles};
-use cluster_client::backup::download::{Gap, download_from};
+use cluster_client::backup::download::{Gap, RESUME_DELAY, RESUME_PATIENCE, download_from};
 use cluster_client::remote;
 use cluster_client::status::view::View;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
@@ -148,14 +149,22 @@ impl Transfer<'_> {
 
     async fn download(&self, chunk: Chunk) -> anyhow::Result<Result<Content, Gap>> {
         let mut undecided: Vec<&str> = self.voters.iter().map(String::as_str).collect();
-        let mut failures = Vec::new();
-        for (name, client) in &self.replicas {
-            match download_from(client.clone(), chunk).await {
-                Ok(Err(Gap::Lost)) => undecided.retain(|voter| voter != name),
-                Ok(answer) => return Ok(answer),
-                Err(error) => failures.push(format!(" ({name}: {error:#})")),
+        let began = Instant::now();
+        let failures = loop {
+            let mut failures = Vec::new();
+            for (name, client) in &self.replicas {
+                match download_from(client.clone(), chunk).await {
+                    Ok(Err(Gap::Lost)) => undecided.retain(|voter| voter != name),
+                    Ok(answer) => return Ok(answer),
+                    Err(error) => failures.push(format!(" ({name}: {error:#})")),
+                }
             }
-        }
+            // If none responds, they may be restarting.
+            if failures.len() < self.replicas.len() || began.elapsed() >= RESUME_PATIENCE {
+                break failures;
+            }
+            tokio::time::sleep(RESUME_DELAY).await;
+        };
         if undecided.is_empty() || self.allow_missing {
             return Ok(Err(Gap::Lost));
         }

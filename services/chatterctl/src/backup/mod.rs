@@ -37,6 +37,8 @@ use self::args::{BackupArgs, BackupCommand};
 use self::destination::Destination;
 use crate::interrupt::interruptible;
 
+/// How often a backup asks for the state, if replicas fail while they make or send their copy.
+const COPY_ATTEMPTS: u32 = 3;
 /// Between two attempts to find the leader.
 const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -87,37 +89,24 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
         }
     };
     let services = Services::of(&args.cluster)?;
-    let view = await_leader(&services, Duration::from_secs(args.wait.into())).await;
-    // Everything acknowledged so far was decided on a leader, and one of these replicas leads.
-    let at_least = view.replicas.iter().filter_map(|replica| replica.decided);
-    let at_least = at_least.max().unwrap_or(0);
-    let candidates = candidates(&view, args.from.as_deref())?;
-    if view.leader.is_none() {
-        output.line("No leader is reachable, so the backup may lack the latest messages.")?;
-    }
-    for issue in &view.issues {
-        if issue.message.starts_with("bug: a check fails") {
-            output.line(&format!(
-                "The replicas report a problem that the backup will also contain: {}",
-                issue.message
-            ))?;
-        }
-    }
-    let download = request_copy(&candidates, at_least, output).await?;
-    let manifest = Manifest::from_wire(download.header(), now_ms())?;
     // SQLite needs the plain state, to verify it and to list its files.
     let plain = work
         .as_ref()
         .map_or_else(|| target.clone(), |work| work.path().join("state"));
-    let mut draft = PartialBackup::begin(&plain, manifest.clone())?;
-    let mut line = ProgressLine::default();
-    let report =
-        |done, total| line.show(|| format!("Received {} of {}", bytes(done), bytes(total)));
-    if let Err(error) = download.receive(&mut draft, report).await {
-        // Reports the first error, not one of the cleanup.
-        let _ = draft.discard();
-        return Err(error.context("the incomplete backup was deleted"));
-    }
+    let mut attempts = 1;
+    let (view, manifest, draft) = loop {
+        let view = await_leader(&services, Duration::from_secs(args.wait.into())).await;
+        let candidates = candidates(&view, args.from.as_deref())?;
+        match copy_state(&view, &candidates, &plain, output).await {
+            Ok((manifest, draft)) => break (view, manifest, draft),
+            // An error of this disk would occur again.
+            Err(error) if attempts == COPY_ATTEMPTS || error.is::<archive::Error>() => {
+                return Err(error);
+            }
+            Err(error) => output.line(&format!("{error:#}. Starting again."))?,
+        }
+        attempts += 1;
+    };
     let mut partial = block_in_place(|| draft.finish_state())?;
     let destination = Arc::new(match recipients {
         Some(keys) => {
@@ -154,6 +143,41 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
     copied.and(pruned)?;
     record::backup(&args.cluster, length).await;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Receives the state from the first candidate that delivers a copy. After a failure, nothing is left of it.
+async fn copy_state(
+    view: &View,
+    candidates: &[&Replica],
+    plain: &Path,
+    output: &mut Output,
+) -> anyhow::Result<(Manifest, PartialBackup)> {
+    // Everything acknowledged so far was decided on a leader, and one of these replicas leads.
+    let at_least = view.replicas.iter().filter_map(|replica| replica.decided);
+    let at_least = at_least.max().unwrap_or(0);
+    if view.leader.is_none() {
+        output.line("No leader is reachable, so the backup may lack the latest messages.")?;
+    }
+    for issue in &view.issues {
+        if issue.message.starts_with("bug: a check fails") {
+            output.line(&format!(
+                "The replicas report a problem that the backup will also contain: {}",
+                issue.message
+            ))?;
+        }
+    }
+    let download = request_copy(candidates, at_least, output).await?;
+    let manifest = Manifest::from_wire(download.header(), now_ms())?;
+    let mut draft = PartialBackup::begin(plain, manifest.clone())?;
+    let mut line = ProgressLine::default();
+    let report =
+        |done, total| line.show(|| format!("Received {} of {}", bytes(done), bytes(total)));
+    if let Err(error) = download.receive(&mut draft, report).await {
+        // Reports the first error, not one of the cleanup.
+        let _ = draft.discard();
+        return Err(error.context("the incomplete backup was deleted"));
+    }
+    Ok((manifest, draft))
 }
 
 fn warn_of_plain_text(previous: Option<&Path>, bucket: Option<&Bucket>) {

@@ -3,10 +3,11 @@
 use cluster_client::remote;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{DeepCheckRequest, DeepCheckResponse, GetStatusResponse};
-use terminal::table;
+use terminal::{Output, table};
 use tonic::{Code, Status};
 
 const TOO_OLD: &str = "its version has no deep check; upgrade it";
+const RESUMED: &str = "To check everything again, repeat this command after it ends.";
 const SHARED_FINDING: &str = "Most replicas report the same problem, which points to a bug rather than a disk failure. Do \
  not move any files; see docs/runbooks/bug.md";
 
@@ -22,6 +23,14 @@ impl Checked {
     pub(super) async fn request(name: &str, address: &str) -> Self {
         let request = async {
             let mut admin = AdminClient::new(remote::channel(address).await?);
+            if remote::status(address)
+                .await
+                .is_ok_and(|status| status.deep_check.is_some())
+            {
+                Output::stderr_line(&format!(
+                    "{name} continues an earlier check, and skips what that has read. {RESUMED}"
+                ));
+            }
             let answer = admin.deep_check(DeepCheckRequest {});
             let found = super::wait_for(name, address, answer, progress).await;
             anyhow::Ok(found.map_err(refusal)?.into_inner())
@@ -66,7 +75,7 @@ impl Checked {
 fn progress(status: &GetStatusResponse) -> String {
     match status.deep_check {
         None => "is checking the structure of its state".to_owned(),
-        Some(done) if done.chunks == 0 => format!("has checked about {} events", done.events),
+        Some(done) if done.chunks == 0 => format!("has checked up to {} events", done.events),
         Some(done) => format!("has checked its state and {} file chunks", done.chunks),
     }
 }

@@ -21,9 +21,10 @@ const SILENT_COPY: Duration = Duration::from_secs(300);
 const NEXT_PIECE: Duration = Duration::from_secs(20);
 /// How often the progress of the copy is passed on.
 const REPORT_INTERVAL: Duration = Duration::from_secs(10);
-/// How long after its last chunk a download tries to resume, and the pause before each attempt.
-const RESUME_PATIENCE: Duration = Duration::from_secs(60);
-const RESUME_DELAY: Duration = Duration::from_secs(1);
+/// How long after its last chunk a download tries to resume.
+pub const RESUME_PATIENCE: Duration = Duration::from_secs(60);
+/// The pause before each attempt.
+pub const RESUME_DELAY: Duration = Duration::from_secs(1);
 /// A piece has at most 1 MiB.
 const MESSAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
 

@@ -28,6 +28,8 @@ use crate::{Audit, Error, content};
 const STAGING: &str = ".new";
 const LOG: &str = "log.db";
 const STATE: &str = "state.db";
+/// In [`STAGING`]: the SHA-256 of the state whose chunks are being copied.
+const SOURCE: &str = "source.sha256";
 /// Records where the state came from: see [`Audit`].
 const ORIGIN: &str = "origin.json";
 
@@ -173,7 +175,7 @@ pub fn create_cluster(
     let locks = plan
         .voters
         .iter()
-        .map(|voter| begin_staging(&voter.directory.join(STAGING)));
+        .map(|voter| begin_staging(&voter.directory.join(STAGING), source));
     let _locks = locks.collect::<Result<Vec<_>, _>>()?;
     report(Progress::PreparingState);
     let first_state = plan.voters[0].directory.join(STAGING).join(STATE);
@@ -233,8 +235,8 @@ pub fn create_cluster(
     })
 }
 
-/// Locks the directory, and removes all but the chunks that an interrupted call has left in it.
-fn begin_staging(staging: &Path) -> Result<File, Error> {
+/// Locks the directory, and removes what an interrupted call has left in it, except for chunks of this source.
+fn begin_staging(staging: &Path, source: &Source) -> Result<File, Error> {
     durable::create_directory(staging)?;
     let lock = File::open(staging).map_err(io("open", staging))?;
     if matches!(lock.try_lock(), Err(TryLockError::WouldBlock)) {
@@ -243,12 +245,18 @@ fn begin_staging(staging: &Path) -> Result<File, Error> {
             remedy: "another restore is writing to this directory: wait until it ends",
         });
     }
+    let sha256 = durable::hex(&source.manifest.sha256);
+    let is_same = fs::read_to_string(staging.join(SOURCE)).is_ok_and(|found| found == sha256);
     for entry in fs::read_dir(staging).map_err(io("read", staging))? {
         let path = entry.map_err(io("read", staging))?.path();
-        if !path.ends_with(files::DIRECTORY) {
-            fs::remove_file(&path).map_err(io("remove", &path))?;
-        }
+        let removed = match path.ends_with(files::DIRECTORY) {
+            true if is_same => Ok(()),
+            true => fs::remove_dir_all(&path),
+            false => fs::remove_file(&path),
+        };
+        removed.map_err(io("remove", &path))?;
     }
+    durable::write_new(&staging.join(SOURCE), sha256.as_bytes())?;
     Ok(lock)
 }
 
@@ -280,6 +288,7 @@ fn begin_log(staging: &Path, position: &AppliedState) -> Result<Wal, Error> {
 /// directory a replica's.
 fn move_into_place(directory: &Path) -> Result<(), Error> {
     let staging = directory.join(STAGING);
+    fs::remove_file(staging.join(SOURCE)).map_err(io("remove", &staging))?;
     durable::sync_directory(&staging)?;
     let mut names = Vec::new();
     for entry in fs::read_dir(&staging).map_err(io("read", &staging))? {

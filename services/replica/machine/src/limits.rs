@@ -131,6 +131,12 @@ pub const SEARCH_SNIPPET_CHARS: usize = 160;
 pub const PAGE_EXAMINED_MAX: usize = 1000;
 /// People that a partial name in `with:` selects. Each costs a lookup for every examined message.
 pub const SEARCH_PEOPLE_MAX: usize = 16;
+/// After this many rejected messages, a `with:` search lists the person's threads instead.
+pub const SEARCH_WITH_REJECTED_MAX: usize = 500;
+/// It does so if the person has written fewer messages than this, and the threads have fewer than the next.
+pub const SEARCH_AUTHOR_MESSAGES_MAX: usize = 20_000;
+/// See [`SEARCH_AUTHOR_MESSAGES_MAX`].
+pub const SEARCH_THREAD_MESSAGES_MAX: usize = 100_000;
 pub const ROOM_NAME_CHARS_MAX: usize = 64;
 /// Files of one account that no message contains yet.
 pub const UPLOADS_MAX: u64 = 100;
@@ -200,6 +206,9 @@ pub const EXPIRED_FILES_MAX: usize = 20;
 
 /// Events after which a step of packing ends: some tens of milliseconds. A larger thread is not packed.
 pub const PACKED_EVENTS_MAX: usize = 3_000;
+
+/// Through the API, a reply can answer another reply. Packing follows this many links to the first message.
+pub const PACKED_DEPTH_MAX: usize = 8;
 
 /// How long an expired message keeps its row.
 pub const PACK_AFTER_MS: u64 = 60 * 60 * 1000;

@@ -10,6 +10,7 @@
 //! Tests: tests/suite/search.rs.
 
 mod backlog;
+mod conversations;
 mod document;
 mod filters;
 mod forms;

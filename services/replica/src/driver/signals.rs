@@ -260,7 +260,13 @@ impl Signals {
             .kept_rows
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
-        kept.insert(slot, kept_for.map(|time| Instant::now() + time));
+        // A backup of the same snapshot must not shorten the time of a replica.
+        let known = kept.get(&slot).copied().flatten();
+        let until = kept_for.map(|time| Instant::now() + time);
+        kept.insert(
+            slot,
+            until.map(|until| known.map_or(until, |known| known.max(until))),
+        );
     }
 
     /// The slot of the oldest snapshot whose receiver still needs the rows that follow it.

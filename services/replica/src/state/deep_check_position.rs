@@ -30,12 +30,12 @@ pub(crate) enum Part {
 pub(crate) struct DeepCheckPosition(Mutex<Option<(Position, Instant)>>);
 
 impl DeepCheckPosition {
-    /// Where a check begins. After a long pause that is the start, because damage may be new.
-    pub(crate) fn resume(&self, now: Instant) -> Position {
+    /// Where the next check continues. After a long pause it starts over, because damage may be new.
+    pub(crate) fn recent(&self, now: Instant) -> Option<Position> {
         let recent = self
             .lock()
             .filter(|(_, at)| now < *at + DEEP_CHECK_RESUMES_FOR);
-        recent.map(|(position, _)| position).unwrap_or_default()
+        recent.map(|(position, _)| position)
     }
 
     pub(crate) fn advance(&self, position: Position) {
@@ -48,7 +48,8 @@ impl DeepCheckPosition {
     }
 
     pub(crate) fn progress(&self) -> Option<DeepCheckProgress> {
-        self.lock().map(|(position, _)| position.progress)
+        self.recent(Instant::now())
+            .map(|position| position.progress)
     }
 
     fn lock(&self) -> MutexGuard<'_, Option<(Position, Instant)>> {
@@ -69,9 +70,9 @@ mod tests {
         };
         stored.advance(files);
         let now = Instant::now();
-        assert_eq!(stored.resume(now), files);
-        assert_eq!(stored.resume(now + DEEP_CHECK_RESUMES_FOR), start);
+        assert_eq!(stored.recent(now), Some(files));
+        assert_eq!(stored.recent(now + DEEP_CHECK_RESUMES_FOR), None);
         stored.clear();
-        assert_eq!(stored.resume(now), start);
+        assert_eq!(stored.recent(now), None);
     }
 }

@@ -28,7 +28,7 @@ use crate::errors::RpcError;
 use crate::failpoints;
 use crate::limits::{
     SNAPSHOT_BYTES_PER_SECOND, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_PROGRESS_INTERVAL,
-    SNAPSHOT_ROWS_KEPT_FOR, SNAPSHOT_TRANSFERS_MAX,
+    SNAPSHOT_ROWS_KEPT_FOR, SNAPSHOT_ROWS_KEPT_FOR_PEER, SNAPSHOT_TRANSFERS_MAX,
 };
 use crate::state::reads::wait_for_slot;
 
@@ -121,7 +121,11 @@ impl Snapshots {
                 if is_known { request.offset } else { 0 },
             );
             tracing::info!(%to, %slot, bytes = manifest.length, offset, "sending a snapshot");
-            match send(&snapshot, took, offset, &sender, &this.0.signals).await {
+            let kept_for = match request.hello {
+                Some(_) => SNAPSHOT_ROWS_KEPT_FOR_PEER,
+                None => SNAPSHOT_ROWS_KEPT_FOR,
+            };
+            match send(&snapshot, kept_for + took, offset, &sender, &this.0.signals).await {
                 Some(bytes) => tracing::info!(%to, %slot, bytes, "snapshot sent"),
                 None => tracing::info!(%to, %slot, "the receiver of a snapshot has disconnected"),
             }
@@ -255,7 +259,7 @@ impl Inner {
 /// that the receiver has disconnected or the file cannot be read.
 async fn send(
     snapshot: &Arc<Snapshot>,
-    took: Duration,
+    kept_for: Duration,
     mut offset: u64,
     sender: &Pieces,
     signals: &Signals,
@@ -265,7 +269,7 @@ async fn send(
     let (started, first) = (Instant::now(), offset);
     loop {
         // Makes the log keep the rows that the receiver will need next.
-        let kept_for = SNAPSHOT_ROWS_KEPT_FOR + took + started.elapsed();
+        let kept_for = kept_for + started.elapsed();
         signals.keep_rows_after(snapshot.manifest().applied.slot, Some(kept_for));
         let read = Arc::clone(snapshot);
         let chunk = spawn_blocking(move || read.chunk(offset, machine::limits::CHUNK_BYTES_MAX));

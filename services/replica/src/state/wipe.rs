@@ -18,7 +18,9 @@ use tokio::time::sleep;
 
 use crate::lifecycle::retire;
 use crate::lifecycle::stage::Member;
-use crate::limits::{ASIDE_KEPT_FOR, WIPE_AFTER, WIPE_INTERVAL, WIPE_RETRY_DELAY};
+use crate::limits::{
+    ASIDE_KEPT_FOR, WIPE_AFTER, WIPE_FIRST_DELAY, WIPE_INTERVAL, WIPE_RETRY_DELAY,
+};
 
 /// How far the threads that own a file have to wipe it, and how far they have.
 #[derive(Debug)]
@@ -50,13 +52,14 @@ impl Wipes {
 
 /// Runs until it is dropped.
 pub(crate) async fn run(member: &Member, data: &Path) {
-    let mut searched_to = Slot::GENESIS;
+    let (mut searched_to, mut interval) = (Slot::GENESIS, WIPE_FIRST_DELAY);
     loop {
         // The promise is one of calendar time, which timers lose while a machine is suspended.
         let began_ms = now_ms();
-        while Duration::from_millis(now_ms().abs_diff(began_ms)) < WIPE_INTERVAL {
+        while Duration::from_millis(now_ms().abs_diff(began_ms)) < interval {
             member.driver.next_status().await;
         }
+        interval = WIPE_INTERVAL;
         let directory = data.to_path_buf();
         let removed = tokio::task::spawn_blocking(move || remove_old_copies(&directory, now_ms()));
         if let Ok(Err(error)) = removed.await {

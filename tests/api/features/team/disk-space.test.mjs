@@ -88,8 +88,8 @@ test("returns the space of expired messages on every replica, and still answers 
   team.clock.advance((2 * DAY_MS) / MINUTE_MS);
   await until("the message to expire", async () => (await team.owner.texts(GENERAL)).length === 0);
   team.clock.advance(70);
-  const versions = `/rooms/1/messages/${first.seq}/versions`;
-  await until("it to be packed", async () => (await team.owner.send("GET", versions)).status === 404);
+  await until("it to be packed", async () => (await team.owner.messages(GENERAL)).at(-1).rev === undefined);
+  assert.deepEqual((await team.owner.ok("GET", `/rooms/1/messages/${first.seq}/replies`)).events, []);
   assert.equal((await team.owner.ok("POST", "/rooms/1/messages", send)).seq, first.seq);
   assert.deepEqual(await team.owner.texts(GENERAL), []);
   await team.cluster.ctl("verify", "--deep");

@@ -11,6 +11,7 @@ import { panelWords } from "../../core/i18n/panels/words.ts";
 import { type Panel, panel } from "../../ui/navigation/view-state.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
 import { announce } from "../../ui/announcer.tsx";
+import { Loading } from "../../ui/pages.tsx";
 import { hand, isTyping } from "../../ui/typing-hand.ts";
 import { usePeopleSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -40,6 +41,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
   const hits = useSignal<readonly SearchHit[]>([]);
   const last = useSignal<SearchAnswer | undefined>(undefined);
   const failure = useSignal<string | undefined>(undefined);
+  const awaited = useSignal<"first page" | "more" | undefined>(undefined);
   /** Only the answer to the latest search is shown. */
   const latest = useRef(0);
   const running = useRef<string | undefined>(undefined);
@@ -53,7 +55,8 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
   const unknownFilters = () => [...new Set(last.value?.unknown_filters)].map((one) => notes.unknownFilter(one));
   const summary = () => {
     const [count, more] = [hits.value.length, last.value?.next !== undefined];
-    return count === 0 && more ? notes.noneRecent : text.found({ count, more });
+    const is_partial = more || last.value?.indexed_percent !== undefined;
+    return count === 0 && is_partial ? notes.noneRecent : text.found({ count, more });
   };
   const clear = () => {
     hits.value = [];
@@ -67,6 +70,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
     running.current = search;
     const number = (latest.current += 1);
     failure.value = undefined;
+    awaited.value = cursor === undefined ? "first page" : "more";
     try {
       let answer: SearchAnswer;
       for (let attempt = 1; ; attempt += 1) {
@@ -93,7 +97,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
       // The hits of the search before must not pass for the result of this one.
       if (cursor === undefined) clear();
     } finally {
-      if (number === latest.current) running.current = undefined;
+      if (number === latest.current) running.current = awaited.value = undefined;
     }
   };
   const start = () => {
@@ -104,7 +108,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
     panel.value = { ...shown, last: rememberSearch(workspace, search, shown.last) };
     if (query !== "") return void find(query);
     latest.current += 1;
-    running.current = failure.value = undefined;
+    running.current = awaited.value = failure.value = undefined;
     clear();
   };
   useEffect(start, []);
@@ -183,7 +187,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
           </>
         ) : (
           <div class="search-summary">
-            <p class="panel-note">{summary()}</p>
+            <p class="panel-note">{awaited.value !== "first page" && summary()}</p>
             {(hits.value.length > 1 || order.value !== "newest") && (
               <select
                 data-testid="search-order"
@@ -217,9 +221,8 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
             {last.value.indexed_percent === undefined ? text.lags : notes.indexing(last.value.indexed_percent)}
           </p>
         )}
-        {hits.value.map((hit) => (
-          <Hit key={`${hit.room}/${hit.seq}`} hit={hit} />
-        ))}
+        {awaited.value !== "first page" && hits.value.map((hit) => <Hit key={`${hit.room}/${hit.seq}`} hit={hit} />)}
+        {awaited.value !== undefined && <Loading />}
         {next !== undefined && (
           <button
             type="button"

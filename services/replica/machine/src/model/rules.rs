@@ -128,6 +128,8 @@ impl Rule {
     pub(crate) const PAST_REMINDERS: Self = Self(14);
     /// The events of expired threads move into blocks.
     pub(crate) const PACKING: Self = Self(14);
+    /// A retry of a deleted message has its text, so replicas wipe their logs again.
+    pub(crate) const WIPED_RETRIES: Self = Self(14);
 }
 
 /// All rules up to a batch version.

@@ -22,6 +22,8 @@ pub(super) struct Filters {
     pub(super) with_public: bool,
     /// Whether the search covers only direct rooms.
     pub(super) only_direct: bool,
+    /// The people of `with:`.
+    pub(super) people: Vec<i64>,
     /// The conditions on the message, each after an `AND`.
     pub(super) conditions: String,
     /// Their parameters, from `?4` on.
@@ -57,6 +59,7 @@ impl Filters {
         if let Some(mut people) = people {
             people.truncate(limits::SEARCH_PEOPLE_MAX);
             filters.add(&is_with(&people));
+            filters.people = people;
         }
         for (comparison, ms) in [("<", request.before_ms), (">=", request.after_ms)] {
             if let Some(ms) = ms {

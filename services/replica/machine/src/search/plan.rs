@@ -14,6 +14,8 @@ pub(super) struct Plan {
     required: Vec<String>,
     /// The conditions to add, the most promising first.
     unused: VecDeque<String>,
+    /// Whether all required conditions are prefixes, for lack of a cheap one.
+    is_costly: bool,
     exclusion: Option<String>,
     excludes: bool,
     rejected: usize,
@@ -30,6 +32,7 @@ impl Plan {
         };
         if plan.required.is_empty() {
             plan.required.extend(plan.unused.pop_front());
+            plan.is_costly = !plan.required.is_empty();
         }
         plan
     }
@@ -44,6 +47,11 @@ impl Plan {
     }
 
     pub(super) fn require(&mut self, lookup: Lookup) {
+        if std::mem::take(&mut self.is_costly) {
+            for prefix in self.required.drain(..).rev() {
+                self.unused.push_front(prefix);
+            }
+        }
         self.required.push(lookup.expression);
     }
 

@@ -3,6 +3,7 @@
 //! Must hold: a cursor is the key of a message that the user can read, or the end of a period. Otherwise
 //! it would reveal when a hidden message with the searched words was written.
 
+use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};
 use std::time::Instant;
 
@@ -19,7 +20,7 @@ use crate::search::filters::Filters;
 use crate::search::plan::{Plan, marked};
 use crate::search::request::Search;
 use crate::search::terms::{Terms, Text};
-use crate::search::{key, marks, names};
+use crate::search::{conversations, key, marks, names};
 use crate::storage::sql::Sql as _;
 
 /// A message that matches.
@@ -50,6 +51,10 @@ pub(super) struct Scan<'a> {
     deadline: Option<Instant>,
     /// Messages that the user cannot read, or that are outside the direct rooms for `is:dm`.
     elsewhere: usize,
+    /// Messages that the user can read, but that fail the filters.
+    filtered: usize,
+    /// Keys and `eid`s to examine besides those that the plan finds.
+    listed: BTreeSet<(i64, i64)>,
     /// The key of the last readable message.
     previous: Option<i64>,
     pub(super) found: Vec<Found>,
@@ -88,6 +93,8 @@ impl<'a> Scan<'a> {
             wanted: 0,
             deadline: None,
             elsewhere: 0,
+            filtered: 0,
+            listed: BTreeSet::new(),
             previous: None,
             found: Vec::new(),
         })
@@ -171,12 +178,23 @@ impl<'a> Scan<'a> {
             Some(expression) => statement.query(params![start, end - 1, expression]),
             None => statement.query([start, end - 1]),
         }?;
-        while let Some(row) = offered.next()? {
-            if let stop @ ControlFlow::Break(_) = self.examine(row.get(0)?, row.get(1)?)? {
+        let (mut next, mut end) = (None::<(i64, i64)>, end);
+        loop {
+            if next.is_none() {
+                next = offered.next()?.map(TryInto::try_into).transpose()?;
+            }
+            let listed = self
+                .listed
+                .range((start, i64::MIN)..(end, i64::MIN))
+                .next_back();
+            let Some((key, eid)) = next.max(listed.copied()) else {
+                return Ok(ControlFlow::Continue(()));
+            };
+            (next, end) = (next.filter(|next| next.0 != key), key);
+            if let stop @ ControlFlow::Break(_) = self.examine(key, eid)? {
                 return Ok(stop);
             }
         }
-        Ok(ControlFlow::Continue(()))
     }
 
     fn examine(&mut self, key: i64, eid: i64) -> Result<ControlFlow<Stop>, StorageError> {
@@ -194,7 +212,9 @@ impl<'a> Scan<'a> {
         let end = key::next_ms(key);
         let begins_ms = self.previous.replace(key).is_some_and(|last| last >= end);
         // The next page would start with the first plan again, so a scan narrows before it gives up.
-        let gives_up = !self.plan.can_narrow() && self.is_late();
+        let will_list = !self.filters.people.is_empty()
+            && (1..limits::SEARCH_WITH_REJECTED_MAX).contains(&self.filtered);
+        let gives_up = !self.plan.can_narrow() && !will_list && self.is_late();
         let is_full = self.found.len() >= self.wanted;
         if begins_ms && (gives_up || is_full && self.request.by_relevance) {
             return Ok(ControlFlow::Break(Stop::Page(end)));
@@ -204,7 +224,8 @@ impl<'a> Scan<'a> {
             false => None,
         };
         let Some(relevance) = relevance else {
-            return Ok(narrowed(self.plan.note_rejected()));
+            let has_listed = !passes && self.note_filtered()?;
+            return Ok(narrowed(has_listed || self.plan.note_rejected()));
         };
         if is_full && !self.request.by_relevance {
             return Ok(ControlFlow::Break(Stop::Page(key + 1)));
@@ -242,6 +263,24 @@ impl<'a> Scan<'a> {
             return Ok(false);
         };
         self.plan.require(lookup);
+        Ok(true)
+    }
+
+    /// Lists the conversations for `with:` once many messages have failed the filters. Returns whether it did.
+    fn note_filtered(&mut self) -> rusqlite::Result<bool> {
+        self.filtered += 1;
+        if self.filtered != limits::SEARCH_WITH_REJECTED_MAX || self.filters.people.is_empty() {
+            return Ok(false);
+        }
+        let began = Instant::now();
+        let found = conversations::with(self.connection, self.user, &self.filters.people)?;
+        // The next slice has to list them again, so this one must do enough other work.
+        self.deadline = self.deadline.map(|at| at + 4 * began.elapsed());
+        let Some(found) = found else {
+            return Ok(false);
+        };
+        self.plan.require(found.rooms);
+        self.listed = found.in_threads;
         Ok(true)
     }
 

@@ -66,6 +66,8 @@ pub(crate) enum Retention {
 pub(crate) struct FirstAnswer {
     pub(crate) slot: Slot,
     pub(crate) result: outcome::Result,
+    /// The command posted a message that has since been deleted.
+    pub(crate) is_deleted: bool,
 }
 
 /// The first answer to a command, if there is one.
@@ -130,6 +132,7 @@ pub(crate) fn find_answer<'a>(
     Ok(Some(FirstAnswer {
         slot: Slot(from_sql(place)),
         result,
+        is_deleted: false,
     }))
 }
 
@@ -319,6 +322,7 @@ fn message_posted(
     };
     Ok(FirstAnswer {
         slot: id.slot(),
+        is_deleted: message.deleted,
         result: outcome::Result::MessagePosted(MessagePosted {
             room: posted.room,
             seq: posted.seq,

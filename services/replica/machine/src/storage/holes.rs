@@ -55,6 +55,8 @@ pub struct HolePuncher {
     file: Arc<File>,
     path: PathBuf,
     offset: u64,
+    /// The disk space of the file before the pass.
+    occupied: u64,
 }
 
 impl HolePuncher {
@@ -69,6 +71,7 @@ impl HolePuncher {
             file,
             path: path.to_path_buf(),
             offset: 0,
+            occupied: occupied_bytes(path),
         })
     }
 
@@ -76,6 +79,12 @@ impl HolePuncher {
     pub fn step(&mut self) -> Result<bool, Error> {
         self.punch_next()
             .map_err(|source| Error::io("free the unused pages of", &self.path, source))
+    }
+
+    /// What the file system has got back so far.
+    #[must_use]
+    pub fn freed_bytes(&self) -> u64 {
+        self.occupied.saturating_sub(occupied_bytes(&self.path))
     }
 
     fn punch_next(&mut self) -> io::Result<bool> {

@@ -4,7 +4,7 @@ use proto::v1::{RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
 use crate::model::error::StorageError;
-use crate::model::ids::{RoomId, Seq, from_sql};
+use crate::model::ids::{EventId, RoomId, Seq, from_sql};
 use crate::storage::sql::Sql as _;
 use crate::storage::{event_rows, packed_events};
 
@@ -14,16 +14,25 @@ pub(crate) fn event_at(
     room: RoomId,
     seq: Seq,
 ) -> Result<Option<RoomEvent>, StorageError> {
+    match row_at(connection, room, seq)? {
+        Some((_, event)) => Ok(Some(event)),
+        None => packed_events::Finder::default().event(connection, room, seq),
+    }
+}
+
+/// As [`event_at`], but without packed events.
+pub(crate) fn row_at(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> Result<Option<(EventId, RoomEvent)>, StorageError> {
     let query = format!(
         "{} WHERE e.room = ?1 AND e.seq = ?2",
         event_rows::ROOM_EVENT_COLUMNS
     );
     let mut statement = connection.prepare_cached(&query)?;
     let mut found = statement.query(params![room, seq])?;
-    match found.next()? {
-        Some(row) => Ok(Some(event_rows::room_event(row)?.1)),
-        None => packed_events::Finder::default().event(connection, room, seq),
-    }
+    found.next()?.map(event_rows::room_event).transpose()
 }
 
 /// Whether there is such a message, which may be deleted but not packed.

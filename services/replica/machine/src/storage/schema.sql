@@ -904,5 +904,5 @@ CREATE TABLE packed_events (
 CREATE TABLE packing (
     id          INTEGER PRIMARY KEY CHECK (id = 1),
     after_event INTEGER NOT NULL, -- the events up to this `eid` are examined
-    examined    INTEGER NOT NULL  -- so are this many messages that the next `deleted` event lists
+    examined    INTEGER NOT NULL  -- so are the next `deleted` event's threads up to this `seq`
 ) STRICT;

@@ -23,7 +23,10 @@ pub(super) async fn run(member: &Member) -> Result<pb::DeepCheckResponse, RpcErr
     let check = async {
         // Commands are acknowledged before their transaction is committed. A read waits for that.
         member.reads.read(0, |_| Ok(())).await?;
-        let mut position = member.deep_check.resume(Instant::now().into_std());
+        let mut position = member
+            .deep_check
+            .recent(Instant::now().into_std())
+            .unwrap_or_default();
         let state_finding = state(member, &mut position).await?;
         // The log has a bounded size, so it is always checked whole.
         let log_finding = log(member).await?;

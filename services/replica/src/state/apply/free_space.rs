@@ -20,8 +20,8 @@ pub(super) struct FreeSpace {
     candidate: Option<u64>,
     /// The unused bytes that the last pass could not return, for example on a file system without holes.
     left: u64,
-    /// The pass runs until it is complete or the sender is dropped.
-    pass: Option<(mpsc::Sender<()>, JoinHandle<()>)>,
+    /// The pass runs until it is complete or the sender is dropped. It returns the next value of `left`.
+    pass: Option<(mpsc::Sender<()>, JoinHandle<u64>)>,
 }
 
 impl FreeSpace {
@@ -46,12 +46,8 @@ impl FreeSpace {
     /// Returns whether a pass should begin.
     pub(super) fn check(&mut self, now: Instant, DiskSpace { used, unused }: DiskSpace) -> bool {
         self.next_check = now + FREE_SPACE_INTERVAL;
-        if self
-            .pass
-            .take_if(|(_, thread)| thread.is_finished())
-            .is_some()
-        {
-            self.left = unused;
+        if let Some((_, thread)) = self.pass.take_if(|(_, thread)| thread.is_finished()) {
+            self.left = thread.join().unwrap_or(unused);
         }
         self.left = self.left.min(unused);
         let threshold = self.left + FREE_SPACE_BYTES_MIN.max(used / FREE_SPACE_SHARE);
@@ -62,12 +58,17 @@ impl FreeSpace {
 
     /// Does nothing while a reader uses the write-ahead log; the next check tries again.
     pub(super) fn begin(&mut self, machine: &mut Machine) -> Result<(), machine::Error> {
-        let Some(puncher) = machine.hole_puncher()? else {
+        let Some(mut puncher) = machine.hole_puncher()? else {
             return Ok(());
         };
         let (running, has_ended) = mpsc::channel();
         let thread = std::thread::Builder::new().name("state-space".to_owned());
-        match thread.spawn(move || run(puncher, &has_ended)) {
+        let unused = machine.disk_space()?.unused;
+        let pass = move || {
+            run(&mut puncher, &has_ended);
+            unused.saturating_sub(puncher.freed_bytes())
+        };
+        match thread.spawn(pass) {
             Ok(thread) => self.pass = Some((running, thread)),
             Err(error) => tracing::warn!(%error, "cannot start to free disk space, will retry"),
         }
@@ -85,7 +86,7 @@ impl Drop for FreeSpace {
     }
 }
 
-fn run(mut puncher: HolePuncher, has_ended: &mpsc::Receiver<()>) {
+fn run(puncher: &mut HolePuncher, has_ended: &mpsc::Receiver<()>) {
     while has_ended.recv_timeout(FREE_SPACE_PAUSE) == Err(Timeout) {
         match puncher.step() {
             Ok(true) => failpoints::pass(failpoints::AFTER_PAGES_FREED),
@@ -120,16 +121,18 @@ mod tests {
     }
 
     #[test]
-    fn does_not_repeat_a_pass_that_freed_nothing() {
+    fn repeats_a_pass_only_for_pages_that_the_last_one_has_not_tried() {
         let now = Instant::now();
-        let mut space = FreeSpace::new(now);
-        let thread = std::thread::spawn(|| {});
-        while !thread.is_finished() {
-            std::thread::yield_now();
+        for (left, is_repeated) in [(GIB, false), (0, true)] {
+            let mut space = FreeSpace::new(now);
+            let thread = std::thread::spawn(move || left);
+            while !thread.is_finished() {
+                std::thread::yield_now();
+            }
+            space.pass = Some((mpsc::channel().0, thread));
+            let mut check = |unused| space.check(now, DiskSpace { used: GIB, unused });
+            assert_eq!([check(GIB), check(GIB)], [false, is_repeated]);
+            assert_eq!([check(2 * GIB), check(2 * GIB)], [false, true]);
         }
-        space.pass = Some((mpsc::channel().0, thread));
-        let mut check = |unused| space.check(now, DiskSpace { used: GIB, unused });
-        assert_eq!([check(GIB), check(GIB), check(GIB)], [false; 3]);
-        assert_eq!([check(2 * GIB), check(2 * GIB)], [false, true]);
     }
 }

@@ -5,6 +5,7 @@
 //! (`lifecycle::stage::recover`).
 
 use std::path::Path;
+use std::sync::{Arc, LazyLock};
 
 use machine::snapshot::{Chunk, Manifest, Receiver, Verified};
 use paxos::ids::{NodeId, Slot};
@@ -26,6 +27,14 @@ use crate::log_throttle::LogThrottle;
 use crate::metrics::METRICS;
 use crate::peers::directory::Directory;
 use crate::peers::{LocalNode, endpoint};
+
+/// Cloned while another replica makes or sends a snapshot for this one, and while it is checked.
+static ARRIVING: LazyLock<Arc<()>> = LazyLock::new(Arc::default);
+
+/// Whether a snapshot is on its way, so that no entries are expected.
+pub(crate) fn is_arriving() -> bool {
+    Arc::strong_count(&ARRIVING) > 1
+}
 
 /// Why an attempt failed.
 #[derive(Debug, thiserror::Error)]
@@ -110,8 +119,8 @@ async fn attempt(
         offset: partial.as_ref().map_or(0, Receiver::offset),
         with_progress: true,
     };
-    let receiver = match partial {
-        Some(complete) if complete.is_complete() => complete,
+    let (_arriving, receiver) = match partial {
+        Some(complete) if complete.is_complete() => (Arc::clone(&ARRIVING), complete),
         _ => {
             let endpoint = endpoint(address)?;
             let connecting = local_node.tls.connect(&endpoint, &[tls::Role::Replica]);
@@ -121,7 +130,10 @@ async fn attempt(
             let answer = timeout(SNAPSHOT_SILENT_TIMEOUT, client.snapshot(request)).await;
             let answer = answer.map_err(|_| Failure::Timeout)?;
             let pieces = answer.map_err(|status| Failure::Rejected(status_text(&status)))?;
-            receive(pieces.into_inner(), &directory, at_least).await?
+            (
+                Arc::clone(&ARRIVING),
+                receive(pieces.into_inner(), &directory, at_least).await?,
+            )
         }
     };
     let verified = blocking(move || receiver.finish()).await?;

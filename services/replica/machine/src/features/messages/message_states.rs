@@ -257,9 +257,20 @@ pub(crate) fn related(
     limit: usize,
 ) -> Result<Option<ListMessagesResponse>, StorageError> {
     if let Related::Replies(of, _) | Related::Versions(of, _) = which {
-        // A packed message has neither replies nor versions.
-        if !lookup::is_message(connection, room, of)? {
+        let message = event_at(connection, room, of)?;
+        if !matches!(
+            message.as_ref().and_then(|message| message.kind.as_ref()),
+            Some(room_event::Kind::Message(_))
+        ) {
             return Ok(None);
+        }
+        // No index leads to the replies and edits of a packed message.
+        if !lookup::is_message(connection, room, of)? {
+            let is_listed = matches!(which, Related::Versions(_, after) if after < of);
+            return Ok(Some(ListMessagesResponse {
+                events: Vec::from_iter(message.filter(|_| is_listed)),
+                ..ListMessagesResponse::default()
+            }));
         }
     }
     let (query, of, after) = match which {
@@ -348,7 +359,9 @@ pub(crate) fn add_to_replies(
     which: Related,
     page: Option<&mut ListMessagesResponse>,
 ) -> Result<(), StorageError> {
-    if let (Caller::User(user), Related::Replies(thread, _), Some(page)) = (caller, which, page) {
+    if let (Caller::User(user), Related::Replies(thread, _), Some(page)) = (caller, which, page)
+        && lookup::is_message(connection, room, thread)?
+    {
         page.thread = ThreadId { room, thread }.state(connection, user)?;
         add_following(connection, caller, &mut page.events)?;
     }

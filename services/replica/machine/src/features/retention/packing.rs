@@ -19,7 +19,7 @@ use crate::model::rules::Rule;
 use crate::shared::context::Context;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::sql::Sql as _;
-use crate::storage::{active_rules, dedupe, event_rows, packed_events};
+use crate::storage::{active_rules, dedupe, event_rows, lookup, packed_events};
 
 /// What follows the position in `packing`.
 enum Next {
@@ -36,14 +36,14 @@ struct Deletion {
     eid: i64,
     room: RoomId,
     expired: Vec<u64>,
-    /// How many of those earlier steps have examined.
-    examined: usize,
+    /// Earlier steps have examined their threads up to this first message.
+    examined: Seq,
 }
 
 fn next(connection: &Connection, now_ms: u64) -> Result<Next, StorageError> {
     let query = "SELECT after_event, examined FROM packing WHERE id = 1";
     let position = connection.find_row(query, [], |row| row.try_into())?;
-    let (after, examined): (i64, u32) = position.unwrap_or_default();
+    let (after, examined): (i64, i64) = position.unwrap_or_default();
     let mut statement = connection.prepare_cached(
         "SELECT eid, kind, room, ts, event FROM events WHERE eid > ?1 ORDER BY eid",
     )?;
@@ -65,7 +65,7 @@ fn next(connection: &Connection, now_ms: u64) -> Result<Next, StorageError> {
                 eid,
                 room: RoomId(from_sql(row.get(2)?)),
                 expired: deleted.expired,
-                examined: examined as usize,
+                examined: Seq(from_sql(examined)),
             }));
         }
     }
@@ -93,20 +93,20 @@ impl Context<'_> {
                 Next::Nothing | Next::Waiting => break,
                 Next::Skip(eid) => {
                     rows = limits::PACKED_EVENTS_MAX;
-                    (eid, 0)
+                    (eid, Seq(0))
                 }
                 Next::Due(deletion) => {
                     // Finding a deletion can cost as much as packing a hundred events.
                     rows += limits::PACKED_EVENTS_MAX / 20;
                     match pack_threads(self.connection, &deletion, &mut rows)? {
-                        Some(examined) => (deletion.eid - 1, examined as i64),
-                        None => (deletion.eid, 0),
+                        Some(examined) => (deletion.eid - 1, examined),
+                        None => (deletion.eid, Seq(0)),
                     }
                 }
             };
             self.connection.run(
                 "INSERT OR REPLACE INTO packing (id, after_event, examined) VALUES (1, ?1, ?2)",
-                [after, examined],
+                params![after, examined],
             )?;
         }
         Ok(rows > 0)
@@ -118,17 +118,18 @@ fn pack_threads(
     connection: &Connection,
     deletion: &Deletion,
     rows: &mut usize,
-) -> Result<Option<usize>, StorageError> {
-    let (mut roots, mut events, mut stopped_at) = (BTreeSet::new(), Vec::new(), None);
-    for (index, seq) in deletion.expired.iter().enumerate().skip(deletion.examined) {
+) -> Result<Option<Seq>, StorageError> {
+    let mut roots = BTreeSet::new();
+    for seq in &deletion.expired {
+        let root = root_of(connection, deletion.room, Seq(*seq))?;
+        roots.extend(root.filter(|root| *root > deletion.examined));
+    }
+    let (mut events, mut stopped_at) = (Vec::new(), None);
+    for root in roots {
+        events.extend(deleted_thread(connection, deletion, root, rows)?);
         if *rows >= limits::PACKED_EVENTS_MAX {
-            stopped_at = Some(index);
+            stopped_at = Some(root);
             break;
-        }
-        if let Some(root) = root_of(connection, deletion.room, Seq(*seq), rows)?
-            && roots.insert(root.1.seq)
-        {
-            events.extend(deleted_thread(connection, deletion, root, rows)?);
         }
     }
     for (id, event) in &events {
@@ -146,29 +147,13 @@ fn pack_threads(
     Ok(stopped_at)
 }
 
-/// The first message of the thread, unless it is packed or the thread is too deep.
-fn root_of(
-    connection: &Connection,
-    room: RoomId,
-    mut seq: Seq,
-    rows: &mut usize,
-) -> Result<Option<(EventId, RoomEvent)>, StorageError> {
-    let query = format!(
-        "{} WHERE e.room = ?1 AND e.seq = ?2",
-        event_rows::ROOM_EVENT_COLUMNS
-    );
-    // Through the API, a reply can answer another reply.
-    for _ in 0..limits::PACKED_EVENTS_MAX {
-        *rows += 1;
-        let found = connection.find_row(&query, params![room, seq], |row| {
-            Ok(event_rows::room_event(row))
-        })?;
-        let found = found.transpose()?;
-        match found.as_ref().and_then(|(_, event)| event.kind.as_ref()) {
-            Some(room_event::Kind::Message(message)) if message.reply_to != 0 => {
-                seq = Seq(message.reply_to)
-            }
-            _ => return Ok(found),
+/// The first message of the thread, unless the message is packed or nested too deeply.
+fn root_of(connection: &Connection, room: RoomId, mut seq: Seq) -> rusqlite::Result<Option<Seq>> {
+    let query = "SELECT reply_to FROM events WHERE room = ?1 AND seq = ?2";
+    for _ in 0..limits::PACKED_DEPTH_MAX {
+        match connection.find_value::<Option<i64>>(query, params![room, seq])? {
+            Some(Some(parent)) => seq = Seq(from_sql(parent)),
+            found => return Ok(found.map(|_| seq)),
         }
     }
     Ok(None)
@@ -179,7 +164,7 @@ fn root_of(
 fn deleted_thread(
     connection: &Connection,
     deletion: &Deletion,
-    root: (EventId, RoomEvent),
+    root: Seq,
     rows: &mut usize,
 ) -> Result<Vec<(EventId, RoomEvent)>, StorageError> {
     // Descending, so that a thread that is still in use is recognised by its latest reply.
@@ -191,11 +176,12 @@ fn deleted_thread(
         id.to_sql() < deletion.eid
             && !matches!(&event.kind, Some(room_event::Kind::Message(message)) if !message.deleted)
     };
-    if !is_final(&root) {
+    *rows += 1;
+    let Some(first) = lookup::row_at(connection, deletion.room, root)?.filter(is_final) else {
         return Ok(Vec::new());
-    }
+    };
     let mut statement = connection.prepare_cached(&query)?;
-    let (mut messages, mut thread) = (vec![Seq(root.1.seq)], vec![root]);
+    let (mut messages, mut thread) = (vec![root], vec![first]);
     while let Some(message) = messages.pop() {
         let mut found = statement.query(params![deletion.room, message])?;
         while let Some(row) = found.next()? {

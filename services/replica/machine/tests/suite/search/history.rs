@@ -204,3 +204,52 @@ fn returns_the_space_of_expired_messages() {
     assert!(size(&mut team) < before / 10);
     assert_eq!((team.hits("kept"), team.hits("w1x1")), (1, 0));
 }
+
+#[test]
+fn finds_old_conversations_with_a_person_without_reading_all_later_messages() {
+    let mut team = Team::new();
+    let direct = team.direct_room(OWNER, ANN);
+    let question = team.say(OWNER, GENERAL, "question", 0);
+    team.say(ANN, GENERAL, "answer", question);
+    team.say(OWNER, direct, "hello", 0);
+    let own = team.say(ANN, GENERAL, "proposal", 0);
+    team.say(ANN, GENERAL, "no thread", 0);
+    let noise = |team: &mut Team| {
+        for _ in 0..limits::SEARCH_WITH_REJECTED_MAX {
+            team.say(OWNER, GENERAL, "noise", 0);
+        }
+    };
+    noise(&mut team);
+    team.say(OWNER, GENERAL, "late objection", own);
+    let greeting = team.say(ANN, direct, "greeting", 0);
+    team.say(OWNER, direct, "in both", greeting);
+    noise(&mut team);
+    noise(&mut team);
+    let _index = indexed(&team.fixture);
+    let wanted = Search {
+        with: Some("Ann".to_owned()),
+        ..Search::default()
+    };
+    let all = [
+        "in both",
+        "greeting",
+        "late objection",
+        "proposal",
+        "hello",
+        "answer",
+        "question",
+    ];
+    assert_eq!(texts(&team, &wanted), all);
+    // Without any time, a scan would need a page for each of these messages.
+    let hurried = Search {
+        time_limit: Some(Duration::ZERO),
+        ..wanted
+    };
+    let pages = pages(&team, OWNER, hurried);
+    let hits: usize = pages.iter().map(|page| page.hits.len()).sum();
+    assert!(
+        hits == all.len() && pages.len() < 50,
+        "{hits} hits on {} pages",
+        pages.len()
+    );
+}

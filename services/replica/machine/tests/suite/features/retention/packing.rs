@@ -101,8 +101,15 @@ fn answers_a_late_retry_as_before() {
     let (first, _) = team.fixture.one_applied(send.clone());
     expire_all(&mut team);
     pack(&mut team);
+    let wiped = team.fixture.machine.applied().slot;
     let (again, effects) = team.fixture.one_applied(send);
     assert_eq!((unpacked(&team), effects.len()), (0, 0));
+    let deletions = team.reader().deletions(wiped, u64::MAX).unwrap();
+    assert_eq!(
+        deletions.last,
+        Some(wiped.next()),
+        "the log has the text again"
+    );
     assert_eq!(
         again,
         Outcome {
@@ -130,7 +137,7 @@ fn keeps_a_thread_until_its_last_reply_has_expired() {
     assert_eq!((unpacked(&team), replies(&team)), (3, Some(2)));
     expire_all(&mut team);
     pack(&mut team);
-    assert_eq!((unpacked(&team), replies(&team)), (0, None));
+    assert_eq!((unpacked(&team), replies(&team)), (0, Some(0)));
     let late = reply(team.fixture.fresh_cid(), BEN, GENERAL, "too late", root);
     assert_eq!(team.fixture.refused(late).code(), RefusalCode::BadRequest);
 }
@@ -148,12 +155,18 @@ fn bounds_its_steps_and_passes_a_thread_that_is_too_large() {
     expire_all(&mut team);
     team.wait(limits::PACK_AFTER_MS);
     team.fixture.apply(Vec::new());
+    let mut steps = 0;
     while team.due_rooms() == [0] {
+        steps += 1;
         let before = unpacked(&team);
         team.applied(NO_ONE, expire(0));
-        assert!(u64::from(before - unpacked(&team)) <= most);
+        assert!(u64::from(before - unpacked(&team)) <= 2 * most);
     }
     assert_eq!(u64::from(unpacked(&team)), most + 1);
+    assert!(
+        steps < 15,
+        "{steps} steps: the large thread is read once per deletion"
+    );
 }
 
 #[test]
