@@ -12,7 +12,7 @@ import path from "node:path";
 import { GENERAL } from "../../support/client.mjs";
 import { Command } from "../../support/command.mjs";
 import { PASSWORD } from "../../support/credentials.mjs";
-import { DAY_MS, MovedClock } from "../../support/moved-clock.mjs";
+import { DAY_MS, HOUR_MS, MovedClock } from "../../support/moved-clock.mjs";
 import { copyData, keptHistory, poll, signInAll, startCluster, untilIndexed } from "./data.mjs";
 import { HISTORY_MS } from "./export.mjs";
 import { diskBytes, readNumber, secondsOf, slowestAcknowledgement, untilIdle } from "./probes.mjs";
@@ -134,7 +134,9 @@ async function retention(team) {
   let [seconds, found] = [0, 0];
   const isDone = async () => {
     if (Number.isFinite(found)) found = Math.max(found, await findNewMessage(owner));
-    return (await owner.ok("GET", "/retention")).rooms.every(({ due }) => due === 0);
+    const { rooms } = await owner.ok("GET", "/retention");
+    // Messages keep becoming due, and the job deletes those only once an hour.
+    return rooms.reduce((sum, { due }) => sum + due, 0) <= (history.messages * HOUR_MS) / HISTORY_MS;
   };
   const slowest = await slowestAcknowledgement(owner, async () => {
     seconds = await secondsOf(() => poll(isDone, 5_000));
