@@ -225,17 +225,17 @@ impl Context<'_> {
             Some(_) => None,
             None => dedupe::find_answer(self.connection, &mut self.statements, &cid, author)?,
         };
-        if first.as_ref().is_some_and(|first| first.is_deleted)
-            && self.rules.has(Rule::WIPED_RETRIES)
-        {
-            self.note_discarded_text()?;
-        }
         let policy = Policy::of(&body, self.rules);
         if let Some(refusal) =
             self.sequencing_refusal(author, position, first.is_some(), policy.retention)?
         {
             let refusal = outcome::Result::Refusal(refusal);
             return Ok(command_outcome(&cid, author, slot, false, refusal));
+        }
+        if first.as_ref().is_some_and(|first| first.is_deleted)
+            && self.rules.has(Rule::WIPED_RETRIES)
+        {
+            self.note_discarded_text()?;
         }
         let mut outcome = match first {
             Some(first) => command_outcome(&cid, author, first.slot, true, first.result),

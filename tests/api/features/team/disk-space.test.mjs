@@ -84,12 +84,13 @@ test("returns the space of expired messages on every replica, and still answers 
 
   const send = { cid: newCid(), body: "once" };
   const first = await team.owner.ok("POST", "/rooms/1/messages", send);
+  await team.owner.post(GENERAL, "reply", { reply_to: first.seq });
   await expire(team, 1);
   team.clock.advance((2 * DAY_MS) / MINUTE_MS);
   await until("the message to expire", async () => (await team.owner.texts(GENERAL)).length === 0);
   team.clock.advance(70);
-  await until("it to be packed", async () => (await team.owner.messages(GENERAL)).at(-1).rev === undefined);
-  assert.deepEqual((await team.owner.ok("GET", `/rooms/1/messages/${first.seq}/replies`)).events, []);
+  const replies = `/rooms/1/messages/${first.seq}/replies`;
+  await until("it to be packed", async () => (await team.owner.ok("GET", replies)).events.length === 0);
   assert.equal((await team.owner.ok("POST", "/rooms/1/messages", send)).seq, first.seq);
   assert.deepEqual(await team.owner.texts(GENERAL), []);
   await team.cluster.ctl("verify", "--deep");

@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 use proto::v1::{RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
+use crate::features::messages::message_states;
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{EventId, RoomId, Seq, from_sql};
@@ -131,6 +132,10 @@ fn pack_threads(
             stopped_at = Some(root);
             break;
         }
+    }
+    // A packed message carries its final state, which depends on the rows of its replies.
+    for (_, event) in &mut events {
+        message_states::add_current_state(connection, event)?;
     }
     for (id, event) in &events {
         if let Some(room_event::Kind::Message(message)) = &event.kind {

@@ -39,16 +39,6 @@ fn unpacked(team: &Team) -> u32 {
     count(team, "events WHERE kind IN (1, 70, 72, 73, 74, 75)")
 }
 
-/// A deleted message's `state` only says when it was deleted.
-fn without_states(mut events: Vec<RoomEvent>) -> Vec<RoomEvent> {
-    for event in &mut events {
-        if let Some(room_event::Kind::Message(message)) = &mut event.kind {
-            message.state = None;
-        }
-    }
-    events
-}
-
 /// Threads with edits, reactions, pins, replies to replies and deleted replies, over several blocks.
 fn chat(team: &mut Team) {
     for round in 0..12 {
@@ -72,7 +62,7 @@ fn keeps_every_page_of_the_history() {
     chat(&mut team);
     expire_all(&mut team);
     team.say(ANN, GENERAL, "kept", 0);
-    let events = without_states(team.events(GENERAL));
+    let events = team.events(GENERAL);
     assert_eq!((team.run_retention(), unpacked(&team)), (0, 73));
     assert_eq!((pack(&mut team), unpacked(&team)), (1, 1));
     assert_eq!(
@@ -83,7 +73,7 @@ fn keeps_every_page_of_the_history() {
         let page = team
             .reader()
             .history(Caller::Gateway, RoomId(GENERAL), range, 7);
-        without_states(page.unwrap().value.unwrap().events)
+        page.unwrap().value.unwrap().events
     };
     for (index, expected) in events.windows(7).enumerate() {
         assert_eq!(page(HistoryRange::After(Seq(index as u64))), expected);
