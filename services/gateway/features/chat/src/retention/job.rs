@@ -73,12 +73,12 @@ impl Kind for RetentionJob {
     const PACE: Pace = REMINDER_PACE;
 
     async fn find(&self, _: bool) -> Result<Found<()>, Error> {
+        // Before the query, so that a clock that jumps during it does not postpone what has become due.
+        let next_ms = now_ms() + RETENTION_INTERVAL.as_millis() as u64;
         let due = self.due().await?;
         Ok(Found {
             due: Vec::from_iter(due.due_rooms.first().map(drop)),
-            next_ms: due
-                .is_on
-                .then(|| now_ms() + RETENTION_INTERVAL.as_millis() as u64),
+            next_ms: due.is_on.then_some(next_ms),
             ..Found::default()
         })
     }
