@@ -438,7 +438,7 @@ pub const DEEP_CHECK_PAUSE: Duration = Duration::from_millis(250);
 pub const WIPE_AFTER: Duration = Duration::from_hours(1);
 /// … and how often such deletions are looked for.
 pub const WIPE_INTERVAL: Duration = Duration::from_mins(10);
-/// Instead of that interval after a start, because a wipe may have become due while the replica was down.
+/// The delay of the first such check after a start. A wipe may have become due while the replica was down.
 pub const WIPE_FIRST_DELAY: Duration = Duration::from_mins(2);
 /// The pause before a write-ahead log is emptied again, if a reader has prevented it.
 pub const WIPE_RETRY_DELAY: Duration = Duration::from_millis(200);

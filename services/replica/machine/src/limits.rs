@@ -133,9 +133,9 @@ pub const PAGE_EXAMINED_MAX: usize = 1000;
 pub const SEARCH_PEOPLE_MAX: usize = 16;
 /// After this many rejected messages, a `with:` search lists the person's threads instead.
 pub const SEARCH_WITH_REJECTED_MAX: usize = 500;
-/// It does so if the person has written fewer messages than this, and the threads have fewer than the next.
+/// A `with:` search lists threads only if the person has written fewer messages than this.
 pub const SEARCH_AUTHOR_MESSAGES_MAX: usize = 20_000;
-/// See [`SEARCH_AUTHOR_MESSAGES_MAX`].
+/// A `with:` search lists threads only if they contain fewer messages than this in total.
 pub const SEARCH_THREAD_MESSAGES_MAX: usize = 100_000;
 pub const ROOM_NAME_CHARS_MAX: usize = 64;
 /// Files of one account that no message contains yet.

@@ -1,4 +1,4 @@
-//! Stores the events of expired messages in blocks, in a fifth of the space that their rows and indexes take.
+//! Stores the events of expired messages in blocks, which take less space than their rows and indexes.
 //!
 //! A packed event keeps its `seq`, author, time and `cid`. So history has no gap, a late retry gets its
 //! first answer, and an import does not bring the message back. But no index leads to it, and it never

@@ -164,7 +164,7 @@ fn root_of(connection: &Connection, room: RoomId, mut seq: Seq) -> rusqlite::Res
     Ok(None)
 }
 
-/// All events of a thread. None if it is too large for one step, or has a message that is not deleted or an
+/// All events of a thread. Empty if it is too large for one step, or has a message that is not deleted or an
 /// event after the deletion. The deletion of its last message then examines it again.
 fn deleted_thread(
     connection: &Connection,
