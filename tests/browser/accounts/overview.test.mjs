@@ -18,7 +18,7 @@ test("counts people and shows the last backup, to admins only", async () => {
   await olga.id("administration").click();
   await expect(olga.id("overview-activity").locator("dd")).toHaveText(["2", "2", "2"]);
   await expect(olga.id("overview-cluster")).toContainText("Healthy");
-  await expect(olga.id("overview-backup")).toContainText("None recorded");
+  await expect(olga.id("overview-backup")).toContainText("No backup yet");
   await cluster.ctl("backup", path.join(cluster.data, "backup"));
   await olga.page.getByRole("button", { name: "View storage" }).click();
   await olga.page.getByText("10 GB", { exact: true }).waitFor();
@@ -36,7 +36,7 @@ test("shows the version and commit", async () => {
 
 test("warns about a delayed archive and an old test restore", async () => {
   await expect(olga.id("overview-archive")).toContainText("Off");
-  await expect(olga.id("overview-restoreTest")).toContainText("None recorded");
+  await expect(olga.id("overview-restoreTest")).toContainText("Not tested yet");
   // tests/api/archive/status.test.mjs covers these values with a real archiver.
   const team = await api(olga, "GET", "/admin/overview");
   const now = Date.now();

@@ -64,6 +64,7 @@ test("sets up a new account for its region, and stores only its language for off
   await aki.chooseLanguage("en");
   await aki.id("open-account-menu").click();
   await expect(aki.id("language").locator('[value="ja"]')).toHaveText("日本語 (machine-translated)");
+  await expect(aki.id("language").locator("option", { hasNotText: "machine-translated" })).toHaveText(["English"]);
   await aki.id("account").click();
   const zone = aki.id("account-time-zone");
   await expect(zone).toHaveValue("Asia/Kolkata");

@@ -4,7 +4,7 @@ import { reloadOnce } from "./not-loaded.tsx";
 import { tell } from "./toast.tsx";
 
 /** No native speaker has reviewed these yet. */
-const MACHINE_TRANSLATED: readonly Language[] = ["es", "fr", "ja", "pt-BR", "zh-Hans"];
+const MACHINE_TRANSLATED: readonly Language[] = ["de", "es", "fr", "ja", "pt-BR", "zh-Hans"];
 
 export function languageLabel(one: Language): string {
   return MACHINE_TRANSLATED.includes(one) ? settingsWords.value.machineTranslated(nameOf(one)) : nameOf(one);

@@ -79,7 +79,7 @@ export function PersonRow({ row, isOnlyOwner, changed }: PersonRowProps): VNode 
         )}
       </td>
       <DateCell label={own.created} ms={row.created_ms} />
-      <DateCell label={own.activity} ms={row.active_ms} />
+      <DateCell label={own.activity} ms={row.active_ms} none={administration.value.table.noActivity} />
       <td>
         {mayManage && id !== me.id && (
           <RowMenu id={id} name={name}>

@@ -80,7 +80,7 @@ function RoomRow({ row, changed, open }: { row: RoomTableRow; changed(): void; o
       </th>
       <td data-label={text.members}>{room.members.toLocaleString(language.value)}</td>
       <DateCell label={text.created} ms={row.created_ms} />
-      <DateCell label={text.activity} ms={row.active_ms} />
+      <DateCell label={text.activity} ms={row.active_ms} none={text.noMessages} />
       <td>
         <RowMenu id={room.id} name={room.name}>
           <MenuItem icon={NextIcon} testid="room-table-open" run={open}>

@@ -123,11 +123,16 @@ export function Table<Filter extends string>(props: TableProps<Filter>): VNode {
   );
 }
 
-/** `label` repeats the column's heading on narrow screens. */
-export function DateCell({ label, ms }: { label: string; ms: number | undefined }): VNode {
-  return (
-    <td data-label={label}>{ms === undefined ? administration.value.table.noActivity : shortDay(ms)}</td>
-  );
+interface DateCellProps {
+  /** Repeats the column's heading on narrow screens. */
+  label: string;
+  ms: number | undefined;
+  /** Shown if there is no date. */
+  none?: string;
+}
+
+export function DateCell({ label, ms, none }: DateCellProps): VNode {
+  return <td data-label={label}>{ms === undefined ? none : shortDay(ms)}</td>;
 }
 
 export function RowMenu({
