@@ -18,6 +18,7 @@ const { users } = await setUp({
         hasTouch: true,
         isMobile: true,
         colorScheme: "dark",
+        serviceWorkers: "block",
       },
     ],
   ],
@@ -38,6 +39,9 @@ async function picture(name, width, height) {
       const context = canvas.getContext("2d");
       context.fillStyle = "teal";
       context.fillRect(0, 0, size.width, size.height);
+      context.strokeStyle = "orange";
+      context.lineWidth = 40;
+      context.strokeRect(0, 0, size.width, size.height);
       return canvas.toDataURL().split(",")[1];
     },
     { width, height },
@@ -57,18 +61,18 @@ function boxes(locator) {
 }
 
 /** Holds the requests until the returned function is called. */
-async function hold(pattern, method) {
+async function hold(pattern, method, { page } = alice) {
   let release;
   const released = new Promise((resolve) => {
     release = resolve;
   });
-  await alice.page.route(pattern, async (route) => {
+  await page.route(pattern, async (route) => {
     if (route.request().method() === method) await released;
     await route.continue();
   });
   return async () => {
     release();
-    await alice.page.unrouteAll({ behavior: "ignoreErrors" });
+    await page.unrouteAll({ behavior: "ignoreErrors" });
   };
 }
 
@@ -106,20 +110,63 @@ test("shows equal cards, a sound once, and the end of a long name", async () => 
   await alice.id("close-panel").click();
 });
 
-test("keeps pictures without a size in place while they load, in two columns on a phone", async () => {
-  const release = await hold(/\?preview$/, "GET");
-  await post("the photos", [await picture("wide.png", 800, 400), await picture("tall.png", 300, 600)]);
-  const pictures = alice.message("the photos").getByTestId("file-image");
-  await expect(pictures).toHaveCount(2);
-  const shapes = async () => (await boxes(pictures)).map(({ x, width, height }) => [x, width, height]);
-  const before = await shapes();
-  await release();
-  await pictures.locator("img").evaluateAll((images) => Promise.all(images.map((image) => image.decode())));
-  assert.deepEqual(await shapes(), before);
-  const [first, second] = await boxes(pictures);
-  assert.deepEqual([first.height, second.height, first.y], [180, 180, second.y]);
-  const [left, right] = await boxes(bob.message("the photos").getByTestId("file-image"));
-  assert.ok(left.y === right.y && left.width === right.width && right.right <= 390);
+/** The size at which each image is drawn, after checking that no part of it is cut off. */
+async function drawnSizes(person, text) {
+  const sizes = [];
+  for (const image of await person.message(text).getByTestId("file-image").locator("img").all()) {
+    await image.scrollIntoViewIfNeeded();
+    await expect(image).toHaveCSS("object-fit", "contain");
+    await expect(image).toBeInViewport({ ratio: 0.99 });
+    const size = await image.evaluate(async (element) => {
+      await element.decode();
+      await new Promise(requestAnimationFrame);
+      const { clientWidth, clientHeight, naturalWidth, naturalHeight } = element;
+      const scale = Math.min(clientWidth / naturalWidth, clientHeight / naturalHeight);
+      return { width: Math.round(naturalWidth * scale), height: Math.round(naturalHeight * scale) };
+    });
+    sizes.push(size);
+  }
+  return sizes;
+}
+
+const SHAPES = { chart: [1400, 500], tall: [300, 1800], photo: [800, 600] };
+
+async function postShapes(text, shapes, mimeType = "application/octet-stream") {
+  const files = shapes.map(async (shape, index) => ({
+    ...(await picture(`${shape}-${index}.png`, ...SHAPES[shape])),
+    mimeType,
+  }));
+  await post(text, await Promise.all(files));
+  for (const person of [alice, bob])
+    await expect(person.message(text).getByTestId("file-image")).toHaveCount(shapes.length);
+}
+
+for (const shapes of [["chart"], ["chart", "chart", "tall"], ["chart", "tall", "photo", "photo"]])
+  test(`shows images without a size whole, and moves nothing when they load: ${shapes}`, async () => {
+    const text = `${shapes.length} without a size`;
+    const releases = [await hold(/\?preview$/, "GET"), await hold(/\?preview$/, "GET", bob)];
+    await postShapes(text, shapes);
+    const layout = async (person) => {
+      const all = await boxes(person.message(text).locator('[data-testid="files"], [data-image]'));
+      return all.map(({ x, y, height }) => [x, y - all[0].y, height].map(Math.round));
+    };
+    const before = [await layout(alice), await layout(bob)];
+    for (const release of releases) await release();
+    const [[onDesktop], [onPhone]] = [await drawnSizes(alice, text), await drawnSizes(bob, text)];
+    assert.deepEqual([await layout(alice), await layout(bob)], before);
+    if (shapes.length > 3) return;
+    assert.equal(onDesktop.height, 180);
+    assert.ok(onPhone.width > 280, `the chart is ${onPhone.width} pixels wide`);
+  });
+
+test("shows uploaded photos in two columns on a phone, and a chart in its own row", async () => {
+  await postShapes("with a size", ["photo", "tall", "chart"], "image/png");
+  const heights = (await drawnSizes(alice, "with a size")).map(({ height }) => height);
+  assert.deepEqual(heights, [180, 180, 180]);
+  await drawnSizes(bob, "with a size");
+  const [photo, tall, chart] = await boxes(bob.message("with a size").getByTestId("file-image"));
+  assert.ok(photo.y === tall.y && chart.y > tall.bottom && chart.width > 280);
+  assert.equal((photo.width / photo.height).toFixed(2), "1.33");
 });
 
 test("stops an upload after Enter, and returns the text and the other file to the field", async () => {

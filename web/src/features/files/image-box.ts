@@ -3,7 +3,7 @@
 const ROW_HEIGHT = 180;
 /** For the only picture of a message: enough to read a phone's screenshot. */
 export const LONE_HEIGHT = 360;
-/** A wider picture becomes lower than its row, and a narrower one is cropped. */
+/** A wider image becomes lower than its row, and a narrower one gets margins. */
 const PICTURE_WIDTH_MAX = 540;
 const PICTURE_WIDTH_MIN = 90;
 /** A video needs room for its controls. */
@@ -13,6 +13,10 @@ const HEIGHT_MAX = 300;
 const WIDTH_MIN = 48;
 /** The same for a very flat one: its box is at most this many times as wide as high. */
 const RATIO_MAX = 8;
+/** Just above 16:9, so that photos and screenshots do not count as wide. */
+const WIDE_RATIO = 1.8;
+/** More images than this would push the conversation off the screen if each had its own row. */
+const STACKED_MAX = 3;
 
 /** In pixels, if the author's client has reported it. */
 export interface Size {
@@ -20,9 +24,30 @@ export interface Size {
   height?: number;
 }
 
+function hasSize({ width = 0, height = 0 }: Size): boolean {
+  return width > 0 && height > 0;
+}
+
+export function isWide({ width = 0, height = 0 }: Size): boolean {
+  return height > 0 && width / height > WIDE_RATIO;
+}
+
 /**
- * The variables of files.css for a picture, which fills its box. One that was posted without a size has
- * the height of the row from the start, and takes only its width from the `loaded` picture.
+ * Whether each image gets its own row. There, an image without a size can widen when it has loaded. Beside
+ * other images, it could wrap the row and move the history.
+ */
+export function isStacked(images: readonly Size[]): boolean {
+  return images.length === 1 || (images.length <= STACKED_MAX && !images.every(hasSize));
+}
+
+/** The box of an image that shares its row. It does not change when the image has loaded. */
+export function tileBox(image: Size): Record<string, string> {
+  return pictureBox(hasSize(image) ? image : { width: 400, height: 300 });
+}
+
+/**
+ * The variables of files.css for an image, which is scaled to fit its box and never cropped. An image without
+ * a size has the height of the row from the start, and takes only its width from the `loaded` image.
  */
 export function pictureBox(
   { width = 0, height = 0 }: Size,

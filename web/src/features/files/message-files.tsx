@@ -11,7 +11,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { shown_image } from "../../ui/navigation/view-state.ts";
 import { fileAddress } from "./address.ts";
 import { FileCard, Sound } from "./file-card.tsx";
-import { LONE_HEIGHT, pictureBox, type Size, videoBox } from "./image-box.ts";
+import { isStacked, isWide, LONE_HEIGHT, pictureBox, type Size, tileBox, videoBox } from "./image-box.ts";
 import { TextPreview } from "./text-preview.tsx";
 import "./files.css";
 
@@ -28,15 +28,22 @@ export function MessageFiles({ files }: { files: readonly File[] }) {
   const shownAs = (kind: string) =>
     files.filter(({ id, type }) => type.startsWith(kind) && !failed.value.includes(id));
   const pictures = shownAs("image/").filter(hasPreview);
+  const stacked = isStacked(pictures);
+  const heightMax = pictures.length === 1 ? LONE_HEIGHT : undefined;
   const [videos, sounds] = [shownAs("video/"), shownAs("audio/")];
   const cards = files.filter((file) => ![pictures, videos, sounds].some((shown) => shown.includes(file)));
   const preview = cards.find(({ id }) => id === previewed.value);
   return (
     <div class="files" data-testid="files">
       {pictures.length > 0 && (
-        <div class="file-row file-pictures">
+        <div class={stacked ? "file-row file-stack" : "file-row file-grid"}>
           {pictures.map((file) => (
-            <Picture key={file.id} file={file} isAlone={pictures.length === 1} fail={() => fail(file)} />
+            <Picture
+              key={file.id}
+              file={file}
+              box={(loaded) => (stacked ? pictureBox(file, loaded, heightMax) : tileBox(file))}
+              fail={() => fail(file)}
+            />
           ))}
         </div>
       )}
@@ -74,8 +81,12 @@ interface MediaProps {
   fail(): void;
 }
 
+interface PictureProps extends MediaProps {
+  box(loaded: Size | undefined): Record<string, string>;
+}
+
 /** A small copy of the picture. The viewer shows the original. */
-function Picture({ file, isAlone, fail }: MediaProps & { isAlone: boolean }) {
+function Picture({ file, box, fail }: PictureProps) {
   const { id, name, blurhash } = file;
   const loaded = useSignal<Size | undefined>(undefined);
   const blur = useRef<HTMLCanvasElement>(null);
@@ -85,15 +96,14 @@ function Picture({ file, isAlone, fail }: MediaProps & { isAlone: boolean }) {
   return (
     <button
       type="button"
-      class="file-image"
+      class={isWide(file) ? "file-image file-image-wide" : "file-image"}
       data-testid="file-image"
       data-image={id}
       data-name={name}
       data-type={file.type}
       title={name}
       aria-label={allWords.value.files.open(name)}
-      // Among others, a new width could wrap the row and move the history.
-      style={isAlone ? pictureBox(file, loaded.value, LONE_HEIGHT) : pictureBox(file)}
+      style={box(loaded.value)}
       onClick={() => {
         shown_image.value = { id, name };
       }}

@@ -3,7 +3,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { LONE_HEIGHT, pictureBox, videoBox } from "../../../src/features/files/image-box.ts";
+import {
+  isStacked,
+  isWide,
+  LONE_HEIGHT,
+  pictureBox,
+  tileBox,
+  videoBox,
+} from "../../../src/features/files/image-box.ts";
 
 /** Width and height in pixels, as a browser computes them. */
 function shown(width: number, height: number): [number, number] {
@@ -55,4 +62,16 @@ test("shows a lone screenshot of a phone larger and uncropped, but enlarges no s
   const alone = (width: number, height: number) => pictureBox({ width, height }, {}, LONE_HEIGHT);
   assert.deepEqual(alone(1080, 2340), { "--width": "166px", "--ratio": `${1080 / 2340}` });
   assert.deepEqual(alone(100, 50), { "--width": "100px", "--ratio": "2" });
+});
+
+test("gives up to three images their own rows if one has no size", () => {
+  const photo = { width: 4000, height: 3000 };
+  const groups = [[photo], [photo, photo], [photo, {}], [{}, {}, {}], [{}, {}, {}, {}]];
+  assert.deepEqual(groups.map(isStacked), [true, false, true, true, false]);
+  assert.deepEqual(tileBox({}), tileBox(photo));
+});
+
+test("counts a chart as wide, but not a screenshot", () => {
+  const images = [{ width: 1400, height: 500 }, { width: 1920, height: 1080 }, { width: 1400 }, {}];
+  assert.deepEqual(images.map(isWide), [true, false, false, false]);
 });
