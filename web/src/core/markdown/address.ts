@@ -60,7 +60,7 @@ export function emailAround(
   text: string,
   at: number,
   from: number,
-): { index: number; typed: string; address: string } | undefined {
+): AutoLink | undefined {
   const local = LOCAL.exec(text.slice(Math.max(from, at - LOCAL_MAX), at))?.[0];
   DOMAIN.lastIndex = at + 1;
   const domain = local === undefined ? undefined : DOMAIN.exec(text)?.[0];
@@ -70,4 +70,28 @@ export function emailAround(
   const typed = `${local}@${domain}`;
   const address = safeAddress(`mailto:${typed}`);
   return address === undefined ? undefined : { index, typed, address };
+}
+
+/** The source of a pattern, with the flags `iu`, for the start of a URL in a text. */
+export const URL_START = "(?<![a-z0-9])(?:https?://|www\\.)(?=[\\p{L}\\p{N}[])";
+const URL_OR_EMAIL = new RegExp(`${URL_START}|@`, "giu");
+
+export interface AutoLink {
+  index: number;
+  typed: string;
+  address: string;
+}
+
+/** The URLs and email addresses that become links in a text without formatting. */
+export function autoLinks(text: string): AutoLink[] {
+  const links: AutoLink[] = [];
+  let end = 0;
+  for (const { 0: start, index } of text.matchAll(URL_OR_EMAIL)) {
+    if (index < end) continue;
+    const found = start === "@" ? emailAround(text, index, end) : { index, ...addressAt(text, index) };
+    if (found === undefined) continue;
+    if (found.address !== undefined) links.push({ ...found, address: found.address });
+    end = found.index + found.typed.length;
+  }
+  return links;
 }

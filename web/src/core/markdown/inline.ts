@@ -6,7 +6,7 @@
 //
 // Tests: test/core/markdown/grammar.test.ts
 
-import { addressAt, emailAround, safeAddress } from "./address.ts";
+import { addressAt, emailAround, safeAddress, URL_START } from "./address.ts";
 import { BOUNDARY, FORCED_SIGN, LITERAL, withoutMarks } from "./marks.ts";
 
 export type Inline =
@@ -40,7 +40,7 @@ const TOKEN = new RegExp(
     "(?<=\\p{L})\\*\\*[\\p{L}\\p{M}]{2,}\\*\\*(?!\\*)",
     "\\*+|_+|~+",
     "(?<!\\S)!\\[|\\[|\\]",
-    "(?<![a-z0-9])(?:https?://|www\\.)(?=[\\p{L}\\p{N}[])",
+    URL_START,
     "@",
   ].join("|"),
   "giu",

@@ -23,7 +23,9 @@ type Cells = readonly (readonly Inline[])[];
 
 export type Block =
   /** A paragraph keeps its line breaks, blank lines and spaces. */
-  | { kind: "paragraph" | "heading"; children: readonly Inline[] }
+  | { kind: "paragraph"; children: readonly Inline[] }
+  /** The message field shows headings, tables and rules as their `source`. */
+  | { kind: "heading"; source: string; children: readonly Inline[] }
   | { kind: "code"; text: string; language: string | undefined }
   | { kind: "quote"; children: readonly Block[] }
   | {
@@ -34,8 +36,8 @@ export type Block =
       items: readonly ListItem[];
     }
   /** Cells of a spreadsheet have no head. */
-  | { kind: "table"; align: readonly Align[]; head: Cells | undefined; rows: readonly Cells[] }
-  | { kind: "rule" }
+  | { kind: "table"; source: string; align: readonly Align[]; head: Cells | undefined; rows: readonly Cells[] }
+  | { kind: "rule"; source: string }
   /** Blank lines beside another block than a paragraph. */
   | { kind: "gap" };
 
@@ -55,8 +57,7 @@ interface Found {
 
 function blocks(text: string, depth: number): readonly Block[] {
   const found: Block[] = [];
-  // Pros and cons, or the lines of a patch: there `-` is a minus.
-  const has_minus = /^[ \t]*\+ /m.test(text);
+  const has_minus = hasPlusLine(text);
   let start = 0;
   let at = depth > DEPTH_MAX ? text.length : 0;
   while (at < text.length) {
@@ -81,6 +82,26 @@ function blocks(text: string, depth: number): readonly Block[] {
     start = at = one.end;
   }
   return [...found, ...paragraph(text.slice(start).trimEnd(), start === 0)];
+}
+
+/** Next to a line that starts with `+`, as in pros and cons or a patch, `-` is a minus. Code does not count. */
+function hasPlusLine(text: string): boolean {
+  let fence = 0;
+  return text.split("\n").some((line) => {
+    fence = fenceAfter(line, fence);
+    return fence === 0 && /^[ \t]*\+ /.test(line);
+  });
+}
+
+/** The length of the code fence that is open after the line, or 0. */
+function fenceAfter(line: string, before: number): number {
+  if (line.includes(LITERAL)) return before;
+  let fence = before;
+  for (const { length } of line.match(/`{3,}/g) ?? []) {
+    if (fence === 0) fence = length;
+    else if (length >= fence) fence = 0;
+  }
+  return fence;
 }
 
 function lineAt(text: string, at: number): string {
@@ -154,7 +175,7 @@ function fenceEnd(
 
 function ruleOrHeading(text: string, at: number, line: string): Found | undefined {
   const end = at + line.length + 1;
-  if (/^ {0,3}-(?: ?-){2,}[ \t]*$/.test(line)) return { block: { kind: "rule" }, end };
+  if (/^ {0,3}-(?: ?-){2,}[ \t]*$/.test(line)) return { block: { kind: "rule", source: line }, end };
   const [, signs, title] = /^(#{1,6})[ \t]+(\S.*)$/.exec(line) ?? [];
   if (signs === undefined || title === undefined) return undefined;
   if (signs === "#") {
@@ -162,7 +183,7 @@ function ruleOrHeading(text: string, at: number, line: string): Found | undefine
     const is_below_text = at > 0 && text[at - 2] !== "\n";
     if (is_below_text || /^\s*(?:\p{Ll}|\p{Lu}{2}|# )/u.test(lineAt(text, end))) return undefined;
   }
-  return { block: { kind: "heading", children: inlines(title.trimEnd()) }, end };
+  return { block: { kind: "heading", source: line, children: inlines(title.trimEnd()) }, end };
 }
 
 /** Not `>_<`, `>5` and the prompt `>>> `. */
@@ -189,7 +210,9 @@ function quote(text: string, at: number, depth: number): Found | number | undefi
 }
 
 /** `o` with a tab is an inner item of a list copied from Word. */
-const ITEM = /^([ \t]*)(?:[-*•·▪]|o(?=\t)|(0|[1-9]\d?)([.)]))[ \t]+(?=\S)/;
+const ITEM = /^([ \t]*)(?:[-*•·▪]|o(?=\t)|(0|[1-9]\d{0,3})([.)]))[ \t]+(?=\S)/;
+/** A line that starts with a higher number is more likely a year or an amount. */
+export const LIST_START_MAX = 99;
 
 /**
  * Numbers count only if they follow each other, because a list shows its own numbers. An item
@@ -198,14 +221,15 @@ const ITEM = /^([ \t]*)(?:[-*•·▪]|o(?=\t)|(0|[1-9]\d?)([.)]))[ \t]+(?=\S)/;
 function list(text: string, at: number, depth: number, has_minus: boolean): Found | undefined {
   const first = lineAt(text, at);
   const [sign, indent = "", number, dot] = ITEM.exec(first) ?? [];
-  if (sign === undefined || (has_minus && number === undefined)) return undefined;
+  if (sign === undefined || (number === undefined ? has_minus : Number(number) > LIST_START_MAX)) return undefined;
   const items: string[][] = [];
   let end = at;
   let blank = 0;
-  let is_code = false;
+  let fence = 0;
   for (let next = at; next < text.length; ) {
     const line = lineAt(text, next);
     next += line.length + 1;
+    const is_code = fence > 0;
     if (line.trim() === "" && !is_code) {
       blank += 1;
       continue;
@@ -220,8 +244,8 @@ function list(text: string, at: number, depth: number, has_minus: boolean): Foun
     else if (is_code || is_deeper) items.at(-1)?.push(...Array<string>(blank).fill(""), line);
     else break;
     // Code that begins in an item is often not indented.
-    if (!line.includes(LITERAL) && (line.match(/`{3,}/g)?.length ?? 0) % 2 === 1)
-      is_code = !is_code && text.includes("```", next);
+    fence = fenceAfter(line, fence);
+    if (!is_code && fence > 0 && !text.includes("```", next)) fence = 0;
     blank = 0;
     end = next;
   }
@@ -279,7 +303,8 @@ function table(text: string, at: number, line: string): Found | undefined {
   const align = marks.map((mark) =>
     mark.endsWith(":") ? (mark.startsWith(":") ? "center" : "right") : undefined,
   );
-  return { block: { kind: "table", align, head: head.map(inlines), rows }, end };
+  const source = text.slice(at, end - 1);
+  return { block: { kind: "table", source, align, head: head.map(inlines), rows }, end };
 }
 
 function columns(line: string): string[] {
@@ -324,8 +349,9 @@ function cells(text: string, at: number, line: string): Found | undefined {
   const align = first.map((_, column) =>
     others.every((row) => isFigure(row[column] ?? "")) ? "right" : undefined,
   );
+  const source = text.slice(at, end - 1);
   return {
-    block: { kind: "table", align, head: undefined, rows: rows.map((row) => row.map(inlines)) },
+    block: { kind: "table", source, align, head: undefined, rows: rows.map((row) => row.map(inlines)) },
     end,
   };
 }
