@@ -76,6 +76,52 @@ test("shows the state of each replica and the commit latency of the user's messa
   await alice.page.keyboard.press("Escape");
 });
 
+test("stays beside the room while the user types, and returns the focus when it closes", async () => {
+  await openPanel();
+  await expect(alice.id("cluster-details")).toBeFocused();
+  await alice.page.keyboard.press("Escape");
+  await expect(alice.id("cluster-chip")).toBeFocused();
+
+  await alice.id("composer").focus();
+  await alice.page.keyboard.press("Control+.");
+  await expect(alice.id("cluster-details")).toBeFocused();
+  await alice.page.keyboard.type("typed beside the servers\n");
+  await alice.committed(13);
+  const message = await alice.message("typed beside the servers").boundingBox();
+  assert.ok(message.x + message.width <= (await alice.id("side-panel").boundingBox()).x);
+  await alice.page.keyboard.press("Control+.");
+  await expect(alice.id("side-panel")).toHaveCount(0);
+
+  await alice.page.keyboard.press("Control+k");
+  await alice.page.keyboard.type("Server status\n");
+  await expect(alice.id("cluster-details")).toBeFocused();
+  await alice.id("list-mentions").click();
+  await alice.enter("general");
+  await expect(summary).toBeVisible();
+  await alice.page.reload();
+  await expect(summary).toBeVisible();
+  await alice.id("close-panel").click();
+});
+
+test("closes with Back on a phone, and when a tablet's user chooses a room", async (t) => {
+  const { page } = alice;
+  const desktop = page.viewportSize();
+  t.after(() => page.setViewportSize(desktop));
+  await page.setViewportSize({ width: 800, height: 900 });
+  await openPanel();
+  await alice.room("general").click();
+  await expect(alice.id("side-panel")).toHaveCount(0);
+
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.locator(".bar-back").click();
+  await openPanel();
+  assert.equal((await alice.id("side-panel").boundingBox()).width, 390);
+  await expect.poll(() => page.evaluate(() => [history.state.depth, history.state.panel?.kind])).toEqual([1, "cluster"]);
+  await page.goBack();
+  await expect(alice.id("side-panel")).toHaveCount(0);
+  await alice.room("general").click();
+});
+
 test("shows a replica that hangs while the panel is open", async () => {
   await openPanel();
   const [hanging] = await cluster.followers();

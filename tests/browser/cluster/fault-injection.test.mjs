@@ -58,8 +58,8 @@ test("shows the lag of a disconnected replica until it has caught up", async () 
   const lags = (expected) =>
     owner.page.waitForFunction(
       ([node, wanted]) => {
-        const cells = document.querySelectorAll(`[data-node="${node}"] td`);
-        return Number(cells[4]?.textContent) > 0 === wanted;
+        const cells = document.querySelectorAll(`[data-node="${node}"] dd`);
+        return Number(cells[3]?.textContent) > 0 === wanted;
       },
       [cut.slice(1), expected],
     );

@@ -9,7 +9,7 @@ import { openRoom } from "../ui/navigation/route.ts";
 import { openDialog } from "../ui/navigation/view-state.ts";
 import type { Workspace } from "../core/store/workspace.ts";
 import { isShortcut } from "../core/text/shortcut.ts";
-import { toggleClusterPanel } from "../features/cluster/cluster-panel.tsx";
+import { toggleClusterDetails } from "../features/cluster/open-details.ts";
 import { composerField } from "../ui/composer-field.ts";
 import { useWorkspace } from "../ui/use-workspace.ts";
 import { isTyping, stopTyping } from "../ui/typing-hand.ts";
@@ -54,7 +54,7 @@ function runShortcut(event: KeyboardEvent, workspace: Workspace): boolean {
     return true;
   }
   if (isShortcut(event, ".")) {
-    toggleClusterPanel();
+    toggleClusterDetails();
     return true;
   }
   if (key === "F6") {

@@ -14,7 +14,7 @@ import { isUnread } from "../core/sync/unread.ts";
 import { showRoom } from "../ui/navigation/route.ts";
 import { openDialog, panel } from "../ui/navigation/view-state.ts";
 import type { Workspace } from "../core/store/workspace.ts";
-import { CLUSTER_PANEL_ID } from "../features/cluster/cluster-chip.tsx";
+import { openClusterDetails } from "../features/cluster/open-details.ts";
 import { changeLanguage, languageLabel } from "../ui/language-switch.tsx";
 import { teamSettings } from "../core/store/team.ts";
 import { blockingWords } from "../features/blocking/texts/words.ts";
@@ -208,12 +208,7 @@ function commands(workspace: Workspace): Entry[] {
       panel.value = { kind: "search" };
     }),
     command("mark-all-read", text.palette.markAllRead, () => markAllRead(workspace)),
-    command(
-      "cluster",
-      text.cluster.open,
-      () => document.getElementById(CLUSTER_PANEL_ID)?.showPopover(),
-      text.help.keys.cluster,
-    ),
+    command("cluster", text.cluster.open, openClusterDetails, text.help.keys.cluster),
     command("notes", text.organise.notes, () => openDirect(workspace, workspace.user.id)),
     command("status", settingsWords.value.status.open, () => openDialog("status")),
     command("settings", text.sidebar.menu, () => openDialog("account")),

@@ -13,7 +13,7 @@ import { openRoom, showRoom } from "../ui/navigation/route.ts";
 import { team } from "../core/store/session.ts";
 import { blocking, closeDialog, dialog, homeRoom, inspecting, openDialog, panel, shown_image } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
-import { ClusterPanel } from "../features/cluster/cluster-panel.tsx";
+import { ClusterPopover } from "../features/cluster/cluster-popover.tsx";
 import { summary } from "../features/cluster/summary.ts";
 import { Dialog, FocusSink } from "../ui/dialog.tsx";
 import { Logo } from "../ui/icons.tsx";
@@ -92,7 +92,7 @@ export function Shell() {
   const shown = panel.value;
   const panel_room_id = shown !== undefined && "room" in shown ? shown.room : undefined;
   const panel_room = workspace.readableRoom(panel_room_id);
-  const has_panel = shown?.kind === "search" || panel_room !== undefined;
+  const has_panel = shown !== undefined && (panel_room_id === undefined || panel_room !== undefined);
 
   // Suspense keeps its fallback after a loading child is removed. A new key discards the fallback.
   const dialogsKey = (dialog.value ?? inspecting.value ?? shown_image.value ?? blocking.value) === undefined ? "closed" : "open";
@@ -153,7 +153,7 @@ export function Shell() {
         </Suspense>
       </div>
       <Tabs />
-      <ClusterPanel />
+      <ClusterPopover />
       <Suspense fallback={null}>{modalTab !== undefined && <AppModal key={modalTab} tab={modalTab} />}</Suspense>
       <Suspense key={dialogsKey} fallback={<LoadingDialog close={closeAll} />}>
         {dialog.value === "palette" && <Palette close={closeDialog} />}

@@ -18,11 +18,10 @@ interface PopoverProps {
   id: string;
   label: string;
   class?: string;
-  closed?(): void;
   children(): ComponentChildren;
 }
 
-export function Popover({ id, label, class: kind = "menu", closed, children }: PopoverProps) {
+export function Popover({ id, label, class: kind = "menu", children }: PopoverProps) {
   const is_open = useSignal(false);
   const box = useRef<HTMLElement>(null);
   // A phone that is held sideways and a tablet have a Back gesture, too.
@@ -49,7 +48,6 @@ export function Popover({ id, label, class: kind = "menu", closed, children }: P
       }}
       onToggle={(event) => {
         is_open.value = event.newState === "open";
-        if (!is_open.value) closed?.();
       }}
     >
       {is_open.value && <Suspense fallback={null}>{children()}</Suspense>}

@@ -4,10 +4,10 @@ import { language } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { serverWords } from "./texts/words.ts";
 import { showFromSidebar } from "../../ui/navigation/open-list.ts";
+import { panel } from "../../ui/navigation/view-state.ts";
 import { fullDate, timeOfDay } from "../../ui/dates.ts";
 import { NextIcon } from "../../ui/on-demand-icons.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { CLUSTER_PANEL_ID } from "./cluster-chip.tsx";
 import { clusterEventText } from "./event-text.ts";
 import { clusterRoom, useClusterEvents } from "./events.ts";
 
@@ -38,7 +38,7 @@ export function RecentEvents() {
         class="safety-more"
         data-testid="cluster-room"
         onClick={() => {
-          document.getElementById(CLUSTER_PANEL_ID)?.hidePopover();
+          panel.value = undefined;
           showFromSidebar(room.id);
         }}
       >

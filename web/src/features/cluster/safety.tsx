@@ -12,16 +12,14 @@ import { useClusterEvents } from "./events.ts";
 import { duration } from "./event-text.ts";
 import { lastPause } from "./last-pause.ts";
 import { meaning } from "./meaning.ts";
+import { openClusterDetails } from "./open-details.ts";
 import { canSend, stateOf } from "./summary.ts";
 import { serverWords } from "./texts/words.ts";
+import { useLiveCluster } from "./use-live-cluster.ts";
 
-interface SafetyProps {
-  cluster: Cluster | undefined;
-  showDetails(): void;
-}
-
-export function Safety({ cluster, showDetails }: SafetyProps) {
+export function Safety() {
   const workspace = useWorkspace();
+  const cluster = useLiveCluster();
   const text = words.value.safety;
   const locale = language.value;
   // Renders again when the outbox changes, because a new latency comes with an ack.
@@ -49,7 +47,7 @@ export function Safety({ cluster, showDetails }: SafetyProps) {
           </Fact>
         )}
       </dl>
-      <button type="button" class="safety-more" data-testid="safety-details" onClick={showDetails}>
+      <button type="button" class="safety-more" data-testid="safety-details" onClick={openClusterDetails}>
         {text.details}
         <NextIcon />
       </button>

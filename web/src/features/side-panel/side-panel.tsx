@@ -1,4 +1,5 @@
-// The panel on the right: a thread, pinned messages, files, the edit history of a message, or search.
+// The panel on the right: a thread, pinned messages, files, the edit history of a message, search, or the
+// details of the servers.
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
@@ -11,6 +12,7 @@ import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { CloseButton } from "../../ui/close-button.tsx";
 import { fullDate } from "../../ui/dates.ts";
 import { isTouch, isTyping } from "../../ui/typing-hand.ts";
+import { ClusterDetails } from "../cluster/cluster-details.tsx";
 import { Body } from "../message-body/message-body.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { PanelMessage } from "./panel-message.tsx";
@@ -24,13 +26,13 @@ import "./side-panel.css";
 
 interface PanelProps {
   shown: Panel;
-  /** Undefined for search. */
+  /** Undefined for search and the servers. */
   room: RoomSync | undefined;
   close(): void;
 }
 
 export function SidePanel({ shown, room, close }: PanelProps) {
-  const text = words.value.panel;
+  const title = shown.kind === "cluster" ? words.value.cluster.title : words.value.panel[shown.kind];
   const element = useRef<HTMLElement>(null);
   // Before a field of the panel takes the focus.
   const [opener] = useState(() => document.activeElement);
@@ -47,6 +49,11 @@ export function SidePanel({ shown, room, close }: PanelProps) {
     if (shown.kind !== "thread" || !isTouch() || isTyping()) return;
     if (!element.current?.contains(document.activeElement)) element.current?.focus();
   }, [shown]);
+  // Lets Escape close the servers' panel and the arrow keys scroll it. Typing still goes to the room's field.
+  useLayoutEffect(() => {
+    if (shown.kind !== "cluster" || isTyping()) return;
+    element.current?.querySelector<HTMLElement>(".panel-list")?.focus();
+  }, [shown.kind]);
   return (
     <aside
       ref={element}
@@ -55,7 +62,7 @@ export function SidePanel({ shown, room, close }: PanelProps) {
       data-region="panel"
       data-testid="side-panel"
       data-kind={shown.kind}
-      aria-label={text[shown.kind]}
+      aria-label={title}
       onKeyDown={(event) => {
         // A dialog of the panel, such as "Send later", closes alone.
         if (event.key !== "Escape" || (event.target as Element).closest("dialog") !== null) return;
@@ -68,10 +75,11 @@ export function SidePanel({ shown, room, close }: PanelProps) {
         {shown.kind === "thread" && room !== undefined ? (
           <ThreadHeading room={room} root={shown.seq} />
         ) : (
-          <h2>{text[shown.kind]}</h2>
+          <h2>{title}</h2>
         )}
         <CloseButton testid="close-panel" close={close} />
       </header>
+      {shown.kind === "cluster" && <ClusterDetails />}
       {shown.kind === "search" && <SearchPanel key={shown.first} shown={shown} />}
       {shown.kind === "thread" && room !== undefined && (
         <Thread key={`${room.id}/${shown.seq}`} room={room} shown={shown} />

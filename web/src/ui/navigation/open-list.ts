@@ -3,6 +3,7 @@
 import { computed, signal } from "@preact/signals";
 
 import type { RoomId } from "../../core/protocol/event.ts";
+import { panelCoversRoom } from "../widths.ts";
 import { arrival, moveTo } from "./browser-history.ts";
 import { openRoom, showRoom } from "./route.ts";
 import { panel } from "./view-state.ts";
@@ -20,13 +21,15 @@ export function showList(name: ListName): void {
   moveTo(`#/${name}`);
   chosen.value = name;
   // A thread may be open beside the list that the user leaves.
-  if (panel.peek()?.kind !== "search") panel.value = undefined;
+  if (panelCoversRoom.peek() || "room" in (panel.peek() ?? {})) panel.value = undefined;
   openRoom.value = undefined;
 }
 
 /** Opens a room from the sidebar, or the sidebar itself on a phone. */
 export function showFromSidebar(room: RoomId | undefined): void {
   chosen.value = undefined;
+  // On a tablet, an open panel would hide the room that the user has asked for.
+  if (panelCoversRoom.peek()) panel.value = undefined;
   showRoom(room);
 }
 

@@ -45,6 +45,7 @@ export type Panel =
   | { kind: "versions"; room: RoomId; seq: Seq }
   | { kind: "pins"; room: RoomId }
   | { kind: "files"; room: RoomId }
+  | { kind: "cluster" }
   /** The search that the panel opens with, and its latest one: numbers of features/search/search-memory.ts. */
   | { kind: "search"; first?: number; last?: number };
 
