@@ -74,17 +74,16 @@ try {
   browser = await launch(findChromium());
   // The owner's first screen has a setup checklist, so the recording shows the second user.
   const jonas = await Person.open(browser, cluster, "Jonas");
-  const view = { viewport: { width: 1000, height: 660 }, reducedMotion: "reduce" };
+  // Wide enough for the side panel to appear beside the room.
+  const view = { viewport: { width: 1200, height: 700 }, reducedMotion: "reduce" };
   const mira = await Person.open(browser, cluster, "Mira", view);
   await mira.page.evaluate(() => document.documentElement.style.setProperty("--font", "Roboto, sans-serif"));
   await mira.page.getByTestId("picture-offer-decline").click();
+  await mira.id("safety-details").click();
+  await mira.id("replica").first().waitFor();
   await mira.page.mouse.move(0, 0);
   const save = await record(mira, cluster.data);
   await chatThroughFailover(cluster, mira, jonas);
-  await mira.id("cluster-chip").click();
-  await mira.id("safety-details").click();
-  await mira.id("replica").first().waitFor();
-  await sleep(1000);
   await save();
 } finally {
   await browser?.close();

@@ -67,6 +67,11 @@ test("shows a page's words as text beside its real host, until the author remove
   const previews = previewIn(bob, "Look at");
   await expect(previews).toHaveText([`127.0.0.1 · Your Bank${TITLE}High water at noon`, /^127\.0\.0\.1/]);
   await expectColours(previews.first().locator("img"), "blue");
+  await expect(previews.locator("img")).toHaveCount(2);
+  for (const image of await previews.locator("img").all()) {
+    const { width, height } = await image.boundingBox();
+    assert.equal((width / height).toFixed(1), "3.0", "the image keeps its shape");
+  }
   await expect(bob.id("remove-preview")).toHaveCount(0);
   for (const { page } of users) assert.deepEqual(await findings(page), []);
   await alice.id("remove-preview").last().click();
