@@ -4,7 +4,9 @@
 //! unread count is never stored, so it always equals a recount (claim C5 in docs/consensus.md). It
 //! is the number of undeleted messages by others after the marker, without imported ones. It is
 //! computed twice: over all messages, as older clients expect, and without the replies that appear
-//! only in their threads, which have their own markers (threads.rs).
+//! only in their threads, which have their own markers (threads.rs). The second count also leaves
+//! out the mentions that the user has answered, because the marker cannot pass such a mention while
+//! earlier messages are unread.
 //! Tests: tests/suite/features/messages.rs.
 
 use proto::v1::{JoinedRoom, MarkRead, ReadMarker, RoomKind, UnreadCounts, user_event};
@@ -19,6 +21,33 @@ use crate::shared::blocking::has_blocks;
 use crate::shared::context::Context;
 use crate::storage::import_runs;
 use crate::storage::sql::Sql as _;
+
+/// The SQL condition for counting the mention `m`, with the parameters of [`COUNT_MENTIONS`].
+macro_rules! is_counted {
+    () => {
+        "(?5 OR NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
+           AND NOT EXISTS (SELECT 1 FROM events a INDEXED BY replies_by_author
+             WHERE a.room = ?1 AND a.reply_to = m.thread AND a.author = ?3 AND a.kind = 1
+               AND a.seq > m.seq))"
+    };
+}
+
+/// Parameters: the room, its marker, the user, the highest count, and `with_threads`.
+const COUNT_MENTIONS: &str = concat!(
+    "SELECT count(*) FROM (
+       SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+       WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND ",
+    is_counted!(),
+    " UNION
+       SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+       WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND ",
+    is_counted!(),
+    " UNION
+       SELECT m.seq FROM mention_blocks m
+       WHERE m.block = ?3 >> 6 AND m.room = ?1 AND m.seq > ?2 AND m.bits >> (?3 & 63) & 1 AND ",
+    is_counted!(),
+    " ORDER BY 1 LIMIT ?4)"
+);
 
 impl Context<'_> {
     pub(crate) fn mark_read(
@@ -122,6 +151,23 @@ pub(crate) fn marker(connection: &Connection, user: UserId, room: RoomId) -> rus
     Ok(Seq(found.map_or(0, from_sql)))
 }
 
+/// Whether the room's marker has not reached the message, and the user has not replied in its thread
+/// since. A reply counts even if it was deleted later.
+pub(crate) fn is_unread_and_unanswered(
+    connection: &Connection,
+    user: UserId,
+    room: RoomId,
+    message: Seq,
+) -> rusqlite::Result<bool> {
+    Ok(marker(connection, user, room)? < message
+        && !connection.exists(
+            "SELECT 1 FROM events m CROSS JOIN events a INDEXED BY replies_by_author
+             WHERE m.room = ?1 AND m.seq = ?2 AND a.room = ?1 AND a.reply_to = ifnull(m.reply_to, m.seq)
+               AND a.author = ?3 AND a.kind = 1 AND a.seq > ?2",
+            params![room, message, user],
+        )?)
+}
+
 /// Adds the marker and the unread counts to a room in the list of the user's rooms.
 pub(crate) fn add_unread(
     connection: &Connection,
@@ -142,7 +188,7 @@ pub(crate) fn add_unread(
         "SELECT 1 FROM thread_replies WHERE room = ?1 AND seq > ?2",
         params![to_sql(room.room), read],
     )?;
-    if has_replies {
+    if has_replies || all.mentions > 0 {
         let counts = count(connection, user, room, false)?;
         room.without_threads = (counts != all).then_some(counts);
     }
@@ -150,7 +196,7 @@ pub(crate) fn add_unread(
 }
 
 /// Counts unread messages and mentions. `with_threads` includes the replies that appear only in
-/// their threads.
+/// their threads, and the mentions that the user has answered.
 fn count(
     connection: &Connection,
     user: UserId,
@@ -168,19 +214,7 @@ fn count(
         }
     } else {
         connection.value(
-            "SELECT count(*) FROM (
-               SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-               WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND (?5 OR
-                 NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
-               UNION
-               SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-               WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND (?5 OR
-                 NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
-               UNION
-               SELECT m.seq FROM mention_blocks m
-               WHERE m.block = ?3 >> 6 AND m.room = ?1 AND m.seq > ?2 AND m.bits >> (?3 & 63) & 1 AND (?5 OR
-                 NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
-               ORDER BY 1 LIMIT ?4)",
+            COUNT_MENTIONS,
             params![id, read, user, limits::UNREAD_MAX, with_threads],
         )?
     };

@@ -150,7 +150,7 @@ fn mentions(
         let thread = ThreadId::of_reply(connection, list.room, seq)?;
         let unread = match thread {
             Some(thread) => thread.is_news_for(connection, user, seq)?,
-            None => read_markers::marker(connection, user, list.room)? < seq,
+            None => read_markers::is_unread_and_unanswered(connection, user, list.room, seq)?,
         };
         let reply_to = match &message.kind {
             Some(room_event::Kind::Message(message)) => message.reply_to,

@@ -458,13 +458,15 @@ fn is_unread(
          WHERE m.room = ?1 AND m.user = ?2 AND m.joined_seq < ?3 AND r.name_folded NOT LIKE '+!%'",
         params![message.room, user, message.seq],
     )?;
-    let read = match only_in {
+    let is_unread = match only_in {
         Some(thread) => thread
             .stored_marker(connection, user)?
-            .map(|marker| marker.seq),
-        None => Some(read_markers::marker(connection, user, message.room)?),
+            .is_none_or(|marker| marker.seq < message.seq),
+        None => {
+            read_markers::is_unread_and_unanswered(connection, user, message.room, message.seq)?
+        }
     };
-    Ok(was_member && read.is_none_or(|read| read < message.seq))
+    Ok(was_member && is_unread)
 }
 
 fn shown_text(text: &str, event: &RoomEvent) -> String {

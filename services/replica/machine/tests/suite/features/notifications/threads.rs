@@ -57,3 +57,31 @@ fn calls_the_whole_room_from_a_reply_until_the_room_is_read() {
     f.fresh(|cid| mark_read(cid, BEN, GENERAL, seq));
     assert_eq!(notified(&f), [(CID, Reason::Room)]);
 }
+
+#[test]
+fn settles_an_answered_mention_and_keeps_earlier_messages_unread() {
+    let mut f = people();
+    posted(&mut f, ANN, GENERAL, "an earlier message");
+    let root = posted(&mut f, ANN, GENERAL, "@Ben, please approve");
+    let mut reader = f.machine.reader().unwrap();
+    let mut seen_by_ben = || {
+        let state = reader.user_state(UserId(BEN)).unwrap().value.unwrap();
+        let room = &state.rooms[0];
+        let counts = room
+            .without_threads
+            .map_or((room.unread, room.mentions), |rest| {
+                (rest.unread, rest.mentions)
+            });
+        let hits = reader.mentions(UserId(BEN), None, 9).unwrap().value.hits;
+        (counts, Vec::from_iter(hits.iter().map(|hit| hit.unread)))
+    };
+    replied(&mut f, CID, root, "not the answer");
+    assert_eq!(seen_by_ben(), ((2, 1), vec![true]));
+    replied(&mut f, BEN, root, "approved");
+    assert_eq!(seen_by_ben(), ((2, 0), vec![false]));
+    assert!(!notified(&f).contains(&(BEN, Reason::Mention)));
+    replied(&mut f, ANN, root, "@room, anyone else?");
+    assert_eq!(seen_by_ben(), ((3, 1), vec![true, false]));
+    replied(&mut f, BEN, root, "still me");
+    assert_eq!(seen_by_ben(), ((3, 0), vec![false, false]));
+}

@@ -63,6 +63,7 @@ fn any_step() -> impl Strategy<Value = Step> {
 }
 
 struct Post {
+    seq: u64,
     author: u64,
     text: &'static str,
     reply_to: u64,
@@ -152,8 +153,18 @@ impl Model {
             .collect();
         let mentions = posts
             .iter()
-            .filter(|post| post.names(user) || post.text == "@room");
+            .filter(|post| post.names(user) || post.text == "@room")
+            .filter(|post| with_threads || !self.has_answered(user, post));
         (posts.len() as u32, mentions.count() as u32)
+    }
+
+    fn has_answered(&self, user: u64, post: &Post) -> bool {
+        let thread = match post.reply_to {
+            0 => post.seq,
+            thread => thread,
+        };
+        let mut later = self.posts.range(post.seq + 1..);
+        later.any(|(_, reply)| reply.reply_to == thread && reply.author == user)
     }
 
     fn join(&mut self, user: u64, seq: u64) {
@@ -181,6 +192,7 @@ fn post(f: &mut Fixture, model: &mut Model, step: &Step, reply_to: u64, also_in_
     model.post(
         seq,
         Post {
+            seq,
             author: user,
             text,
             reply_to,
