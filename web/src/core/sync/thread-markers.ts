@@ -9,12 +9,12 @@ import type { Joined, ThreadState, UserId } from "../../generated/api.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import { changesOf } from "./current-message.ts";
 import type { Engine, UserFrame } from "./engine.ts";
-import type { RoomId, Seq } from "../protocol/event.ts";
+import type { MessageEvent, RoomId, Seq } from "../protocol/event.ts";
 import { retryMsOf } from "../protocol/history.ts";
 import { READ_INTERVAL_MS, THREAD_REQUESTS_MAX } from "../protocol/limits.ts";
 import type { RequestFrame } from "./requests.ts";
 import type { RoomRequest } from "./room-requests.ts";
-import { countThreads, type ThreadCounts, type ThreadUnread } from "./thread-unread.ts";
+import { countThreads, type ReadHere, type ThreadCounts, type ThreadUnread } from "./thread-unread.ts";
 import { recountDelayMs } from "./unread.ts";
 
 /** After a request for the counts has failed. */
@@ -27,7 +27,7 @@ interface RoomThreads {
   /** The gateway lists a limited number of unread threads, and has left some out. */
   hasMore: boolean;
   states: Map<Seq, ThreadState>;
-  readHere: Map<Seq, Seq>;
+  readHere: Map<Seq, ReadHere>;
   /** The user has marked all threads as read up to here, and some of them are still to be listed. */
   readAllTo?: Seq | undefined;
   /** The last result, with the part of the log that it was computed from. */
@@ -86,14 +86,17 @@ export class ThreadMarkers {
     this.options.changed();
   }
 
-  /** The user has seen the replies up to `seq`. Sent at once, and then at most once per interval. */
-  markRead(room: RoomId, thread: Seq, seq: Seq): void {
+  /**
+   * The user has seen the replies up to `seq`. Sent at once, and then at most once per interval. If `seq` is
+   * not the last one, `replies` lets this device count the rest until the gateway has.
+   */
+  markRead(room: RoomId, thread: Seq, seq: Seq, replies: readonly MessageEvent[] = []): void {
     const known = this.rooms.get(room);
     if (known === undefined || seq <= (this.in(room).get(thread)?.read ?? 0)) return;
-    known.readHere.set(thread, seq);
+    known.readHere.set(thread, { seq, rest: replies.filter((reply) => reply.seq > seq) });
     this.changed(known);
     const forget = () => {
-      if (known.readHere.get(thread) !== seq) return;
+      if (known.readHere.get(thread)?.seq !== seq) return;
       known.readHere.delete(thread);
       this.changed(known);
     };
@@ -203,7 +206,7 @@ export class ThreadMarkers {
     this.options.changed();
   }
 
-  private enter(joined: Joined, readHere = new Map<Seq, Seq>()): void {
+  private enter(joined: Joined, readHere = new Map<Seq, ReadHere>()): void {
     const hasMore = joined.threads_more ?? false;
     this.rooms.set(joined.id, { countedHead: joined.head, hasMore, states: new Map(), readHere });
     for (const state of joined.threads ?? []) {
@@ -219,7 +222,7 @@ export class ThreadMarkers {
     if (before !== undefined && state.head < before.head) return;
     if (before?.head === state.head && this.pushed.has(before) && !this.pushed.has(state)) return;
     known.states.set(state.thread, state);
-    if (state.read >= (known.readHere.get(state.thread) ?? 0)) known.readHere.delete(state.thread);
+    if (state.read >= (known.readHere.get(state.thread)?.seq ?? 0)) known.readHere.delete(state.thread);
     known.cached = undefined;
   }
 

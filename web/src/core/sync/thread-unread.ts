@@ -4,7 +4,7 @@
 
 import type { ThreadState, UserId } from "../../generated/api.ts";
 import { changesOf, currentMessage, EXPIRIES } from "./current-message.ts";
-import type { Seq } from "../protocol/event.ts";
+import type { MessageEvent, Seq } from "../protocol/event.ts";
 import type { RoomSync } from "./room-sync.ts";
 import { UNREAD_MAX } from "./unread.ts";
 
@@ -17,6 +17,12 @@ export interface ThreadUnread {
   mentions: number;
 }
 
+export interface ReadHere {
+  seq: Seq;
+  /** The replies that the user has yet to read. The log of the room may not have them. */
+  rest: readonly MessageEvent[];
+}
+
 export interface ThreadQuery {
   room: Pick<RoomSync, "kind" | "log">;
   ownId: UserId;
@@ -26,7 +32,7 @@ export interface ThreadQuery {
   countedHead: Seq;
   states: ReadonlyMap<Seq, ThreadState>;
   /** What this device has read, and the states may not include yet. */
-  readHere: ReadonlyMap<Seq, Seq>;
+  readHere: ReadonlyMap<Seq, ReadHere>;
 }
 
 export interface ThreadCounts {
@@ -46,7 +52,8 @@ export function countThreads(query: ThreadQuery): ThreadCounts {
   let isOutdated = pieces.some(({ kind, to }) => kind === "gap" && to > countedHead);
   for (const root of new Set([...states.keys(), ...changes.keys()])) {
     const state = states.get(root);
-    const read = Math.max(state?.read ?? 0, readHere.get(root) ?? 0);
+    const here = readHere.get(root);
+    const read = Math.max(state?.read ?? 0, here?.seq ?? 0);
     const thread = { ...UNKNOWN_THREAD, following: state?.following, read };
     const head = state?.head ?? countedHead;
     // A state counts from its own marker on, so it is of no use once this device has read further.
@@ -56,7 +63,8 @@ export function countThreads(query: ThreadQuery): ThreadCounts {
       thread.mentions = state.mentions;
       isOutdated ||= hasChangedSince(room, state);
     }
-    for (const reply of changes.get(root) ?? []) {
+    const rest = isOvertaken ? (here?.rest ?? []).filter(({ seq }) => room.log.find(seq) === undefined) : [];
+    for (const reply of [...rest, ...(changes.get(root) ?? [])]) {
       if (reply.kind !== "message" || reply.imported || (reply.seq <= head && !isOvertaken)) continue;
       const isOwn = reply.author.id === ownId;
       // The cluster sends no state when a reply makes the user follow.
@@ -64,7 +72,7 @@ export function countThreads(query: ThreadQuery): ThreadCounts {
       if (isOwn || !reply.thread_only || !reply.following) continue;
       const current = currentMessage(reply, changes);
       if (current.deleted || reply.seq <= Math.max(read, countedHead)) continue;
-      if (thread.unread === 0) thread.read = reply.seq - 1;
+      if (thread.unread === 0 && !isOvertaken) thread.read = reply.seq - 1;
       thread.unread = Math.min(UNREAD_MAX, thread.unread + 1);
       if (room.kind === "direct" ? !blocked?.has(reply.author.id) : current.mentions.includes(ownId))
         thread.mentions = Math.min(UNREAD_MAX, thread.mentions + 1);

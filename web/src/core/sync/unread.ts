@@ -4,10 +4,10 @@
 
 import type { Random } from "../clock/clock.ts";
 import type { NotificationLevel } from "../../generated/api.ts";
-import { changesOf, currentMessage, EXPIRIES } from "./current-message.ts";
-import type { RoomEvent, Seq } from "../protocol/event.ts";
+import { type Changes, changesOf, currentMessage, EXPIRIES } from "./current-message.ts";
+import { type MessageEvent, type RoomEvent, type Seq, threadOf } from "../protocol/event.ts";
 import { READ_INTERVAL_MS } from "../protocol/limits.ts";
-import type { Piece } from "./room-log.ts";
+import type { Piece, RoomLog } from "./room-log.ts";
 
 /** Counts stop here, as in the gateway; the page shows "99+". */
 export const UNREAD_MAX = 100;
@@ -19,7 +19,7 @@ export interface Unread {
   count: number;
   /** Whether there may be more than `count`. */
   more: boolean;
-  /** Unread messages that mention the user or `@room`. */
+  /** Unread messages that mention the user or `@room`, and that the user has not answered. */
   mentions: number;
 }
 
@@ -44,6 +44,34 @@ const NOTHING: Unread = { count: 0, more: false, mentions: 0 };
 /** Only messages of others count, neither imported ones nor other events. Threads count their replies. */
 export function countsAsUnread(event: RoomEvent, own_id: number): boolean {
   return event.kind === "message" && event.author.id !== own_id && !event.thread_only && !event.imported;
+}
+
+/**
+ * The first event after `read` that is unread or not loaded, or else the next event of the room. The read
+ * marker can move up to there without passing a message that the user has not seen.
+ */
+export function firstUnreadAfter(
+  log: Pick<RoomLog, "find" | "pieces">,
+  read: Seq,
+  ownId: number,
+  wasSeen?: (message: MessageEvent) => boolean,
+): Seq {
+  const changes = changesOf(log.pieces);
+  for (let seq = read + 1; ; seq += 1) {
+    const event = log.find(seq);
+    if (event === undefined) return seq;
+    if (event.kind !== "message" || !countsAsUnread(event, ownId) || wasSeen?.(event)) continue;
+    if (!currentMessage(event, changes).deleted) return seq;
+  }
+}
+
+/** Whether the user has replied in the thread of the message since. A deleted reply counts, as on the server. */
+export function isAnswered(message: MessageEvent, changes: Changes, ownId: number): boolean {
+  return (changes.get(threadOf(message)) ?? []).some((event) => isReplyAfter(event, message.seq, ownId));
+}
+
+function isReplyAfter({ kind, seq, author }: RoomEvent, after: Seq, ownId: number): boolean {
+  return kind === "message" && seq > after && author.id === ownId;
 }
 
 /** Returns `undefined` if the count must be loaded from the gateway. */
@@ -100,12 +128,14 @@ function loadedFrom(pieces: readonly Piece[]): Seq | undefined {
   return end?.kind === "loaded" ? end.from : undefined;
 }
 
-/** Whether a message in the gateway's count may have been edited or deleted after counting. */
+/** Whether a message in the gateway's count may have been edited, deleted or answered after counting. */
 function hasChangedSince(pieces: readonly Piece[], gateway_count: GatewayCount, ownId: number): boolean {
   // An edit can only add or remove a mention.
   const changesMentions = (mentions: readonly number[] = []) =>
     gateway_count.mentions > 0 || mentions.some((user) => user === ownId || user === ROOM_MENTION);
   for (const [of, events] of changesOf(pieces)) {
+    const mayBeMention = gateway_count.mentions > 0 && of <= gateway_count.head;
+    if (mayBeMention && events.some((event) => isReplyAfter(event, gateway_count.head, ownId))) return true;
     if (of !== EXPIRIES && (of <= gateway_count.read || of > gateway_count.head)) continue;
     const matters = (event: RoomEvent) =>
       event.seq > gateway_count.head &&
@@ -129,7 +159,8 @@ function countAfter(pieces: readonly Piece[], read: Seq, own_id: number, blocked
       count += 1;
       const isMention = blocked
         ? !blocked.has(event.author.id)
-        : current.mentions.some((user) => user === own_id || user === ROOM_MENTION);
+        : current.mentions.some((user) => user === own_id || user === ROOM_MENTION) &&
+          !isAnswered(event, changes, own_id);
       if (isMention) mentions += 1;
     }
   }

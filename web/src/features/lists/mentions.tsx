@@ -12,8 +12,13 @@ import { useListVersion } from "./use-version.ts";
 
 export function Mentions() {
   const workspace = useWorkspace();
+  const ownId = workspace.user.id;
   const version = useListVersion(
-    ({ mentions = [] }) => mentions.includes(workspace.user.id) || mentions.includes(ROOM_MENTION),
+    ({ mentions = [], reply_to, author }) =>
+      mentions.includes(ownId) ||
+      mentions.includes(ROOM_MENTION) ||
+      // An own reply may answer a mention.
+      (reply_to !== undefined && author.id === ownId),
   );
   return (
     <Pages

@@ -4,7 +4,7 @@ import type { UserId } from "../../generated/api.ts";
 import { type Changes, changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
 import type { Piece } from "../../core/sync/room-log.ts";
-import { ROOM_MENTION } from "../../core/sync/unread.ts";
+import { isAnswered, ROOM_MENTION } from "../../core/sync/unread.ts";
 
 export interface Excerpt {
   /** From the first unread message on, with the user's own ones between them. */
@@ -33,7 +33,10 @@ export function excerptOf({ messages, changes, ownId, limit, missing = Infinity 
     const { deleted, mentions } = currentMessage(message, changes);
     const isOwn = message.author.id === ownId;
     if (deleted || message.imported || (isOwn && excerpt.first.length === 0)) continue;
-    const isMention = !isOwn && mentions.some((user) => user === ownId || user === ROOM_MENTION);
+    const isMention =
+      !isOwn &&
+      mentions.some((user) => user === ownId || user === ROOM_MENTION) &&
+      (message.thread_only || !isAnswered(message, changes, ownId));
     if (excerpt.first.length < limit && message.seq < missing) excerpt.first.push(message);
     else if (isMention) excerpt.mentions.push(message);
     else continue;

@@ -26,8 +26,10 @@ import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage, isExpired } from "../../core/sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { firstUnreadAfter } from "../../core/sync/unread.ts";
 import { dayOf, zoneOffset } from "../../ui/dates.ts";
 import { DownIcon } from "../../ui/icons.tsx";
+import { onDemand } from "../../ui/on-demand.ts";
 import { tell } from "../../ui/toast.tsx";
 import { DeleteMessage, MessageMenu, ProfileCard, Welcome } from "./deferred-parts.ts";
 import { isTyping } from "../../ui/typing-hand.ts";
@@ -38,6 +40,8 @@ import { useRowFocus } from "./row-focus.ts";
 import { RowView } from "./row-view.tsx";
 import { isNearEnd, isNearStart, useScroll } from "./scroll.ts";
 import { useLatest } from "../../ui/use-latest.ts";
+
+const SkippedUnread = onDemand(() => import("./skipped-unread.tsx"), "SkippedUnread");
 
 /** What is new: the line, or above it a strip with replies that are read by the room's marker. */
 const NEWS = ".new-line, .thread-news";
@@ -93,10 +97,13 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
   const shown = view.current;
   rendered.current = { all, view: shown };
   const showsLastRow = shown?.to === undefined;
+  const jumps = useRef(0);
   const reading = useReading({
     room,
-    isAtEnd: () => !isOpening.current && isFollowing.current && view.current?.to === undefined,
-    returned: () => isOpening.current || showNews(),
+    scroller,
+    arrival: () => (isOpening.current || !isLoaded || reach.current ? undefined : jumps.current),
+    isAtEnd: () => isFollowing.current && view.current?.to === undefined,
+    returned: () => showNews(),
   });
   const rowsBefore = useRef<readonly Row[]>([]);
   const outbox = workspace.outbox.value;
@@ -158,7 +165,9 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
     if (list === null || reading.line === undefined || !isFollowing.current) return;
     if (!workspace.isUnread(room)) return;
     const news = list.querySelector(NEWS);
-    if (news !== null) {
+    // With more new messages than the window has rows, its line is not at the first one.
+    const first = firstUnreadAfter(room.log, reading.line, workspace.user.id);
+    if (news !== null && room.log.find(first) !== undefined && first >= (view.current?.from ?? 0)) {
       if (distanceToTop(list, news) >= 0) return;
       isFollowing.current = false;
       scrollToNews(list);
@@ -166,12 +175,14 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
       render.value += 1;
       return;
     }
-    const first = reading.line + 1;
+    loadNews(first, () => isFollowing.current);
+  };
+  const loadNews = (first: Seq, isWanted = () => true) => {
     isOpening.current = true;
     void room
       .loadAround(first)
       .then((exists) => {
-        if (!exists || !isFollowing.current) return;
+        if (!exists || !isWanted()) return;
         show(first, (rowsAround) => {
           // The new messages may have been deleted.
           if (!scrollToNews(rowsAround)) toLatest();
@@ -189,6 +200,7 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
     const scrollTo = reach.current;
     if (list === null || scrollTo === undefined) return;
     reach.current = undefined;
+    jumps.current += 1;
     scrollTo(list);
     keepPosition();
     if (isFollowing.current) render.value += 1;
@@ -283,9 +295,9 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
   const tabStop = messages.some((row) => row.key === focused.value)
     ? focused.value
     : messages.at(-1)?.key;
-  const lastOwn = messages.findLast(
-    (row) => row.kind === "pending" || row.event.author.id === workspace.user.id,
-  )?.key;
+  const lastOwn = showsLastRow
+    ? messages.findLast((row) => row.kind === "pending" || row.event.author.id === workspace.user.id)?.key
+    : undefined;
   const today = dayOf(Date.now());
   const { role } = workspace.me.value;
 
@@ -364,10 +376,22 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
         {toDelete !== undefined && <DeleteMessage key={toDelete.seq} {...propsOf(toDelete)} />}
         {profile.value !== undefined && <ProfileCard {...profile.value} />}
       </Suspense>
+      {reading.hasSkipped && (
+        <Suspense fallback={null}>
+          <SkippedUnread
+            label={jumpLabel(workspace, room)}
+            show={() => {
+              reading.line = workspace.readSeq(room);
+              loadNews(firstUnreadAfter(room.log, reading.line, workspace.user.id));
+            }}
+            markRead={reading.finish}
+          />
+        </Suspense>
+      )}
       {(!showsLastRow || !isFollowing.current) && (
         <button type="button" class="jump-latest" data-testid="jump-latest" onClick={toLatest}>
           <DownIcon />
-          {jumpLabel(workspace, room)}
+          {reading.hasSkipped ? words.value.timeline.latest : jumpLabel(workspace, room)}
         </button>
       )}
     </div>

@@ -1,38 +1,49 @@
-// What the user has read of the open room: the "new" line, and when the room counts as read.
+// What the user has read of the open room: the "new" line, and how far the read marker moves.
 
+import type { RefObject } from "preact";
 import { useRef } from "preact/hooks";
 
 import { hasOnlyMovements } from "../../core/store/room-members.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
-import { useSeen } from "../../ui/seen.ts";
+import { firstUnreadAfter } from "../../core/sync/unread.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import { useRowsSeen } from "./rows-seen.ts";
 
 interface ReadingOptions {
   room: RoomSync;
+  scroller: RefObject<HTMLElement | null>;
+  /** Changes with each jump of the history. Undefined while it loads or has not arrived. */
+  arrival(): unknown;
   /** Whether the end of the room is on the screen. */
   isAtEnd(): boolean;
-  /** The room is in view again, after it was covered or the user was away. */
+  /** The room is in view again, after it was covered, the user was away or the connection was lost. */
   returned(): void;
 }
 
 export interface Reading {
-  /** The "new" line stands after this event. */
+  /** The "new" line stands after this event. It stays there while the user reads on. */
   line: Seq | undefined;
   /** Replies after this event are new. */
   since: Seq;
+  /** A link has led past unread messages, which stay unread. */
+  hasSkipped: boolean;
   /** The user has read everything, or does not want to. */
   finish(): void;
 }
 
-export function useReading({ room, isAtEnd, returned }: ReadingOptions): Reading {
+export function useReading({ room, scroller, arrival, isAtEnd, returned }: ReadingOptions): Reading {
   const workspace = useWorkspace();
   const read = workspace.readSeq(room);
+  const isUnread = workspace.isUnread(room);
   /** The highest position of the read marker. */
   const highest = useRef(read);
+  /** Whether the user has read all messages below the "new" line. */
+  const isCaughtUp = useRef(false);
   const reading = useRef<Reading>({
-    line: workspace.isUnread(room) ? read : undefined,
+    line: isUnread ? read : undefined,
     since: read,
+    hasSkipped: false,
     finish: () => {
       workspace.markRead(room);
       highest.current = workspace.readSeq(room);
@@ -41,17 +52,39 @@ export function useReading({ room, isAtEnd, returned }: ReadingOptions): Reading
     },
   });
   // The user has marked messages as unread, here or on another device. They stay so while the room
-  // is open, although its end is on the screen.
-  if (read < highest.current) reading.current.line = reading.current.since = read;
-  else highest.current = read;
+  // is open, although they are on the screen.
+  const isHeld = () => workspace.readSeq(room) < highest.current;
+  const firstUnread = () =>
+    workspace.isUnread(room) ? firstUnreadAfter(room.log, workspace.readSeq(room), workspace.user.id) : undefined;
 
-  const is_seen = useSeen("room", (was_out_of_sight) => {
-    if (was_out_of_sight) returned();
-    const marker = workspace.readSeq(room);
-    // A join is never unread, and would make all readers of the room send a marker at once.
-    if (isAtEnd() && marker >= highest.current && !hasOnlyMovements(room, marker)) workspace.markRead(room);
+  const { isWatched, hasSkipped } = useRowsSeen({
+    region: "room",
+    scroller,
+    arrival,
+    isAtEnd,
+    firstUnread,
+    returned,
+    reachedEnd: () => {
+      // A join is never unread, and would make all readers of the room send a marker at once.
+      if (!isHeld() && !hasOnlyMovements(room, workspace.readSeq(room))) workspace.markRead(room);
+    },
+    rested: ({ last }, isSkipping) => {
+      const first = firstUnread();
+      if (isSkipping || isHeld() || first === undefined || first > last) return;
+      // The rows on the screen may surround messages that could not be loaded.
+      const gap = room.log.pieces.find(({ kind, to }) => kind === "gap" && to >= first);
+      workspace.engine.reads.markRead(room.id, Math.min(last, (gap?.from ?? Infinity) - 1));
+    },
   });
-  // What arrives unseen gets the "new" line.
-  if (!is_seen && workspace.isUnread(room)) reading.current.line = read;
+
+  isCaughtUp.current ||= !isUnread;
+  // What arrives unseen gets the line, and so does what another device has left unread.
+  if (!isWatched && isUnread && (isCaughtUp.current || read > highest.current)) {
+    reading.current.line = read;
+    isCaughtUp.current = false;
+  }
+  if (isHeld()) reading.current.line = reading.current.since = read;
+  else highest.current = read;
+  reading.current.hasSkipped = hasSkipped && isUnread;
   return reading.current;
 }
