@@ -1,4 +1,7 @@
-// The threads that the user follows, those with the latest reply first. A thread opens beside the list.
+// The threads that the user follows, those with the latest reply first, each with its new replies. A thread opens
+// beside the list.
+
+import { useRef } from "preact/hooks";
 
 import type { Thread } from "../../generated/api.ts";
 import { threads as loadThreads } from "./http.ts";
@@ -11,7 +14,15 @@ import { ThreadNews } from "../messages/thread-news.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { MessageView } from "../message-view/message-view.tsx";
 import { Pages } from "../../ui/pages.tsx";
+import type { Seq } from "../../core/protocol/event.ts";
+import { changesOf } from "../../core/sync/current-message.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { useReplies } from "../threads/use-replies.ts";
+import { excerptOf } from "./unread-messages.ts";
 import { useListVersion } from "./use-version.ts";
+
+/** A thread shows this many of its first new replies, and as many later ones that mention the user. */
+const REPLIES_MAX = 3;
 
 const keyOf = ({ room, message }: Thread) => `${room}/${message.seq}`;
 
@@ -41,7 +52,8 @@ function ThreadRow({ room, message, replies, last }: Thread) {
   const workspace = useWorkspace();
   const state = workspace.threads.value?.of(room, message.seq) ?? UNKNOWN_THREAD;
   const isOpen = isThreadOpen(room, message.seq);
-  if (workspace.room(room) === undefined || (state.following === false && !isOpen)) return null;
+  const sync = workspace.room(room);
+  if (sync === undefined || (state.following === false && !isOpen)) return null;
   if (message.kind !== "message") return null;
   return (
     <li>
@@ -51,6 +63,7 @@ function ThreadRow({ room, message, replies, last }: Thread) {
         testid="thread-row"
         unread={state.unread > 0 && threadWords.value.unread}
         isOpen={isOpen}
+        isBrief
         open={() => {
           panel.value = { kind: "thread", room, seq: message.seq };
         }}
@@ -61,6 +74,39 @@ function ThreadRow({ room, message, replies, last }: Thread) {
           <span class="list-time">{timeText(last.ts)}</span>
         </span>
       </MessageView>
+      {state.unread > 0 && <NewReplies room={sync} root={message.seq} read={state.read} />}
     </li>
+  );
+}
+
+function NewReplies({ room, root, read }: { room: RoomSync; root: Seq; read: Seq }) {
+  const workspace = useWorkspace();
+  // Loaded once, so that the replies do not blink while the marker moves through the open thread.
+  const after = useRef(read);
+  after.current = Math.min(after.current, read);
+  const { replies, isLoaded } = useReplies(room, root, after.current);
+  const { first, mentions } = excerptOf({
+    messages: replies.filter((reply) => reply.thread_only && reply.seq > read),
+    changes: changesOf(room.log.pieces),
+    ownId: workspace.user.id,
+    limit: REPLIES_MAX,
+  });
+  if (!isLoaded || first.length === 0) return null;
+  return (
+    <ul class="list-new-replies">
+      {[...first, ...mentions.slice(0, REPLIES_MAX)].map((reply) => (
+        <li key={reply.seq}>
+          <MessageView
+            room={room.id}
+            event={reply}
+            testid="thread-reply"
+            hidesPlace
+            open={() => {
+              panel.value = { kind: "thread", room: room.id, seq: root };
+            }}
+          />
+        </li>
+      ))}
+    </ul>
   );
 }

@@ -19,7 +19,7 @@ import { linkWords } from "../link-previews/texts/words.ts";
 import { mentionsMe } from "../mentions/mention.tsx";
 import { loadMentioned } from "../mentions/shown-mentions.ts";
 import { Attachments, Edited, MessageText } from "./parts.tsx";
-import { summaryOf } from "./summary.ts";
+import { contentOf } from "./summary.ts";
 import "./message-view.css";
 
 const LABEL_CHARS_MAX = 200;
@@ -36,6 +36,10 @@ interface MessageViewProps {
   unread?: string | false;
   /** Its thread is open beside it. */
   isOpen?: boolean;
+  /** Shows the beginning of the text and the names of the files, without images or cards. */
+  isBrief?: boolean;
+  /** The message above it names the room. */
+  hidesPlace?: boolean;
   /** Replaces the read-only reactions. */
   reactions?: ComponentChildren;
   children?: ComponentChildren;
@@ -50,12 +54,12 @@ export function MessageView(props: MessageViewProps) {
   const message = withChanges(workspace, room, event);
   const { current } = message;
   const author = workspace.authorOf(event);
-  const place = placeOf(workspace, props);
+  const place = props.hidesPlace ? undefined : placeOf(workspace, props);
   const when = dayAndTime(event.ts);
   // The link is the tab stop of the message, so its name says which message that is.
   const label = [
     author.name,
-    summaryOf(current.body, LABEL_CHARS_MAX),
+    contentOf(current, LABEL_CHARS_MAX),
     place ? `${place} · ${when}` : when,
     unread,
   ];
@@ -113,6 +117,10 @@ export function MessageView(props: MessageViewProps) {
             <p class="message-tombstone">
               {current.removed_by_moderator ? actions.removed : actions.deleted}
             </p>
+          ) : props.isBrief ? (
+            <p class="message-body" dir="auto">
+              {withEmojiPictures(contentOf(current, LABEL_CHARS_MAX))}
+            </p>
           ) : (
             <MessageText
               body={event.later?.failed ? actions.notSent : current.body}
@@ -123,7 +131,7 @@ export function MessageView(props: MessageViewProps) {
           )}
           <Edited current={current} />
         </div>
-        <Attachments {...message} />
+        {!props.isBrief && <Attachments {...message} />}
         {reactions ?? <Reactions reactions={current.reactions} />}
         {props.children}
       </div>

@@ -8,5 +8,19 @@ import { plainText } from "../../core/markdown/plain-text.ts";
 export function summaryOf(body: string, lengthMax?: number): string {
   const forward = forwardIn(body);
   const parts = forward && [forward.comment, forward.quote || words.value.actions.forwarded];
-  return plainText(parts?.join("\n").trim() ?? body, lengthMax);
+  const text = parts?.join("\n").trim() ?? body;
+  // A divider, for example from a bot's blocks, has no plain text.
+  return plainText(text, lengthMax).trim() || text.trim().slice(0, lengthMax);
+}
+
+interface Content {
+  body: string;
+  files?: readonly { name: string }[] | undefined;
+}
+
+/** The text and the names of the files, so that it is never empty for a message that is not deleted. */
+export function contentOf({ body, files = [] }: Content, lengthMax?: number): string {
+  const names = files.map(({ name }) => name).join(", ");
+  const attached = names && words.value.timeline.files({ count: files.length, names });
+  return [summaryOf(body, lengthMax), attached].filter(Boolean).join(". ");
 }

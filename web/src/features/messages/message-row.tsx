@@ -24,9 +24,6 @@ import { Attachments, Edited, MessageText, WaitingFiles } from "../message-view/
 import { Extras, ReplyDraft } from "./message-extras.tsx";
 import { type DeliveryState, StateMark } from "./state-mark.tsx";
 
-/** "Sent" disappears from all own messages but the last one, unless they are older than this. */
-const FADING_MS_MAX = 60_000;
-
 interface RowProps {
   room: RoomSync;
   row: { key: string };
@@ -58,7 +55,6 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
   const author = workspace.authorOf(event);
   loadMentioned(workspace.userCache, event, current);
   const is_own = author.id === workspace.user.id;
-  const is_new = Date.now() - ts < FADING_MS_MAX;
   const of_message = { room: room.id, event, current };
   return (
     <Message
@@ -73,13 +69,8 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       seq={seq}
       deleted={current}
       isMentioned={mentionsMe(author.id, current.mentions)}
-      remarks={remarksOf(current)}
-      mark={
-        is_own &&
-        (isLastOwn || is_new) && (
-          <StateMark state="applied" is_waiting={false} is_fading={!isLastOwn} />
-        )
-      }
+      remarks={remarksOf(current, event)}
+      mark={isLastOwn && <StateMark state="applied" is_waiting={false} />}
       author_status={
         event.shown_name === undefined ? (
           <Suspense fallback={null}>
@@ -134,10 +125,11 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
 }
 
 /** What is beside and below the text, for screen readers that go from message to message. */
-function remarksOf({ files, edited, deleted, pinned, replies, reactions }: CurrentMessage): string {
+function remarksOf(current: CurrentMessage, { missing_files = [] }: MessageEvent): string {
+  const { files, edited, deleted, pinned, replies, reactions } = current;
   const { actions } = words.value;
   const remarks = [
-    ...files.map(({ name }) => name),
+    ...[...files, ...missing_files].map(({ name }) => name),
     edited !== undefined && !deleted && actions.edited,
     pinned && actions.pinned,
     replies > 0 && actions.replies(replies),
@@ -165,11 +157,8 @@ export function pendingMessage(workspace: Workspace, props: PendingMessageProps)
       state={progress}
       is_own
       cid={stored.cid}
-      mark={
-        progress !== "failed" && (
-          <StateMark state={progress} is_waiting={is_waiting} is_fading={false} />
-        )
-      }
+      remarks={stored.files?.map(({ name }) => `, ${name}`).join("") ?? ""}
+      mark={progress !== "failed" && <StateMark state={progress} is_waiting={is_waiting} />}
     >
       {stored.files !== undefined && (
         <Suspense fallback={null}>
@@ -257,7 +246,7 @@ function Message({
       data-author={author.name}
       tabIndex={isTabStop ? 0 : -1}
       data-deleted={is_deleted}
-      aria-label={`${author.name}, ${shown}, ${timeOfDay(ts)}${state_text}${remarks}`}
+      aria-label={`${author.name}, ${shown && `${shown}, `}${timeOfDay(ts)}${state_text}${remarks}`}
     >
       <div class="message-side">
         {grouped ? (

@@ -10,16 +10,14 @@ interface StateMarkProps {
   state: DeliveryState;
   /** Without a connection. */
   is_waiting: boolean;
-  /** Disappears soon, because a later message tells enough. */
-  is_fading: boolean;
 }
 
-export function StateMark({ state, is_waiting, is_fading }: StateMarkProps) {
+export function StateMark({ state, is_waiting }: StateMarkProps) {
   const text = words.value.states;
   const is_sent = state === "applied";
   const kind = is_sent ? "sent" : is_waiting ? "waiting" : "sending";
   return (
-    <span class={`state-mark state-${kind}${is_fading ? " state-fading" : ""}`} title={text[state]}>
+    <span class={`state-mark state-${kind}`} title={text[state]}>
       {is_sent && <CheckIcon />}
       <span>{is_sent ? text.applied : is_waiting ? text.waiting : text.proposed}</span>
     </span>

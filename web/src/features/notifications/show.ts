@@ -4,7 +4,8 @@
 import { effect } from "@preact/signals";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { summaryOf } from "../message-view/summary.ts";
+import { threadWords } from "../../core/i18n/threads/words.ts";
+import { contentOf } from "../message-view/summary.ts";
 import { openRoom, showMessage } from "../../ui/navigation/route.ts";
 import { isSilenced } from "../../core/store/blocked.ts";
 import { newEvents } from "../../core/store/session.ts";
@@ -14,6 +15,7 @@ import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent, RoomEvent, RoomId, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { isAnswered } from "../../core/sync/unread.ts";
 import { canSee, isAttended } from "../../ui/seen.ts";
 import { ability, subscribe, worker } from "./device.ts";
 import { currentPreferences, followPreferences } from "./preferences.ts";
@@ -98,18 +100,23 @@ function isRead(workspace: Workspace, room: RoomSync, event: RoomEvent | undefin
   }
   // A message that is not loaded may be a reply.
   if (event === undefined && (threads?.unread.peek().some((one) => one.room.id === room.id) ?? true)) return false;
+  if (event?.kind === "message") {
+    if (workspace.engine.reads.of(room.id) >= event.seq) return true;
+    if (isAnswered(event, changesOf(room.log.pieces), workspace.user.id)) return true;
+  }
   return workspace.unread(room).count === 0;
 }
 
 async function show(workspace: Workspace, room: RoomSync, event: MessageEvent, hidesText: boolean): Promise<void> {
   const { name } = workspace.authorOf(event);
-  const file = event.files?.[0]?.name ?? "";
-  const title = room.kind === "direct" ? name : `${name} · ${workspace.titleOf(room)}`;
+  const where = room.kind === "direct" ? undefined : workspace.titleOf(room);
+  const thread = event.thread_only && threadWords.value.repliedTo;
+  const title = [name, where, thread].filter(Boolean).join(" · ");
   const text = allWords.value.notifications;
   const options = {
     // As the service worker names it, so that a message is shown once.
     tag: `room-${room.id}`,
-    body: hidesText ? "" : summaryOf(event.body, TEXT_CHARS_MAX) || file,
+    body: hidesText ? "" : contentOf(event, TEXT_CHARS_MAX),
     icon: "icon-192.png",
     badge: "icon-192.png",
     data: { room: room.id, seq: event.seq, ...(event.thread_only && !event.following && { isUnfollowed: true }) },
@@ -165,7 +172,7 @@ async function update(workspace: Workspace): Promise<void> {
     if (message?.edited === undefined || message.edited.seq <= (data.edit ?? 0) || notification.body === "")
       continue;
     const { title, tag, icon } = notification;
-    const body = summaryOf(message.body, TEXT_CHARS_MAX) || (message.files[0]?.name ?? "");
+    const body = contentOf(message, TEXT_CHARS_MAX);
     const options = { tag, icon, badge: icon, body, silent: true, data: { ...data, edit: message.edited.seq } };
     if (registration === undefined) showWithoutWorker(title, options);
     else await registration.showNotification(title, options);

@@ -90,7 +90,7 @@ export function useThreadReading(options: ThreadReadingOptions): ThreadReading {
   const { isWatched, hasSkipped } = useRowsSeen({
     region: "panel",
     scroller,
-    arrival: () => (threads === undefined || !room.isComplete ? undefined : arrival()),
+    arrival: () => (threads === undefined || room.log.last < room.head ? undefined : arrival()),
     isAtEnd,
     firstUnread,
     returned: () => unread > 0 && !isHeld() && returned(),

@@ -25,8 +25,12 @@ interface ThreadScroll {
   isAtEnd: boolean;
   /** The same at this moment, for effects. */
   isAtEndNow(): boolean;
+  /** The request that the list has carried out, or undefined while it is on its way. */
+  arrival(): object | undefined;
   toLatest(): void;
-  /** Scrolls up from the end to the "new" line, unless it is on the screen. */
+  /** Scrolls up to the "new" line, unless it is on the screen. */
+  toLine(): void;
+  /** The same, but only from the end. */
   toNews(): void;
 }
 
@@ -48,14 +52,17 @@ export function useThreadScroll({ scroller, target, isLoaded }: ThreadScrollOpti
     keepPosition();
     scrolled();
   };
-  const toNews = () => {
+  const toLine = () => {
     const list = scroller.current;
     const line = list?.querySelector(".new-line");
-    if (!list || !line || !isFollowing.current) return;
+    if (!list || !line) return;
     const distance = line.getBoundingClientRect().top - list.getBoundingClientRect().top;
     if (distance >= 0) return;
     list.scrollTop += distance - NEWS_TOP_PX;
     moved();
+  };
+  const toNews = () => {
+    if (isFollowing.current) toLine();
   };
   useLayoutEffect(() => {
     if (!isLoaded) return;
@@ -69,11 +76,13 @@ export function useThreadScroll({ scroller, target, isLoaded }: ThreadScrollOpti
   return {
     // The end that the list passes on its way to a reply does not count.
     isAtEnd: isAtEnd.value && (target.reply === undefined || reached.value === target),
-    isAtEndNow: () => isFollowing.current && reached.value === target,
+    isAtEndNow: () => isFollowing.current,
+    arrival: () => (isLoaded && reached.value === target ? target : undefined),
     toLatest: () => {
       scroller.current?.scrollTo({ top: scroller.current.scrollHeight });
       moved();
     },
+    toLine,
     toNews,
   };
 }

@@ -17,6 +17,7 @@ import { DownIcon } from "../../ui/icons.tsx";
 import { MessageDialogs, openMenu } from "../messages/message-dialogs.tsx";
 import { useRowFocus } from "../messages/row-focus.ts";
 import { RowView } from "../messages/row-view.tsx";
+import { SkippedUnread } from "../messages/skipped-unread.tsx";
 import { JoinBar } from "../public-rooms/join-bar.tsx";
 import "./thread.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -59,9 +60,17 @@ export function Thread({ room, shown }: ThreadProps) {
   }, [parent]);
 
   const list = useRef<HTMLDivElement>(null);
-  const { isAtEnd, isAtEndNow, toLatest, toNews } = useThreadScroll({ scroller: list, target: shown, isLoaded });
-  const last = isLoaded ? replies.at(-1) : undefined;
-  const reading = useThreadReading({ room: room.id, root, last, isAtEnd: isAtEndNow, returned: toNews });
+  const scroll = useThreadScroll({ scroller: list, target: shown, isLoaded });
+  const { isAtEnd, toLatest } = scroll;
+  const reading = useThreadReading({
+    room,
+    root,
+    replies: isLoaded ? replies : undefined,
+    scroller: list,
+    arrival: scroll.arrival,
+    isAtEnd: scroll.isAtEndNow,
+    returned: scroll.toNews,
+  });
   const state = workspace.threads.value?.of(room.id, root);
   const alsoInRoom = useSignal(false);
   // Stays through a reconnect, after which the state is unknown for a moment.
@@ -72,9 +81,10 @@ export function Thread({ room, shown }: ThreadProps) {
   if (isLoaded && (isAtEnd || caughtUp.current === undefined)) caughtUp.current = replies.at(-1)?.seq ?? root;
   const remaining = replies.filter((reply) => !currentMessage(reply, changes).deleted);
   const arrived = remaining.filter(
-    ({ seq, author, imported }) => seq > (caughtUp.current ?? seq) && author.id !== workspace.user.id && !imported,
+    ({ seq, author, imported }) =>
+      seq > Math.max(caughtUp.current ?? seq, reading.seen) && author.id !== workspace.user.id && !imported,
   );
-  const newCount = Math.max(arrived.length, state?.unread ?? 0);
+  const newCount = Math.max(arrived.length, reading.hasSkipped ? 0 : (state?.unread ?? 0));
 
   const { focused, active, listeners } = useRowFocus((row) => openMenu(room, row));
   const rows_before = useRef<readonly Row[]>([]);
@@ -129,6 +139,9 @@ export function Thread({ room, shown }: ThreadProps) {
             {reply_rows.map(show)}
           </div>
         </div>
+        {reading.hasSkipped && (
+          <SkippedUnread label={text.newReplies(state?.unread ?? 0)} show={scroll.toLine} markRead={reading.finish} />
+        )}
         {isLoaded && !isAtEnd && (
           <button
             type="button"

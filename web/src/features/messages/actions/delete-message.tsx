@@ -3,7 +3,7 @@
 import { useEffect } from "preact/hooks";
 
 import { words } from "../../../core/i18n/language.ts";
-import { summaryOf } from "../../message-view/summary.ts";
+import { contentOf } from "../../message-view/summary.ts";
 import { deleting } from "../../../ui/navigation/view-state.ts";
 import { Confirm } from "../../../ui/confirm.tsx";
 import { tell } from "../../../ui/toast.tsx";
@@ -37,7 +37,7 @@ export function DeleteMessage({ room, event, current }: MessageProps) {
       close={close}
     >
       <blockquote class="delete-message" data-testid="delete-message" dir="auto">
-        <b>{event.author.name}</b> {summaryOf(current.body)}
+        <b>{event.author.name}</b> {contentOf(current)}
       </blockquote>
     </Confirm>
   );

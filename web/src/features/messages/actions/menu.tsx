@@ -9,7 +9,7 @@ import { words } from "../../../core/i18n/language.ts";
 import { useApps } from "../../apps/app-list.ts";
 import { ShortcutIcon, shortcutsOf } from "../../apps/shortcuts.ts";
 import { laterWords } from "../../later/texts/words.ts";
-import { summaryOf } from "../../message-view/summary.ts";
+import { contentOf } from "../../message-view/summary.ts";
 import { menu } from "../../../ui/navigation/view-state.ts";
 import { SmileIcon } from "../../../ui/icons.tsx";
 import { NextIcon } from "../../../ui/on-demand-icons.ts";
@@ -108,7 +108,7 @@ export function MessageMenu(props: MessageProps) {
           <>
             <p class="message-menu-of" dir="auto">
               <b>{workspace.authorOf(event).name}</b>{" "}
-              {current.deleted ? text.deleted : summaryOf(current.body)}
+              {current.deleted ? text.deleted : contentOf(current)}
             </p>
             {!current.deleted && workspace.room(props.room) && shown.value === "actions" && (
               <div class="message-menu-emoji" role="group" aria-label={text.react}>
