@@ -52,7 +52,7 @@ test("shows a forward as one card, also outside of its public room and when it i
   assert.deepEqual(await findings(ben.page), []);
 });
 
-test("shows code and images in search results and in every list", async () => {
+test("shows code and images in search results and in the lists, but only the text under Threads", async () => {
   await finds(ann, "🎉 has:image", 1);
   await expectOriginal(ann.id("search-hit"));
   const seq = await seqOf("For you too");
@@ -61,12 +61,13 @@ test("shows code and images in search results and in every list", async () => {
   await ann.id("close-panel").click();
   for (const [person, list, row] of [
     [ann, "later", "later-row"],
-    [ann, "threads", "thread-row"],
     [ben, "mentions", "mention-row"],
   ]) {
     await person.page.goto(`${cluster.url}/#/${list}`);
     await expectOriginal(person.id(row));
   }
+  await ann.id("list-threads").click();
+  await expect(ann.id("thread-row").locator(".message-body")).toHaveText("For you too @ben Forwarded message");
   assert.deepEqual(await findings(ann.page), []);
 });
 

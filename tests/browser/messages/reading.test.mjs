@@ -1,4 +1,4 @@
-// A room opens where reading ended, and counts as read only when its end was on the screen. Replies
+// A room opens where reading ended, and counts as read as far as it was on the screen. Replies
 // are folded into their thread.
 
 import assert from "node:assert/strict";
@@ -43,7 +43,8 @@ test("opens a room at its first new message, and marks it as read at its end", a
   await newLine().waitFor();
   await expect.poll(() => isOnScreen(newLine())).toBe(true);
   assert.ok(await isOnScreen(bob.message("line 1.")));
-  await expect(unread(40), "the end was not on the screen").toHaveCount(1);
+  await expect(unread(40)).toHaveCount(0);
+  await expect(unread(""), "the end was not on the screen").toHaveCount(0);
   await bob.id("history").hover();
   await bob.page.mouse.wheel(0, 10_000);
   await unread("").waitFor();

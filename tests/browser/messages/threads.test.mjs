@@ -109,12 +109,11 @@ test("leaves a thread and follows it again with the bell", async () => {
   await expect(calls(ann, "threads")).toHaveCount(0);
 });
 
-test("opens a long thread at its first unread reply, and reads it only at its end", async () => {
+test("opens a long thread at its first unread reply, and keeps the replies below the screen unread", async () => {
   await strip("The new logo").click();
   await expect(inThread("detail 1.")).toBeInViewport();
-  await expect(ann.id("thread-latest")).toHaveText("40 new replies");
-  await settle(ann.page);
-  await expect(strip("The new logo")).toContainText("40 new");
+  await expect(ann.id("thread-latest")).toHaveText(/^[123]\d new replies$/);
+  await expect(strip("The new logo")).toContainText(/· [123]\d new/);
   await ann.id("thread-latest").click();
   await expect(laptop.id("thread-row")).toHaveAttribute("data-unread", "false");
 });

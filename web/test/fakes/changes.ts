@@ -152,6 +152,13 @@ export function readAt(event: RoomEvent, events: readonly RoomEvent[], count: nu
   };
 }
 
+/** Whether the user has replied in the thread of the message `seq` after it. */
+export function hasAnswered(events: readonly RoomEvent[], seq: number, user: number): boolean {
+  const messages = events.filter((event) => event.kind === "message");
+  const thread = messages.find((message) => message.seq === seq)?.reply_to ?? seq;
+  return messages.some((reply) => reply.seq > seq && reply.reply_to === thread && reply.author.id === user);
+}
+
 /** Counts the messages of others after the read marker that are not deleted. */
 export function countUnread(
   events: readonly RoomEvent[],
@@ -161,8 +168,8 @@ export function countUnread(
   const unread = [...stateAfter(events, events.length)].filter(
     ([seq, state]) => seq > read && state.author !== own_id && !state.deleted,
   );
-  const mentions = unread.filter(([, state]) =>
-    state.mentions.some((user) => user === own_id || user === 0),
+  const mentions = unread.filter(
+    ([seq, state]) => state.mentions.some((user) => user === own_id || user === 0) && !hasAnswered(events, seq, own_id),
   );
   return { count: unread.length, mentions: mentions.length };
 }

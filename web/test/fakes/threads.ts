@@ -3,7 +3,7 @@
 
 import type { ClientFrame, Joined, ThreadState } from "../../src/generated/api.ts";
 import type { MessageEvent, RoomEvent, RoomId, Seq } from "../../src/core/protocol/event.ts";
-import { stateAfter } from "./changes.ts";
+import { hasAnswered, stateAfter } from "./changes.ts";
 
 const COUNT_MAX = 100;
 
@@ -84,7 +84,10 @@ export class FakeThreads {
     const inRoom = messages.filter((message) => !message.thread_only);
     return {
       ...this.count(room, messages),
-      without_threads: this.count(room, inRoom),
+      without_threads: {
+        unread: this.count(room, inRoom).unread,
+        mentions: this.count(room, inRoom.filter(({ seq }) => !hasAnswered(messages, seq, this.user))).mentions,
+      },
       threads: threads.slice(0, this.listedMax),
       threads_more: threads.length > this.listedMax,
     };

@@ -316,3 +316,19 @@ test("counts replies for the room with a released gateway, and offers no followi
   assert.deepEqual([page.markers.in(ROOM).size, page.loads], [0, 0]);
   assert.deepEqual(page.inRoom(), { unread: ROOTS.length + 1, mentions: 1 });
 });
+
+test("counts the rest of a partly read thread whose replies are not in the log", async () => {
+  const page = new Page();
+  page.reply(1, {}, ME);
+  const seqs = [page.reply(1, { mentions: [ME.id] }), page.reply(1), page.reply(1, { mentions: [ME.id] })];
+  page.device.otherWrites(ROOM, 2_000);
+  await page.load(100);
+  await page.watch(2);
+  assert.equal(page.device.engine.rooms.get(ROOM)?.log.find(seqs[1] ?? 0), undefined);
+  assert.deepEqual(page.shown(), [[1, 3, 2]]);
+  const replies = page.model.replies(ROOM, 1).map((reply) => ({ ...reply, following: true }));
+  page.markers.markRead(ROOM, 1, seqs[0] ?? 0, replies);
+  assert.deepEqual(page.shown(), [[1, 2, 1]], "before the gateway has counted");
+  await page.watch(5);
+  assert.deepEqual(page.shown(), [[1, 2, 1]]);
+});

@@ -55,3 +55,10 @@ test("never passes off the messages after a gap as the first ones", () => {
   assert.deepEqual(shown(pieces, 20, 10), { first: [], mentions: [82], unreadCount: 1 });
   assert.equal(afterMarker(pieces, 80).missing, undefined);
 });
+
+test("does not bring forward a mention that the user has answered", () => {
+  const answer = message(4, { author: ME, reply_to: 2, thread_only: true });
+  const pieces = [loaded(message(1), message(2, { mentions: [ME.id] }), message(3, { mentions: [ME.id] }), answer)];
+  const { mentions, mentionCount } = excerptOf({ ...afterMarker(pieces, 0), ownId: ME.id, limit: 1 });
+  assert.deepEqual([mentions.map(({ seq }) => seq), mentionCount], [[3], 1]);
+});
