@@ -71,7 +71,7 @@ export function countThreads(query: ThreadQuery): ThreadCounts {
       if (state !== undefined && (isOwn || reply.following)) thread.following = true;
       if (isOwn || !reply.thread_only || !reply.following) continue;
       const current = currentMessage(reply, changes);
-      if (current.deleted || reply.seq <= Math.max(read, countedHead)) continue;
+      if (current.deleted || reply.seq <= (isOvertaken ? read : Math.max(read, countedHead))) continue;
       if (thread.unread === 0 && !isOvertaken) thread.read = reply.seq - 1;
       thread.unread = Math.min(UNREAD_MAX, thread.unread + 1);
       if (room.kind === "direct" ? !blocked?.has(reply.author.id) : current.mentions.includes(ownId))
