@@ -4,23 +4,21 @@ import type { ComponentChildren } from "preact";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { threadWords } from "../../core/i18n/threads/words.ts";
-import { RequestFailed } from "../../core/protocol/history.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
-import { attempt, reasonOf } from "../../ui/attempt.ts";
+import { attempt } from "../../ui/attempt.ts";
 import { copy } from "../../ui/clipboard.ts";
 import { Confirm } from "../../ui/confirm.tsx";
 import { BellIcon, BellOffIcon, CheckIcon, CloseIcon, icon, PlusIcon } from "../../ui/icons.tsx";
 import { MenuItem } from "../../ui/menu.tsx";
 import { roomLink } from "../../ui/navigation/open-list.ts";
 import { LeaveIcon, LinkIcon } from "../../ui/on-demand-icons.ts";
-import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { ConversationActions } from "../blocking/controls.tsx";
 import { StarIcon, useFavourite } from "../rooms/favourite.tsx";
 import { leave, leaveWarning } from "../rooms/leave.ts";
-import { moveRoom, ROOMS_MAX, SECTIONS_MAX } from "./section-changes.ts";
+import { moveToSection, reportFailedMove } from "./move-room.ts";
+import type { SectionId } from "./placement.ts";
 import { SectionName } from "./section-name.tsx";
-import { changeSections } from "./section-sync.ts";
 
 const SectionIcon = icon("M3 5h5l2 2h7v9H3z");
 
@@ -82,16 +80,7 @@ export function RoomActions({ room, showDialog }: RoomActionsProps) {
 function MoveActions({ room, showDialog }: RoomActionsProps) {
   const workspace = useWorkspace();
   const text = allWords.value.organise;
-  const move = async (name: string | undefined) => {
-    await changeSections(workspace, moveRoom(room.id, name));
-    // A favourite would stay under Favourites.
-    if (room.favourite)
-      void attempt(workspace.engine.setNotifications(room.id, room.level, false, room.muted_until_ms));
-  };
-  const report = (error: unknown) => {
-    const isFull = error instanceof RequestFailed && error.code === "bad_request";
-    tell(isFull ? text.limit({ sections: SECTIONS_MAX, rooms: ROOMS_MAX }) : reasonOf(error), "failed");
-  };
+  const move = (section: SectionId) => moveToSection(workspace, room, section);
   return (
     <>
       {workspace.sections.value.map(({ name, rooms }) => {
@@ -101,7 +90,7 @@ function MoveActions({ room, showDialog }: RoomActionsProps) {
             key={name}
             icon={isHere ? CloseIcon : SectionIcon}
             testid="context-move"
-            run={() => void move(isHere ? undefined : name).catch(report)}
+            run={() => void move(isHere ? "rooms" : `own.${name}`).catch(reportFailedMove)}
           >
             {isHere ? text.removeFrom(name) : text.moveTo(name)}
           </MenuItem>
@@ -110,7 +99,9 @@ function MoveActions({ room, showDialog }: RoomActionsProps) {
       <MenuItem
         icon={PlusIcon}
         testid="context-new-section"
-        run={() => showDialog(<SectionName save={move} close={() => showDialog(null)} />)}
+        run={() =>
+          showDialog(<SectionName save={(name) => move(`own.${name}`)} close={() => showDialog(null)} />)
+        }
       >
         {text.moveToNew}
       </MenuItem>

@@ -10,6 +10,7 @@ import type { RoomId } from "../../core/protocol/event.ts";
 import { RoomItem } from "../rooms/room-item.tsx";
 import { BackIcon } from "../../ui/icons.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import type { SectionId } from "./placement.ts";
 
 /** Of longer lists, only the blocks near the visible part are in the document. */
 const BLOCK_ROOMS = 20;
@@ -23,18 +24,19 @@ interface RoomsProps {
 
 interface RoomSectionProps extends RoomsProps {
   /** The key under which this device remembers whether the section is collapsed. */
-  id: string;
+  id: SectionId;
   /** The user has created the section, so it has a context menu. */
   isOwn?: boolean;
   title: string;
   section: Section<Entry>;
   /** The label of the quiet rooms. */
   fold?(count: number): string;
-  /** Buttons beside the title. Without them, an empty section is not shown. */
+  hidesWhenEmpty?: boolean;
+  /** Buttons beside the title. */
   children?: ComponentChildren;
 }
 
-export function RoomSection({ id, isOwn, title, section, fold, children, ...rest }: RoomSectionProps) {
+export function RoomSection({ id, isOwn, title, section, fold, hidesWhenEmpty, children, ...rest }: RoomSectionProps) {
   const { storage } = useWorkspace();
   const isCollapsed = useSignal(storage.read(`collapsed.${id}`) !== undefined);
   const toggle = () => {
@@ -46,11 +48,11 @@ export function RoomSection({ id, isOwn, title, section, fold, children, ...rest
     : section;
   const title_id = useId();
   const is_unfolded = useSignal(false);
-  if (section.shown.length + section.quiet.length === 0 && children === undefined) return null;
+  if (section.shown.length + section.quiet.length === 0 && hidesWhenEmpty) return null;
   // The open room is shown even if it is quiet.
   const open = is_unfolded.value ? [] : quiet.filter(({ room }) => room.id === rest.open_id);
   return (
-    <section aria-labelledby={title_id}>
+    <section aria-labelledby={title_id} data-section-id={id}>
       <div class="room-section">
         <h2 id={title_id} data-section={isOwn && title}>
           <button type="button" data-testid="section-toggle" aria-expanded={!isCollapsed.value} onClick={toggle}>

@@ -1,16 +1,24 @@
-// Opens the context menus of the sidebar's rooms and sections, and the dialogs that they lead to.
+// Opens the context menus of the sidebar's rooms and sections, and the dialogs that they lead to. Also starts
+// what else the first screen does not need: dragging rooms, and syncing the sections.
 
+import type { Signal } from "@preact/signals";
 import type { ComponentChildren, RefObject } from "preact";
 import { createPortal } from "preact/compat";
 import { useEffect, useRef, useState } from "preact/hooks";
 
 import { below, ContextMenu, onContextMenu, type Point } from "../../ui/context-menu.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import { enableRoomDragging } from "./drag-room.ts";
 import { RoomActions } from "./room-actions.tsx";
 import { SectionActions } from "./section-actions.tsx";
 import { followSections } from "./section-sync.ts";
 
-export function SidebarMenus({ list }: { list: RefObject<HTMLElement | null> }) {
+interface SidebarMenusProps {
+  list: RefObject<HTMLElement | null>;
+  isDragging: Signal<boolean>;
+}
+
+export function SidebarMenus({ list, isDragging }: SidebarMenusProps) {
   const workspace = useWorkspace();
   const [menu, setMenu] = useState<{ element: HTMLElement; at: Point } | undefined>(undefined);
   const [dialog, showDialog] = useState<ComponentChildren>(null);
@@ -29,6 +37,7 @@ export function SidebarMenus({ list }: { list: RefObject<HTMLElement | null> }) 
     };
     list.current.addEventListener("click", click, { signal });
     onContextMenu(list.current, "[data-room-id], [data-section]", open, signal);
+    enableRoomDragging({ workspace, list: list.current, isDragging }, signal);
     followSections(workspace, signal);
     return () => lifetime.abort();
   }, [workspace, list]);

@@ -1,5 +1,6 @@
 // The sidebar: the team, the search, the lists, the user's rooms and the own account.
 
+import { useSignal } from "@preact/signals";
 import type { ComponentChildren, ComponentType } from "preact";
 import { Suspense } from "preact/compat";
 import { useRef } from "preact/hooks";
@@ -47,6 +48,7 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
   // On a phone the sidebar is a screen of its own.
   const Name = isPhone.value && open_id === undefined ? "h1" : "span";
   const list = useRef<HTMLDivElement>(null);
+  const isDragging = useSignal(false);
   const { favourites, own, rooms, direct, mentions, unreadConversations, unreadThreads, threadAlerts } =
     workspace.overview.value;
   return (
@@ -78,7 +80,7 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
         <span>{text.sidebar.palette}</span>
         <kbd aria-hidden="true">{text.sidebar.paletteKeys}</kbd>
       </button>
-      <div class="room-list" ref={list} data-testid="room-list">
+      <div class="room-list" ref={list} data-testid="room-list" data-dragging={isDragging.value}>
         <ul>
           <ListItem name="unread" icon={UnreadIcon} is_new={unreadConversations > 0}>
             {unreadConversations > 0 && <span class="room-item-note">{unreadConversations}</span>}
@@ -102,7 +104,13 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
             </button>
           </li>
         </ul>
-        <RoomSection id="favourites" open_id={open_id} title={text.sidebar.favourites} section={favourites} />
+        <RoomSection
+          id="favourites"
+          open_id={open_id}
+          title={text.sidebar.favourites}
+          section={favourites}
+          hidesWhenEmpty={!isDragging.value}
+        />
         {own.map(({ name, ...section }) => (
           <RoomSection key={name} id={`own.${name}`} isOwn open_id={open_id} title={name} section={section}>
             <IconButton label={text.sidebar.sectionMenu(name)} testid="section-menu" data-section={name}>
@@ -147,7 +155,7 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
       </div>
       <Suspense fallback={null}>
         <PictureOffer />
-        <SidebarMenus list={list} />
+        <SidebarMenus list={list} isDragging={isDragging} />
       </Suspense>
       <footer class="account" aria-label={text.regions.account}>
         <button
