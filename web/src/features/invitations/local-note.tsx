@@ -7,16 +7,16 @@ export function LocalNote() {
   const text = teamWords.value.reach;
   if (!/^((.+\.)?localhost|127[.\d]+|0\.0\.0\.0|\[::1?\])$/.test(location.hostname)) return null;
   return (
-    <div class="link-note local-note" data-testid="link-local">
-      <p>{text.local}</p>
+    <details class="link-note local-note" data-testid="link-local">
+      <summary data-testid="link-local-how">
+        {text.local} <span>{text.how}</span>
+      </summary>
+      <p>{text.command}</p>
       <code>chatterbox down && chatterbox up --host 0.0.0.0</code>
-      <details>
-        <summary data-testid="link-local-how">{text.how}</summary>
-        <p>{text.make}</p>
-        <p>{text.containers}</p>
-        <p>{text.kubernetes}</p>
-        <p>{text.proxy}</p>
-      </details>
-    </div>
+      <p>{text.make}</p>
+      <p>{text.containers}</p>
+      <p>{text.kubernetes}</p>
+      <p>{text.proxy}</p>
+    </details>
   );
 }

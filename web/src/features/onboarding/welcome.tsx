@@ -79,12 +79,12 @@ function Card({ done, isFirstScreen, hide }: CardProps) {
   const workspace = useWorkspace();
   const { welcome: text, people } = allWords.value;
   const header = useRef<HTMLElement>(null);
-  // A room opens at its end, which hides the top of the card on a short screen.
-  useEffect(() => {
-    if (isFirstScreen) header.current?.scrollIntoView({ block: "nearest" });
-  }, []);
   const has_copied = useSignal(false);
   const link = useSignal<OwnInvitation | undefined>(undefined);
+  // A room shows its end, which hides the top of the card on a short screen, or when the card grows.
+  useEffect(() => {
+    if (isFirstScreen) header.current?.scrollIntoView({ block: "nearest" });
+  }, [link.value]);
   const inviting = useRequest();
   const invite = () =>
     inviting.send(async () => {
