@@ -94,10 +94,10 @@ export function launch(executablePath, env = process.env) {
 /** Has a browser context, and thereby cookies and storage, of their own. */
 export class Person {
   /**
-   * Signs up. `gateway`: the index of the gateway to use, if the cluster has several. All other
-   * options are those of the browser context.
+   * Signs up. `gateway`: the index of the gateway to use, if the cluster has several. `keepsWelcome`:
+   * leaves the new member's welcome card open. All other options are those of the browser context.
    */
-  static async open(browser, cluster, name, { gateway, ...context } = {}) {
+  static async open(browser, cluster, name, { gateway, keepsWelcome, ...context } = {}) {
     const address = gateway === undefined ? cluster.url : cluster.urls[gateway];
     const person = await Person.visit(browser, cluster, address, context);
     person.name = name;
@@ -106,7 +106,15 @@ export class Person {
     await person.id("sign-up-password").fill(PASSWORD);
     await person.id("sign-up-submit").click();
     await person.id("composer").waitFor();
+    if (!keepsWelcome) await person.hideWelcome();
     return person;
+  }
+
+  /** The card loads after the room, and would change the history's height in the middle of a test. */
+  async hideWelcome() {
+    const isDue = () => Object.keys(localStorage).some((key) => key.endsWith(".member-welcome"));
+    // As a mouse click, but without moving the pointer or the focus.
+    if (await this.page.evaluate(isDue)) await this.id("member-welcome-hide").dispatchEvent("click", { detail: 1 });
   }
 
   /** Submits the sign-in form. The caller checks the result. */

@@ -50,6 +50,8 @@ const ImageViewer = onDemand(() => import("../features/files/image-viewer.tsx"),
 const Help = onDemand(() => import("./help.tsx"), "Help");
 const Install = onDemand(() => import("../features/installed-app/install.tsx"), "Install");
 const Share = onDemand(() => import("../features/installed-app/share.tsx"), "Share");
+const JumpToDate = onDemand(() => import("../features/jump-to-date/jump-to-date.tsx"), "JumpToDate");
+const MemberWelcome = onDemand(() => import("../features/onboarding/member-welcome.tsx"), "MemberWelcome");
 const NewRoom = onDemand(() => import("../features/rooms/new-room.tsx"), "NewRoom");
 const SignOut = onDemand(() => import("../features/sign-in/sign-out.tsx"), "SignOut");
 const MessageDetails = onDemand(() => import("../features/message-details/message-details.tsx"), "MessageDetails");
@@ -139,6 +141,7 @@ export function Shell() {
           <Suspense fallback={null}>
             {room !== undefined && bot !== undefined && <AppTabs key={room.id} room={room} bot={bot} />}
           </Suspense>
+          <Suspense fallback={null}>{room !== undefined && <MemberWelcome room={room} />}</Suspense>
           {room !== undefined && homeRoom.value !== room.id && (
             <RoomPane key={room.id} room={room} addPeople={() => openDialog("room-members")} />
           )}
@@ -191,6 +194,9 @@ export function Shell() {
         )}
         {dialog.value === "room-settings" && room !== undefined && (
           <RoomSettings key={room.id} room={room} close={closeDialog} />
+        )}
+        {dialog.value === "jump-to-date" && visible !== undefined && (
+          <JumpToDate key={visible.id} room={visible} close={closeDialog} />
         )}
         {dialog.value === "sign-out" && <SignOut close={closeDialog} />}
       </Suspense>

@@ -10,6 +10,8 @@ import type { CurrentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { dayName, timeOfDay } from "../../ui/dates.ts";
+import { openRoom } from "../../ui/navigation/route.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { onDemand } from "../../ui/on-demand.ts";
 import { EventLine, GapRow, LateReplies } from "./deferred-parts.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -48,12 +50,23 @@ export function RowView(props: RowViewProps) {
       </Suspense>
     );
   switch (row.kind) {
-    case "day":
+    case "day": {
+      const day = <span>{dayName(row.ts)}</span>;
+      const canJump = !props.inPanel && !room.is_system && openRoom.value === room.id;
+      const jump = () => openDialog("jump-to-date");
       return (
         <div class="day">
-          <span>{dayName(row.ts)}</span>
+          {canJump ? (
+            // The history is a single tab stop. Keyboard users jump from the room's menu or with Ctrl+K.
+            <button type="button" tabIndex={-1} aria-haspopup="dialog" data-testid="day" onClick={jump}>
+              {day}
+            </button>
+          ) : (
+            day
+          )}
         </div>
       );
+    }
     case "new":
       return (
         <div class="new-line">

@@ -6,13 +6,16 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { roomLink } from "../../ui/navigation/open-list.ts";
 import { openDialog, panel } from "../../ui/navigation/view-state.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
-import { BellIcon, DownIcon, PeopleIcon, PinIcon } from "../../ui/icons.tsx";
+import { BellIcon, DownIcon, icon, PeopleIcon, PinIcon } from "../../ui/icons.tsx";
 import { FileIcon, LinkIcon, SettingsIcon } from "../../ui/on-demand-icons.ts";
 import { copy } from "../../ui/clipboard.ts";
 import { download } from "../../ui/download.ts";
 import { Menu, MenuItem } from "../../ui/menu.tsx";
 import { ConversationActions } from "../blocking/controls.tsx";
+import { jumpWords } from "../jump-to-date/texts/words.ts";
 import { StarIcon, useFavourite } from "./favourite.tsx";
+
+const CalendarIcon = icon("M3.5 5h13v11.5h-13zM3.5 8.5h13M7 3v3M13 3v3");
 
 export function RoomMenu({ room }: { room: RoomSync }) {
   const text = words.value;
@@ -56,6 +59,9 @@ export function RoomMenu({ room }: { room: RoomSync }) {
         }}
       >
         {text.panel.files}
+      </MenuItem>
+      <MenuItem icon={CalendarIcon} testid="menu-jump-to-date" run={() => openDialog("jump-to-date")}>
+        {jumpWords.value.title}
       </MenuItem>
       <MenuItem icon={LinkIcon} testid="copy-room-link" run={() => void copy(roomLink(room.id))}>
         {text.header.copyLink}

@@ -61,6 +61,7 @@ export async function signUp(name: string, password: string, secret?: string): P
     // A browser without storage has no old data either.
   });
   workspace.storage.write("picture-offer", "due");
+  if (user.role !== "owner") workspace.storage.write("member-welcome", "due");
   workspace.storage.write(ZONE_DUE_KEY, "due");
   if (user.second_factor_missing) {
     workspace.stop();

@@ -25,6 +25,7 @@ export type DialogName =
   | "people"
   | "notifications"
   | "room-notifications"
+  | "jump-to-date"
   | "room-members"
   | "room-settings";
 
