@@ -1,17 +1,19 @@
-// The command palette (Ctrl+K): finds rooms, people and commands by a part of their name.
+// The command palette (Ctrl+K): finds rooms, people and commands by a part of their name, and messages
+// by their text.
 
 import { batch, useComputed, useSignal } from "@preact/signals";
-import { useEffect, useId } from "preact/hooks";
+import type { ComponentChildren } from "preact";
+import { useEffect, useId, useLayoutEffect } from "preact/hooks";
 
 import { bestMatches } from "../core/text/rank.ts";
-import type { RoomSummary } from "../generated/api.ts";
+import type { RoomSummary, SearchHit } from "../generated/api.ts";
 import * as api from "../core/http/api.ts";
 import { language, LANGUAGES, words } from "../core/i18n/language.ts";
 import { allWords } from "../core/i18n/on-demand/words.ts";
 import { settingsWords } from "../core/i18n/settings/words.ts";
 import { unreadRooms } from "../core/store/overview.ts";
 import { isUnread } from "../core/sync/unread.ts";
-import { showRoom } from "../ui/navigation/route.ts";
+import { openRoom, showMessage, showRoom } from "../ui/navigation/route.ts";
 import { openDialog, panel } from "../ui/navigation/view-state.ts";
 import type { Workspace } from "../core/store/workspace.ts";
 import { openClusterDetails } from "../features/cluster/open-details.ts";
@@ -20,6 +22,8 @@ import { teamSettings } from "../core/store/team.ts";
 import { blockingWords } from "../features/blocking/texts/words.ts";
 import { publicRoomWords } from "../features/public-rooms/texts/words.ts";
 import { attempt } from "../ui/attempt.ts";
+import { jumpWords } from "../features/jump-to-date/texts/words.ts";
+import { LiveHit, useLiveHits } from "../features/search/live-hits.tsx";
 import { rememberSearch } from "../features/search/search-memory.ts";
 import { roomSymbol } from "../features/rooms/room-item.tsx";
 import { isShortcut } from "../core/text/shortcut.ts";
@@ -27,6 +31,7 @@ import { usePeopleSearch, useSearch } from "../ui/use-search.ts";
 import { useWorkspace } from "../ui/use-workspace.ts";
 import { HiddenCount } from "../ui/find.tsx";
 import { Dialog } from "../ui/dialog.tsx";
+import "./palette.css";
 
 interface Entry {
   key: string;
@@ -37,13 +42,22 @@ interface Entry {
   run(): void;
 }
 
+/** A row of the list. */
+interface Option {
+  key: string;
+  content: ComponentChildren;
+  run(): void;
+}
+
 const SHOWN_MAX = 12;
 
 export function Palette({ close }: { close(): void }) {
   const workspace = useWorkspace();
   const text = allWords.value.palette;
   const typed = useSignal("");
-  const selected = useSignal(0);
+  /** The key of the option that the user has moved to. An index would select another one when results arrive. */
+  const selected = useSignal<string | undefined>(undefined);
+  const isConverting = useSignal(false);
   const list_id = useId();
   // Without a connection only the user's own rooms are found.
   const publicRooms = useSearch(typed.value, api.findRooms);
@@ -53,10 +67,18 @@ export function Palette({ close }: { close(): void }) {
   const own = useComputed(() => [...rooms(workspace), ...commands(workspace), ...people(workspace)]).value;
   const all = [...own, ...joinableRooms(workspace, publicRooms.items.value)];
   const found = bestMatches(typed.value, all, (entry) => entry.name, SHOWN_MAX + 1);
-  const shown = [...found.slice(0, SHOWN_MAX), ...messageSearch(workspace, typed.value.trim())];
-  const selected_index = Math.min(selected.value, shown.length - 1);
+  const messages = useLiveHits(isConverting.value ? "" : typed.value.trim());
+  // Messages come last, so that their late arrival moves no other option.
+  const shown = [
+    ...[...found.slice(0, SHOWN_MAX), ...messageSearch(workspace, typed.value.trim())].map(entryOption),
+    ...messages.hits.map(hitOption),
+  ];
+  const selected_index = Math.max(0, shown.findIndex(({ key }) => key === selected.value));
+  useLayoutEffect(() => {
+    document.getElementById(`${list_id}-${selected_index}`)?.scrollIntoView({ block: "nearest" });
+  }, [selected_index, typed.value]);
 
-  const run = (entry: Entry | undefined) => {
+  const run = (entry: Option | undefined) => {
     if (entry === undefined) return;
     close();
     entry.run();
@@ -64,7 +86,7 @@ export function Palette({ close }: { close(): void }) {
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key === "ArrowDown" || event.key === "ArrowUp") {
       const step = event.key === "ArrowDown" ? 1 : -1;
-      selected.value = (selected_index + step + shown.length) % Math.max(1, shown.length);
+      selected.value = shown.at((selected_index + step) % shown.length)?.key;
       event.preventDefault();
     } else if (event.key === "Enter") {
       event.preventDefault();
@@ -94,7 +116,11 @@ export function Palette({ close }: { close(): void }) {
           value={typed.value}
           onInput={(event) => {
             typed.value = event.currentTarget.value;
-            selected.value = 0;
+            selected.value = undefined;
+            isConverting.value = isUnconverted(event as InputEvent);
+          }}
+          onCompositionEnd={() => {
+            isConverting.value = false;
           }}
           onKeyDown={onKeyDown}
         />
@@ -109,21 +135,48 @@ export function Palette({ close }: { close(): void }) {
               onPointerDown={(event) => event.preventDefault()}
               onClick={() => run(entry)}
             >
-              <span class="completion-symbol" aria-hidden="true">
-                {entry.symbol}
-              </span>
-              <span dir="auto">{entry.name}</span>
-              <span class="completion-note">{entry.note}</span>
+              {entry.content}
             </li>
           ))}
         </ul>
         {typed.value !== "" && found.length > SHOWN_MAX && <HiddenCount count={Infinity} />}
+        {messages.failure !== undefined && (
+          <p class="hint" data-testid="palette-failure">
+            {messages.failure}
+          </p>
+        )}
       </div>
     </Dialog>
   );
 }
 
-/** The field finds names only, but people also type what a message says. */
+/**
+ * Whether an input method still has to convert the text, as from `nihon` to `日本`. Android keyboards compose
+ * every word, and Korean ones the last syllable, although that text is final.
+ */
+function isUnconverted({ isComposing, data }: InputEvent): boolean {
+  return isComposing && !matchMedia("(pointer: coarse)").matches && !/\p{sc=Hangul}/u.test(data ?? "");
+}
+
+function entryOption({ key, symbol, name, note, run }: Entry): Option {
+  const content = (
+    <>
+      <span class="completion-symbol" aria-hidden="true">
+        {symbol}
+      </span>
+      <span dir="auto">{name}</span>
+      <span class="completion-note">{note}</span>
+    </>
+  );
+  return { key, content, run };
+}
+
+function hitOption(hit: SearchHit): Option {
+  const { room, seq } = hit;
+  return { key: `message-${room}-${seq}`, content: <LiveHit hit={hit} />, run: () => showMessage(room, seq) };
+}
+
+/** Opens the search panel, which has all results and the filters. */
 function messageSearch(workspace: Workspace, text: string): Entry[] {
   if (text === "") return [];
   const run = () => {
@@ -201,12 +254,14 @@ function commands(workspace: Workspace): Entry[] {
     command("new-room", text.rooms.create, () => openDialog("new-room")),
     command("browse-rooms", text.rooms.browse, () => openDialog("browse-rooms")),
   ];
+  const hasMessages = workspace.readableRoom(openRoom.value)?.is_system === false;
   return [
     ...(workspace.me.value.role === "guest" ? [] : forMembers),
     command("people", text.sidebar.people, () => openDialog("people")),
     command("search", text.panel.search, () => {
       panel.value = { kind: "search" };
     }),
+    ...(hasMessages ? [command("jump-to-date", jumpWords.value.title, () => openDialog("jump-to-date"))] : []),
     command("mark-all-read", text.palette.markAllRead, () => markAllRead(workspace)),
     command("cluster", text.cluster.open, openClusterDetails, text.help.keys.cluster),
     command("notes", text.organise.notes, () => openDirect(workspace, workspace.user.id)),

@@ -13,10 +13,12 @@ export async function search(
   order: SearchOrder,
   cursor: number | undefined,
   minSlot: number,
+  limit?: number,
 ): Promise<SearchAnswer> {
   const page = cursor === undefined ? "" : `&cursor=${cursor}`;
+  const size = limit === undefined ? "" : `&limit=${limit}`;
   const sort = order === "newest" ? "" : `&sort=${order}`;
-  const path = `api/v1/search?q=${encodeURIComponent(query)}${sort}${page}&min_slot=${minSlot}`;
+  const path = `api/v1/search?q=${encodeURIComponent(query)}${sort}${page}${size}&min_slot=${minSlot}`;
   let locale = language.peek() === "en" ? "" : `&language=${language.peek()}`;
   if (/(before|after|on|during)[:：]/i.test(query))
     locale += `&time_zone=${encodeURIComponent(new Intl.DateTimeFormat().resolvedOptions().timeZone)}`;
