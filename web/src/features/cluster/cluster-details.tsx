@@ -26,8 +26,8 @@ export function ClusterDetails() {
       </p>
       {cluster !== undefined && <Replicas cluster={cluster} />}
       {cluster?.demo === true && workspace.may_administer && <FaultButtons cluster={cluster} />}
-      <CommitLatency />
       <RecentEvents />
+      <CommitLatency />
     </div>
   );
 }
