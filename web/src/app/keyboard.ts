@@ -71,7 +71,7 @@ function runShortcut(event: KeyboardEvent, workspace: Workspace): boolean {
 function textFieldFor(target: Element): HTMLElement | null {
   if (target.closest("input, textarea, select, [contenteditable]") !== null) return null;
   // A reply must not end up in a field of a bot's message.
-  const field = ":is(textarea, input):not(.blocks *)";
+  const field = ":is([data-markdown], input):not(.blocks *)";
   const panel = document.querySelector<HTMLElement>('[data-region="panel"]');
   const near = target.closest('[data-region="panel"], .emoji-picker');
   const composer = composerField();
@@ -108,7 +108,7 @@ function stepRegion(step: 1 | -1): void {
     const region = document.querySelector<HTMLElement>(`[data-region="${name}"]`);
     // The open room, the focused message or the text field of the region, else the region itself.
     const target =
-      region?.querySelector<HTMLElement>(':is([aria-current], article[tabindex="0"], textarea, .panel-list):not(.blocks *)') ??
+      region?.querySelector<HTMLElement>(':is([aria-current], article[tabindex="0"], [data-markdown], .panel-list):not(.blocks *)') ??
       region ??
       null;
     if (target === null || target.offsetParent === null) continue;

@@ -5,7 +5,7 @@ import { hand, stopTyping } from "../ui/typing-hand.ts";
 
 export function watchTyping(): void {
   const typed = ({ target }: Event) => {
-    if (target instanceof Element && target.matches(".message-field textarea")) hand.field = target;
+    if (target instanceof Element && target.matches(".message-field [data-markdown]")) hand.field = target;
   };
   const pressed = ({ key }: KeyboardEvent) => {
     // An Enter that has missed its field is still part of the interrupted message.
@@ -14,7 +14,8 @@ export function watchTyping(): void {
   const focused = ({ target }: Event) => {
     if (target !== hand.field) stopTyping();
   };
-  addEventListener("input", typed, true);
+  // The editor inserts pasted and dictated text itself, without an `input` event.
+  for (const type of ["input", "beforeinput", "paste"]) addEventListener(type, typed, true);
   addEventListener("keydown", pressed, true);
   addEventListener("focusin", focused, true);
   addEventListener("click", stopTyping, true);

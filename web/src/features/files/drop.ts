@@ -5,7 +5,7 @@ import { composerField } from "../../ui/composer-field.ts";
 import { tell } from "../../ui/toast.tsx";
 
 /** That of the thread for a file on its panel, and that of the room everywhere else. */
-export function fieldFor({ target }: Event): HTMLTextAreaElement | null {
+export function fieldFor({ target }: Event): HTMLElement | null {
   return composerField(target instanceof Element ? target : undefined);
 }
 
@@ -27,5 +27,5 @@ addEventListener("drop", (event) => {
 /** In a narrow window a panel covers the field, so the user would not see the file arrive. */
 function isCovered(field: HTMLElement): boolean {
   const { x, y, width, height } = field.getBoundingClientRect();
-  return document.elementFromPoint(x + width / 2, y + height / 2) !== field;
+  return !field.contains(document.elementFromPoint(x + width / 2, y + height / 2));
 }

@@ -19,7 +19,7 @@ interface Copied {
 
 document.addEventListener("copy", (event) => {
   const selection = getSelection();
-  const is_field = event.target instanceof Element && event.target.matches("input, textarea");
+  const is_field = event.target instanceof Element && event.target.closest("input, textarea, [data-markdown]") !== null;
   if (is_field || event.clipboardData === null || !selection?.rangeCount) return;
   const messages = markedMessages(selection.getRangeAt(0));
   if (messages.length === 0) return;

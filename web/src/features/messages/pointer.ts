@@ -41,7 +41,7 @@ export function usePointer(open: (message: HTMLElement | null) => void): Pointer
       onPointerDown: (event) => {
         const is_touch = event.pointerType !== "mouse";
         pointer.current.is_touch = is_touch;
-        wasCovered.current = document.querySelector("input:focus, textarea:focus, :popover-open") !== null;
+        wasCovered.current = document.querySelector(":is(input, textarea, [data-markdown]):focus, :popover-open") !== null;
         // history.css: a long press then selects no text. The menu has the text to select from.
         (event.currentTarget as Element).toggleAttribute("data-touch", is_touch);
         endPress();

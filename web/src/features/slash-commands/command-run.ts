@@ -28,7 +28,7 @@ export interface Run {
   place: string;
   draft: Draft;
   /** Empty once the user has left the room or the thread. */
-  field: RefObject<HTMLTextAreaElement | null>;
+  field: RefObject<HTMLElement | null>;
   restore(text: string): void;
   /** Sends a message where the command was written. */
   send(body: string, files: readonly SentFile[]): Promise<void>;

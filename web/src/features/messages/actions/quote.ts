@@ -32,7 +32,7 @@ export function quote(workspace: Workspace, message: MessageProps, inThread: boo
   setTimeout(() => {
     const field = composerField((inThread && document.querySelector(PANEL)) || undefined);
     field?.focus();
-    field?.setSelectionRange(field.value.length, field.value.length);
+    if (field instanceof HTMLTextAreaElement) field.setSelectionRange(field.value.length, field.value.length);
     field?.scrollTo(0, field.scrollHeight);
   });
 }
