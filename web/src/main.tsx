@@ -12,6 +12,8 @@ import "./app/index.css";
 
 const page = document.getElementById("page");
 if (page === null) throw new Error("index.html has no #page");
+// The service worker has started the page from its cache, and has then found a newer one.
+navigator.serviceWorker?.addEventListener("message", ({ data }) => data === "outdated" && location.reload());
 ignoreInputMethodKeys();
 render(<App />, page);
 void loadLanguage();

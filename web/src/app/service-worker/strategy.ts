@@ -1,7 +1,7 @@
 // Decides how the service worker handles a request. Tests: test/app/service-worker/strategy.test.ts
 
 /**
- * `shell`: the page itself, from the network, or from the cache if the network does not answer.
+ * `shell`: the page itself: see `wantsFreshPage`.
  * `asset`: a file whose content never changes, from the cache if it is there.
  * `share`: content that another app shares, as declared in the manifest.
  * `network`: everything else, above all messages, is never cached.
@@ -33,6 +33,14 @@ export function strategyOf({ method, mode, url }: WorkerRequest, folder: string)
   const path = address.slice(folder.length);
   if (path.startsWith(ASSETS) || OTHER_FILES.includes(path)) return "asset";
   return mode === "navigate" && PAGES.includes(path) ? "shell" : "network";
+}
+
+/**
+ * Whether the page must come from the network, and from the cache only if the network does not answer. That is so
+ * for a reload, and for the return from an identity provider, which has a query. Other visits start from the cache.
+ */
+export function wantsFreshPage({ url, cache }: Pick<Request, "url" | "cache">): boolean {
+  return ["no-cache", "no-store", "reload"].includes(cache) || new URL(url).search !== "";
 }
 
 /** Whether a window shows this web app, and not the user guide or another site on the same host. */

@@ -1,12 +1,14 @@
-// The service worker: caches the page and its files, so that it starts without a network. It never
-// caches messages; the page itself stores rooms and unsent messages (localStorage, IndexedDB).
+// The service worker: caches the page and its files, so that it starts without waiting for the network.
+// It never caches messages; the page itself stores rooms and messages (localStorage, IndexedDB).
 
 import { type Before, notificationOf, type MessageLink, replacing, type Shown } from "./notification.ts";
 import { receiveShare } from "./share.ts";
-import { filesOf, isApp, judge, strategyOf } from "./strategy.ts";
+import { filesOf, isApp, judge, strategyOf, wantsFreshPage } from "./strategy.ts";
 
 /** After this time the page starts from the cache, even if the gateway accepted the request. */
 const NETWORK_MS_MAX = 3_000;
+/** On a slow link, a new version is cached for the next visit instead of interrupting this one. */
+const UPDATE_MS_MAX = 30_000;
 /** Open tabs may still need the files of an older version. */
 const FILES_KEPT_MS = 30 * 24 * 60 * 60 * 1_000;
 
@@ -15,6 +17,7 @@ interface WorkerScope {
   readonly location: { readonly href: string };
   readonly clients: {
     claim(): Promise<void>;
+    get(id: string): Promise<WindowClient | undefined>;
     matchAll(options: { type: "window"; includeUncontrolled: boolean }): Promise<readonly WindowClient[]>;
     openWindow(url: string): Promise<unknown>;
   };
@@ -41,6 +44,8 @@ interface WindowClient {
 }
 interface FetchEvent extends ExtendableEvent {
   readonly request: Request;
+  /** The window that a navigation creates. */
+  readonly resultingClientId: string;
   respondWith(answer: Promise<Response>): void;
 }
 
@@ -130,10 +135,11 @@ async function updateCache(index: Response, html: string): Promise<void> {
   const cache = await caches.open(CACHE);
   const before = await (await cache.match(INDEX))?.text();
   const files = filesOf(html, LANGUAGE);
-  if (before === html && (await Promise.all(files.map((file) => cache.match(file)))).every(Boolean)) return;
-  await cache.addAll(files);
-  // Written last, so that a cached page always has all of its files.
+  const isCached = before === html && (await Promise.all(files.map((file) => cache.match(file)))).every(Boolean);
+  if (!isCached) await cache.addAll(files);
+  // Written last, so that a cached page always has all of its files. Its headers may have changed on their own.
   await cache.put(INDEX, index);
+  if (isCached) return;
   const wanted = new Set(["", ...files].map((name) => new URL(name, INDEX).href));
   for (const request of await cache.keys()) {
     if (wanted.has(request.url)) continue;
@@ -142,17 +148,40 @@ async function updateCache(index: Response, html: string): Promise<void> {
   }
 }
 
+/** Set from asking a page to reload until that reload, which not every browser marks as one. */
+let isReloadDue = false;
+
 async function shell(event: FetchEvent): Promise<Response> {
+  const cached = isReloadDue || wantsFreshPage(event.request) ? undefined : await cachedShell();
+  isReloadDue = false;
+  if (cached === undefined) return freshShell(event);
+  event.waitUntil(revalidate(event, cached.clone()).catch(() => {}));
+  return cached;
+}
+
+/** Reloads a page that started from the cache if the network has another: a new version, or a proxy's sign-in. */
+async function revalidate(event: FetchEvent, cached: Response): Promise<void> {
+  const startMs = Date.now();
+  const { answer, html, verdict } = await fetchShell(event.request.url, UPDATE_MS_MAX);
+  if (verdict === "replace") return;
+  if (html !== (await cached.text()) && Date.now() - startMs < NETWORK_MS_MAX) {
+    isReloadDue = true;
+    (await scope.clients.get(event.resultingClientId))?.postMessage("outdated");
+  }
+  if (verdict === "keep") await updateCache(answer, html);
+}
+
+async function fetchShell(url: string, timeoutMs: number) {
+  const signal = AbortSignal.timeout(timeoutMs);
+  const answer = await fetch(url, { cache: "no-cache", credentials: "same-origin", redirect: "manual", signal });
+  const html = await textOf(answer);
+  return { answer, html, verdict: judge({ type: answer.type, status: answer.status, html }) };
+}
+
+async function freshShell(event: FetchEvent): Promise<Response> {
   try {
-    const answer = await fetch(event.request.url, {
-      cache: "no-cache",
-      credentials: "same-origin",
-      redirect: "manual",
-      signal: AbortSignal.timeout(NETWORK_MS_MAX),
-    });
-    const { type, status } = answer;
-    const html = await textOf(answer);
-    switch (judge({ type, status, html })) {
+    const { answer, html, verdict } = await fetchShell(event.request.url, NETWORK_MS_MAX);
+    switch (verdict) {
       case "keep":
         event.waitUntil(updateCache(answer.clone(), html).catch(() => {}));
         return answer;

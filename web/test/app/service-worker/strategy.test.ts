@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { filesOf, isApp, judge, strategyOf } from "../../../src/app/service-worker/strategy.ts";
+import { filesOf, isApp, judge, strategyOf, wantsFreshPage } from "../../../src/app/service-worker/strategy.ts";
 
 const FOLDER = "https://example.org/chat/";
 
@@ -16,6 +16,12 @@ test("caches the page and its files", () => {
   assert.equal(strategy("index.html", "navigate"), "shell");
   assert.equal(strategy("assets/index-x.js", "no-cors"), "asset");
   assert.equal(strategy("favicon.svg", "no-cors"), "asset");
+});
+
+test("starts a visit from the cache, but not a reload or the return from an identity provider", () => {
+  assert.equal(wantsFreshPage({ url: `${FOLDER}#/rooms/1?x`, cache: "default" }), false);
+  assert.equal(wantsFreshPage({ url: FOLDER, cache: "no-cache" }), true);
+  assert.equal(wantsFreshPage({ url: `${FOLDER}?sign_in=done`, cache: "default" }), true);
 });
 
 test("never answers requests for messages, or requests that change something", () => {
