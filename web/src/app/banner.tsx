@@ -7,6 +7,8 @@ import type { Banner as BannerState } from "../core/store/connection-report.ts";
 import { CLUSTER_PANEL_ID } from "../features/cluster/cluster-chip.tsx";
 import { announce } from "../ui/announcer.tsx";
 import { CheckIcon, OfflineIcon, RetryIcon, WarningIcon } from "../ui/icons.tsx";
+import { openRoom } from "../ui/navigation/route.ts";
+import { useWorkspace } from "../ui/use-workspace.ts";
 
 const ICONS = {
   back: CheckIcon,
@@ -20,7 +22,9 @@ const ICONS = {
 };
 
 export function Banner({ banner }: { banner: BannerState | undefined }) {
-  const text = banner === undefined ? "" : sentence(banner);
+  const room = useWorkspace().room(openRoom.value);
+  const note = room?.isStale && room.head > 0 ? ` ${words.value.connection.outdated}` : "";
+  const text = banner === undefined ? "" : sentence(banner) + note;
   // Announced once per kind, not again whenever the number in it changes.
   useEffect(() => {
     if (text !== "") announce(text);

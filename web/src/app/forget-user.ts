@@ -24,4 +24,11 @@ function forget(): void {
     // The live region keeps its last text, which may be a direct message.
     announce("");
   });
+  void closeNotifications().catch(() => {});
+}
+
+/** The system keeps notifications, with the text of their messages, until they are closed. */
+async function closeNotifications(): Promise<void> {
+  const registration = await navigator.serviceWorker?.getRegistration();
+  for (const notification of (await registration?.getNotifications()) ?? []) notification.close();
 }

@@ -1,14 +1,17 @@
 // A simulated browser: its storage survives reloads. Connected to a fake gateway and cluster.
 
-import type { Me } from "../../src/generated/api.ts";
+import type { Me, PersonEntry } from "../../src/generated/api.ts";
 import { StepLog } from "../../src/core/outbox/steps.ts";
 import type { ItemStorage, StoredItem, StoredMessage } from "../../src/core/outbox/storage.ts";
 import type { Tabs } from "../../src/core/outbox/tabs.ts";
 import { Engine, type EngineEvents } from "../../src/core/sync/engine.ts";
+import { loadHistory } from "../../src/core/sync/device-history.ts";
+import { HistoryWriter } from "../../src/core/sync/history-writer.ts";
 import type { RoomId } from "../../src/core/protocol/event.ts";
 import type { RequestFrame, StoredRequest } from "../../src/core/sync/requests.ts";
 import { type FakeClock, seededRandom } from "./clock.ts";
 import { FakeCluster } from "./cluster.ts";
+import { FakeHistory } from "./history.ts";
 import { FakeGateway } from "./gateway.ts";
 import { fakeLocalStorage } from "./local-storage.ts";
 
@@ -61,6 +64,10 @@ export class Device {
   readonly request_storage = new FakeStorage<StoredRequest>();
   /** The requests of earlier pages that were answered, with the error. */
   readonly restored: [RequestFrame["t"], string | undefined][] = [];
+  /** Replace it with that of another device to simulate two tabs. */
+  history = new FakeHistory();
+  /** The user cache. */
+  readonly people = new Map<number, PersonEntry>();
   readonly gateway: FakeGateway;
   readonly caught_up: number[] = [];
   /** The events that were reported as new. */
@@ -73,6 +80,7 @@ export class Device {
   /** The files of all messages have arrived. */
   hasUploaded = true;
   engine: Engine;
+  private readonly writers = new WeakMap<Engine, HistoryWriter>();
   private tab = 0;
   private written = 0;
   private readonly random: () => number;
@@ -92,6 +100,34 @@ export class Device {
   reload(): void {
     this.engine.stop();
     this.engine = this.newEngine();
+    this.engine.start();
+  }
+
+  /** Saves the history on the device, as the page does after each change. */
+  save(opened: readonly RoomId[] = [...this.cluster.rooms.keys()]): Promise<void> {
+    const { engine } = this;
+    const writer =
+      this.writers.get(engine) ??
+      new HistoryWriter({
+        storage: this.history.storage,
+        user: ME.id,
+        connectedTo: () => (engine.status.kind === "ready" ? engine.identity : undefined),
+        mayAddRooms: () => true,
+        room: (id) => engine.rooms.get(id),
+        personOf: (id) => this.people.get(id),
+      });
+    this.writers.set(engine, writer);
+    for (const room of opened) writer.roomOpened(room);
+    return writer.save();
+  }
+
+  /** A reload that starts with the rooms of this page and the history on the device. */
+  async revisit(): Promise<void> {
+    const rooms = [...this.engine.rooms.values()].map(({ id, name, kind }) => ({ id, name, kind, members: 2, head: 0 }));
+    this.engine.stop();
+    const history = await loadHistory(this.history.storage, ME.id);
+    this.engine = this.newEngine();
+    this.engine.showCachedRooms(rooms, history);
     this.engine.start();
   }
 
@@ -132,6 +168,7 @@ export class Device {
       accountChanged: () => {
         this.account_changes += 1;
       },
+      reset: () => this.history.clear(),
       profile: nothing,
       ephemeral: nothing,
       typing: nothing,

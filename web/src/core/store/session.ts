@@ -9,13 +9,15 @@ import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
 import { browserTabs } from "../outbox/tabs.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import type { RoomEvent, RoomId } from "../protocol/event.ts";
+import { type DeviceHistory, loadHistory } from "../sync/device-history.ts";
 import { FIRST_ROOM } from "../sync/first-room.ts";
 import { RequestFailed, retryMsOf } from "../protocol/history.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 import { FIRST_FAILURES_MAX } from "./connection-report.ts";
+import { historyDatabase } from "./history-database.ts";
 import { cachedUser, cacheUser, clearCachedUser } from "./offline-cache.ts";
 import { storedName } from "./stored-name.ts";
-import { Workspace } from "./workspace.ts";
+import { ANSWER_MS_MAX, Workspace } from "./workspace.ts";
 
 export type Session =
   | { kind: "loading"; unreachable: boolean }
@@ -74,7 +76,8 @@ export const newEvents: Record<"listener" | "notify", (room: RoomSync, event: Ro
 };
 
 const RELOAD_DELAY_MS = 500;
-const ANSWER_MS_MAX = 3_000;
+/** Safari's IndexedDB sometimes never answers. */
+const STORAGE_MS_MAX = 2_000;
 /** The gateway may close its socket before it answers, which is no session that expired. */
 let signing_out: Workspace | undefined;
 /** Set by `startSession`. */
@@ -96,28 +99,66 @@ export function startSession(sessionHost: SessionHost): void {
 export async function loadSession(has_expired = false): Promise<void> {
   session.value = { kind: "loading", unreachable: false };
   for (let attempt = 0; !host.passwordLink.peek(); attempt += 1) {
+    const answer = loadUser();
+    // The failure is handled below.
+    answer.catch(() => {});
+    const lastVisit = await loadLastVisit();
+    if (host.passwordLink.peek()) return;
+    // An invitation is for someone without a session, who must not be told that it has expired.
+    if (lastVisit?.history !== undefined && !host.invitation.peek()) return resume(lastVisit, answer);
     try {
-      const user = await loadUser();
+      const user = await answer;
       if (!host.passwordLink.peek()) enter(user);
       return;
     } catch (error) {
       if (error instanceof RequestFailed && !error.temporary) {
         // With a cached user, the session has ended while the page was closed.
         session.value = { kind: "signed-out", has_expired: has_expired || (!!cachedUser() && !host.invitation.peek()) };
-        clearCachedUser();
+        await clearCachedUser();
         return;
       }
-      const cached = cachedUser();
-      if (cached !== undefined && !host.passwordLink.peek()) {
-        // The socket reports later whether the session is still valid.
-        openWorkspace(createWorkspace(cached), "offline");
-        return;
-      }
+      if (lastVisit !== undefined && !host.passwordLink.peek()) return resume(lastVisit, answer);
       const isBusy = error instanceof RequestFailed && ["overloaded", "rate_limited"].includes(error.code);
       session.value = { kind: "loading", unreachable: !isBusy && attempt + 1 >= FIRST_FAILURES_MAX };
       await sleep(backoffMs(attempt, Math.random, retryMsOf(error)));
     }
   }
+}
+
+interface LastVisit {
+  user: Me;
+  history: DeviceHistory | undefined;
+}
+
+async function loadLastVisit(): Promise<LastVisit | undefined> {
+  const user = cachedUser();
+  if (user === undefined) return undefined;
+  const history = await Promise.race([loadHistory(historyDatabase, user.id), sleep(STORAGE_MS_MAX)]);
+  return { user, history: history ?? undefined };
+}
+
+/** Shows the last visit before the session is checked. If `answer` never comes, the socket checks it. */
+function resume({ user, history }: LastVisit, answer: Promise<Me>): void {
+  const workspace = createWorkspace(user);
+  workspace.showLastVisit(history);
+  openWorkspace(workspace);
+  answer.then(
+    (current) => {
+      if (current.id !== user.id || current.second_factor_missing) endSession(workspace, 0);
+    },
+    (error: unknown) => {
+      if (error instanceof RequestFailed && !error.temporary) endSession(workspace, 0);
+    },
+  );
+}
+
+/** The session of the workspace has expired or was revoked, or another account or cluster has replaced it. */
+function endSession(workspace: Workspace, delayMs: number): void {
+  if (signing_out === workspace || workspace.stopped.aborted) return;
+  workspace.stop();
+  session.value = { kind: "loading", unreachable: false };
+  void clearCachedUser(workspace.user.id);
+  browserClock.after(delayMs, () => void loadSession(true));
 }
 
 export async function loadSettings(): Promise<void> {
@@ -130,8 +171,10 @@ export async function loadSettings(): Promise<void> {
 
 /** Shows the chat to a user who has a session, unless they must set up a second factor first. */
 export function enter(user: Me): void {
-  if (user.second_factor_missing) session.value = { kind: "factor-missing", user };
-  else openWorkspace(createWorkspace(user));
+  if (user.second_factor_missing) {
+    void clearCachedUser();
+    session.value = { kind: "factor-missing", user };
+  } else openWorkspace(createWorkspace(user));
 }
 
 /** `end`: a request that ends the session in another way, and that fails if the session has ended before. */
@@ -148,20 +191,15 @@ export async function signOut(workspace: Workspace, end?: () => Promise<void>): 
   }
   await workspace.clearStorage().catch(() => {});
   workspace.stop();
-  clearCachedUser();
+  await Promise.race([clearCachedUser(workspace.user.id), sleep(STORAGE_MS_MAX)]);
   host.signedOut();
   session.value = { kind: "signed-out", has_expired: false };
 }
 
 export function createWorkspace(user: Me): Workspace {
   const workspace: Workspace = new Workspace(user, clusterBeforeSignIn.value, tabs, {
-    ended: () => {
-      if (signing_out === workspace) return;
-      workspace.stop();
-      session.value = { kind: "loading", unreachable: false };
-      // Delayed, to avoid a busy loop if the socket refuses a session that `me` accepts.
-      browserClock.after(RELOAD_DELAY_MS, () => void loadSession(true));
-    },
+    // Delayed, to avoid a busy loop if the socket refuses a session that `me` accepts.
+    ended: () => endSession(workspace, RELOAD_DELAY_MS),
     newEvent: (room, event) => {
       newEvents.listener(room, event);
       newEvents.notify(room, event);
@@ -171,13 +209,13 @@ export function createWorkspace(user: Me): Workspace {
   return workspace;
 }
 
-export function openWorkspace(workspace: Workspace, how: "online" | "offline" = "online"): void {
+export function openWorkspace(workspace: Workspace): void {
+  if (cachedUser()?.id !== workspace.user.id) void clearCachedUser();
   cacheUser(workspace.user);
   session.value = { kind: "signed-in", workspace };
   // The room that will most likely be opened. Its messages then come without a further round trip.
   workspace.engine.setFocus(host.openRoom.peek() ?? workspace.storage.lastRoom ?? FIRST_ROOM);
-  if (how === "online") workspace.start();
-  else workspace.startOffline();
+  workspace.start();
   host.started(workspace);
 }
 

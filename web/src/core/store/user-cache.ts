@@ -41,7 +41,9 @@ export class UserCache {
   readonly byId = signal<ReadonlyMap<UserId, PersonEntry>>(new Map());
   /** Ordered by id, without outdated entries. Empty until the first page is loaded. */
   readonly people = computed<readonly PersonEntry[]>(() =>
-    [...this.byId.value.values()].filter(({ id }) => !this.lacks(id)).sort((a, b) => a.id - b.id),
+    [...this.byId.value.values()]
+      .filter(({ id }) => this.versions.has(id) && !this.lacks(id))
+      .sort((a, b) => a.id - b.id),
   );
   /** Whether the team has more people than one page. */
   readonly isPartial = signal(false);
@@ -72,6 +74,11 @@ export class UserCache {
 
   get isLoaded(): boolean {
     return this.pageVersion > 0;
+  }
+
+  /** Shows the people of the history on the device. They have no version, so any answer replaces them. */
+  restore(people: readonly PersonEntry[]): void {
+    this.byId.value = new Map(people.map((person) => [person.id, person]));
   }
 
   /** Loads the first page. If the request fails, the old list stays until a retry succeeds. */

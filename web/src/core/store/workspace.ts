@@ -1,6 +1,6 @@
 // The engine of the signed-in user as signals for the view.
 
-import { batch, computed, type ReadonlySignal, signal, type Signal } from "@preact/signals";
+import { batch, computed, type ReadonlySignal, signal, type Signal, untracked } from "@preact/signals";
 
 import { browserClock } from "../clock/clock.ts";
 import { Throttle } from "../clock/throttle.ts";
@@ -10,13 +10,14 @@ import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
 import { indexedDbStorage } from "../outbox/indexeddb.ts";
 import type { OutboxEntry } from "../outbox/outbox.ts";
 import type { Tabs } from "../outbox/tabs.ts";
-import { CLOSE_UNAUTHENTICATED } from "../socket/close-code.ts";
+import { CLOSE_BAD_REQUEST, CLOSE_UNAUTHENTICATED } from "../socket/close-code.ts";
 import type { ConnectionStatus } from "../socket/connection.ts";
 import { webSocketTransport } from "../socket/websocket.ts";
 import { type Attachment, Attachments } from "../uploads/attachments.ts";
 import { upload } from "../uploads/upload.ts";
 import * as uploads from "../http/uploads.ts";
 import { isBulk } from "../sync/current-message.ts";
+import type { DeviceHistory } from "../sync/device-history.ts";
 import { Engine } from "../sync/engine.ts";
 import type { MessageEvent, RoomEvent, RoomId, Seq } from "../protocol/event.ts";
 import type { RequestFrame } from "../sync/requests.ts";
@@ -25,11 +26,12 @@ import { forNotificationLevel, isUnread, type Unread } from "../sync/unread.ts";
 import type { Activity } from "./activity.ts";
 import { ConnectionReport } from "./connection-report.ts";
 import { DeviceStorage } from "./device-storage.ts";
+import { deleteHistory } from "./history-database.ts";
 import { UserCache } from "./user-cache.ts";
 import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
 import { Loader, type LoaderOptions } from "./loader.ts";
 import { ObservedRoom } from "./observed-room.ts";
-import { cacheActivity, cachedActivity, cachedRooms, cacheRooms } from "./offline-cache.ts";
+import { cacheActivity, cachedActivity, cachedRooms, cachedUser, cacheRooms, cacheUser } from "./offline-cache.ts";
 import { type Overview, overviewOf } from "./overview.ts";
 import { showEphemeral } from "./private-notes.ts";
 import { accountName } from "./stored-name.ts";
@@ -43,6 +45,9 @@ const FEW_ROOMS_MAX = 200;
 
 /** While an import or retention sends thousands of events, views hear of a room only this often. */
 const BULK_DELAY_MS = 250;
+
+/** After this time without an answer, the rooms of the last visit count as the list of rooms. */
+export const ANSWER_MS_MAX = 3_000;
 
 /** The readers of a room ask for a new author within this time: at most about a thousand per second. */
 const spreadMs = (members: number) => Math.min(members, 10_000);
@@ -100,7 +105,7 @@ export class Workspace {
   /** Requests of an earlier page that were answered; removed by the view, which reports refusals. */
   readonly restored_requests = signal<readonly RestoredRequest[]>([]);
   readonly cluster = signal<Cluster | undefined>(undefined);
-  /** False until the list of rooms is known. */
+  /** False until the list of rooms is known, or until it is clear that the cached list is all there is. */
   readonly is_loaded = signal(false);
   readonly report: ConnectionReport;
   /** Increased after any room changed. */
@@ -235,11 +240,16 @@ export class Workspace {
         },
         caughtUp: (missed) => this.report.caughtUp(missed),
         accountChanged: () => events.ended(),
+        reset: () => void deleteHistory(),
         team: (name) => events.team(name),
         profile: () => void this.loadProfile(),
         ephemeral: showEphemeral,
         typing: (frame) => this.activity.peek()?.typing.received(frame),
-        changed: (frame) => this.userCache.changed(frame),
+        changed: (frame) => {
+          this.userCache.changed(frame);
+          // The name of an erased account must also leave the names of its direct rooms.
+          if (frame.people?.some(({ erased }) => erased)) this.cacheRooms();
+        },
         presence: (frame) => {
           // All that a gateway of an older version reports.
           this.userCache.changed({ people: frame.people.flatMap((person) => person.profile ?? []) });
@@ -272,15 +282,21 @@ export class Workspace {
   /** Sends and stores what would be lost if the tab closed now. */
   flush(): void {
     this.engine.reads.flush();
-    cacheActivity(this.user, this.latest);
+    if (this.mayCache) cacheActivity(this.user, this.latest);
     this.threads.peek()?.markers.flush();
   }
 
-  /** Starts with the rooms of the last visit, because no gateway answers. */
-  startOffline(): void {
-    this.engine.showCachedRooms(cachedRooms(this.user));
-    this.is_loaded.value = true;
-    this.start();
+  /** Shows the rooms and messages of the last visit until a gateway answers. Call it before `start`. */
+  showLastVisit(history: DeviceHistory | undefined): void {
+    this.userCache.restore([...(history?.rooms.values() ?? [])].flatMap(({ people }) => people));
+    this.engine.showCachedRooms(cachedRooms(this.user), history);
+    // A room that the cached list lacks may be a new one, so the view first waits for the gateway's list.
+    const stopWaiting = () => {
+      this.is_loaded.value = true;
+    };
+    if (history === undefined) return stopWaiting();
+    this.stopped.addEventListener("abort", browserClock.after(ANSWER_MS_MAX, stopWaiting));
+    this.status.subscribe(({ kind }) => kind === "waiting" && stopWaiting());
   }
 
   stop(): void {
@@ -410,6 +426,7 @@ export class Workspace {
     const revision = this.observe(room).revision.value;
     const known = this.unread_counts.get(room);
     if (known?.revision === revision) return known.unread;
+    if (room.isStale) return { count: 0, more: false, mentions: 0 };
     // A direct room already counts all messages as mentions, except those of blocked people.
     const level = room.kind === "direct" && room.level === "all" ? "mentions" : room.level;
     const unread = forNotificationLevel(this.engine.reads.unread(room), level);
@@ -429,7 +446,7 @@ export class Workspace {
   /** The last event that the user has read on any device. */
   readSeq(room: RoomSync): Seq {
     void this.observe(room).revision.value;
-    return room.isPreview ? room.head : this.engine.reads.of(room.id);
+    return room.isPreview || room.isStale ? room.head : this.engine.reads.of(room.id);
   }
 
   markRead(room: RoomSync): void {
@@ -455,7 +472,10 @@ export class Workspace {
         this.activity.peek()?.presence.disconnected();
       }
     });
-    if (status.kind === "stopped" && status.code === CLOSE_UNAUTHENTICATED) events.ended();
+    if (status.kind !== "stopped") return;
+    if (status.code === CLOSE_UNAUTHENTICATED) events.ended();
+    // The gateway rejects events that it does not have. Without the history, a reload can connect.
+    if (status.code === CLOSE_BAD_REQUEST && !was_ready) void deleteHistory();
   }
 
   private async loadActivity(): Promise<void> {
@@ -488,6 +508,7 @@ export class Workspace {
   private showProfile(current: Me): void {
     if (this.was_ready && current.role !== this.me.peek().role) this.userCache.outdate();
     this.me.value = current;
+    if (this.mayCache) cacheUser(current);
   }
 
   private noteActivity(room: RoomId, ms: number): void {
@@ -496,7 +517,18 @@ export class Workspace {
 
   /** For the next start without a network. Until the first connection, the list is that of the cache. */
   private cacheRooms(): void {
-    if (this.was_ready) cacheRooms(this.user, this.rooms.peek(), this.latest);
+    if (!this.was_ready || !this.mayCache) return;
+    untracked(() => {
+      const lost = [...this.latest.keys()].filter((id) => this.room(id) === undefined);
+      for (const id of lost) this.latest.delete(id);
+      if (lost.length > 0) cacheActivity(this.user, this.latest);
+      cacheRooms(this.user, this.rooms.value, this.latest, (room) => this.nameOf(room, false));
+    });
+  }
+
+  /** False once the session has ended, even if only another tab has noticed that so far. */
+  private get mayCache(): boolean {
+    return cachedUser()?.id === this.user.id;
   }
 
   private delayChanges(room: RoomSync): void {

@@ -23,8 +23,9 @@ import { Connection, type ConnectionStatus, type Hello, type Start } from "../so
 import type { OpenTransport } from "../socket/transport.ts";
 import { CatchUp } from "./catch-up.ts";
 import type { BestEffortFrame, RoomEvent, RoomId, Seq } from "../protocol/event.ts";
-import type { History, RequestFailed } from "../protocol/history.ts";
+import { type History, RequestFailed } from "../protocol/history.ts";
 import { LAG_REPAIRS_MAX } from "../protocol/limits.ts";
+import type { ClusterIdentity, DeviceHistory } from "./device-history.ts";
 import { Latency } from "./latency.ts";
 import type { PresenceFrame } from "./presence.ts";
 import { ReadMarkers } from "./read-markers.ts";
@@ -63,6 +64,8 @@ export interface EngineEvents {
   caughtUp(missed: number): void;
   /** The session belongs to another user, or the gateway to another cluster. */
   accountChanged(): void;
+  /** All rooms were dropped, because the cluster may not have their events. */
+  reset(): void;
   /** After each connect. `name`: that of the team, or empty. */
   team(name: string): void;
   /** The user's name, colour, role or password changed. */
@@ -121,7 +124,7 @@ export class Engine extends RoomRequests {
   private max_inflight = INFLIGHT_MAX;
   /** Announced by `hello`: how many of a million messages are traced. */
   private trace_ppm: number | undefined;
-  /** From the first `hello`: all data of this engine belongs to that cluster. */
+  /** From the history on the device, or from the first `hello`: all data of this engine belongs to that cluster. */
   private cluster_id: string | undefined;
   private restore_generation: number | undefined;
   private user_seq = 0;
@@ -169,6 +172,7 @@ export class Engine extends RoomRequests {
       tabs: options.tabs,
       makeCid: () => this.cid(),
       changed: () => {
+        this.dropRestoredFromOutbox();
         this.recordWaiting();
         events.outbox();
       },
@@ -208,15 +212,26 @@ export class Engine extends RoomRequests {
     return this.connection.isGreeted;
   }
 
+  get identity(): ClusterIdentity | undefined {
+    const { cluster_id: cluster, restore_generation: epoch } = this;
+    return cluster === undefined || epoch === undefined ? undefined : { cluster, epoch };
+  }
+
   start(): void {
     this.takeOverClosedTabs();
     this.connection.start();
   }
 
-  /** Shows the rooms of the last visit until the first `ready`. */
-  showCachedRooms(rooms: readonly Joined[]): void {
-    if (this.was_ready) return;
-    for (const room of rooms) this.addOrUpdate(room);
+  /** Shows the rooms of the last visit. Call it before `start`, which then continues them as after a reconnect. */
+  showCachedRooms(rooms: readonly Joined[], history?: DeviceHistory): void {
+    this.cluster_id = history?.cluster;
+    this.restore_generation = history?.epoch;
+    for (const joined of rooms) {
+      const room = this.addRoom(joined);
+      room.isStale = true;
+      const copy = history?.rooms.get(room.id);
+      if (copy !== undefined) room.restore(copy);
+    }
     this.options.events.rooms();
   }
 
@@ -324,7 +339,10 @@ export class Engine extends RoomRequests {
     }
     const is_restored =
       this.restore_generation !== undefined && hello.epoch !== this.restore_generation;
-    if (is_restored) this.reset();
+    // A gateway that is behind the device's history would reject every start, even after a reload, if the
+    // servers' disks were rolled back without `chatterbox restore`.
+    const isAhead = !this.was_ready && this.min_slot > hello.head_slot;
+    if (is_restored || isAhead) this.reset();
     this.restore_generation = hello.epoch;
     this.requests.connectedTo(`${hello.cluster}/${hello.epoch}`);
     this.max_inflight = hello.max_inflight;
@@ -442,15 +460,18 @@ export class Engine extends RoomRequests {
   private addOrUpdate(joined: Joined): void {
     this.reads.update(joined);
     const known = this.rooms.get(joined.id);
-    if (known !== undefined) {
-      known.update(joined);
-      return;
-    }
+    if (known === undefined) this.addRoom(joined);
+    else known.update(joined);
+  }
+
+  private addRoom(joined: Joined): RoomSync {
     const { clock, random, history, events } = this.options;
-    const room = new RoomSync(joined, {
+    const room: RoomSync = new RoomSync(joined, {
       clock,
       random,
       page: async (position, limit) => {
+        // The page could come from a restored cluster, whose events must not be mixed with those of the device.
+        if (room.isStale) throw new RequestFailed("internal", "not connected yet", true);
         const page = await history.page(joined.id, position, limit, this.min_slot);
         this.min_slot = Math.max(this.min_slot, page.slot);
         return page;
@@ -463,6 +484,17 @@ export class Engine extends RoomRequests {
       repaired: (room) => this.repaired(room),
     });
     this.rooms.set(joined.id, room);
+    return room;
+  }
+
+  /** A page that crashed can leave a message both in the outbox and in the history on the device (C2). */
+  private dropRestoredFromOutbox(): void {
+    for (const { stored } of this.outbox.entries) {
+      const room = this.rooms.get(stored.room);
+      const end = room?.isStale ? room.log.pieces.at(-1) : undefined;
+      if (end?.kind === "loaded" && end.events.some((event) => event.kind === "message" && event.cid === stored.cid))
+        this.outbox.eventReceived(stored.cid);
+    }
   }
 
   private eventAdded(room: RoomSync, event: RoomEvent, isHistory: boolean): void {
@@ -636,6 +668,7 @@ export class Engine extends RoomRequests {
     this.user_seq = 0;
     this.changesSlot = 0;
     this.outbox.repeatAcknowledged();
+    this.options.events.reset();
     this.options.events.rooms();
   }
 

@@ -19,6 +19,7 @@ import {
   ROOM_EVENTS_MAX,
   SCROLL_PAGE_EVENTS,
 } from "../protocol/limits.ts";
+import type { RoomCopy, ThreadCopy } from "./device-history.ts";
 import { isRun, RoomLog } from "./room-log.ts";
 
 export interface RoomSyncOptions {
@@ -62,6 +63,10 @@ export class RoomSync {
   is_scrolled_up = false;
   /** The name, the topic or the members may have changed unnoticed, for example within a gap. */
   hasSkippedDetails = false;
+  /** The room comes from the device, and no gateway has confirmed it yet. It has no read marker. */
+  isStale = false;
+  /** Threads to show until their replies are loaded. The log has all later changes of their messages. */
+  threadCopies: readonly ThreadCopy[] = [];
 
   private readonly options: RoomSyncOptions;
   /** `members`, `name`, `topic`, `kind`, `controls` and `archived` include all events up to this one. */
@@ -89,7 +94,17 @@ export class RoomSync {
     this.setNotifications(joined);
   }
 
+  /** Starts the empty log with the events of an earlier visit. */
+  restore({ events, threads }: RoomCopy): void {
+    this.head = this.details_seq = events.at(-1)?.seq ?? 0;
+    this.log.appendGap(this.head);
+    this.threadCopies = threads;
+    for (const event of this.log.fill(events)) this.added(event, true);
+  }
+
+  /** The details that a gateway reports. */
   update(joined: Joined): void {
+    this.isStale = false;
     this.kind = joined.kind;
     this.controls = joined.controls;
     this.name = joined.name;
@@ -141,6 +156,7 @@ export class RoomSync {
       this.log.appendGap(to);
       // The gap may contain changes of loaded messages: these are loaded again when needed.
       this.log.unloadAll();
+      this.threadCopies = [];
     }
     this.drainHeld();
     this.options.changed(this);
@@ -264,6 +280,7 @@ export class RoomSync {
   private trim(): void {
     if (this.is_scrolled_up || this.log.loaded_count <= ROOM_EVENTS_MAX) return;
     this.log.trimOldest(ROOM_EVENTS_KEPT);
+    this.threadCopies = [];
   }
 
   private drainHeld(): void {

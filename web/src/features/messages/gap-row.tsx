@@ -10,6 +10,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { GapPaging, holdsNoMessage } from "./gap-paging.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { useWorkspace } from "../../ui/use-workspace.ts";
 
 /** Loading starts this far before the row is visible. */
 const ROOT_MARGIN = "200px 0px";
@@ -39,6 +40,8 @@ function LoadingGap({ room, from, to, scroller }: GapRowProps) {
   const row = useRef<HTMLDivElement>(null);
   const is_loading = useSignal(false);
   const has_failed = useSignal(false);
+  const workspace = useWorkspace();
+  const isOnline = workspace.status.value.kind === "ready";
 
   const load = async (side: "before" | "after") => {
     if (is_loading.value) return;
@@ -54,8 +57,11 @@ function LoadingGap({ room, from, to, scroller }: GapRowProps) {
   };
 
   useEffect(() => {
+    if (isOnline) has_failed.value = false;
+  }, [isOnline]);
+  useEffect(() => {
     const element = row.current;
-    if (element === null) return;
+    if (element === null || room.isStale) return;
     const observer = new IntersectionObserver(
       ([entry]) => {
         if (entry?.isIntersecting !== true || has_failed.value) return;
@@ -67,9 +73,15 @@ function LoadingGap({ room, from, to, scroller }: GapRowProps) {
     );
     observer.observe(element);
     return () => observer.disconnect();
-  }, [from, to, room.missingLatest]);
+  }, [from, to, room.missingLatest, room.isStale, isOnline]);
 
   const isLoading = is_loading.value || room.missingLatest === to;
+  if (!isOnline && workspace.is_loaded.value && (room.isStale || has_failed.value || room.missingLatest === to))
+    return (
+      <p class="beginning" data-testid="not-stored">
+        {to === room.log.last ? words.value.connection.notStored : words.value.connection.restNotStored}
+      </p>
+    );
   const text = words.value.timeline;
   return (
     <div ref={row} class="gap" data-testid="gap" data-from={from} data-to={to}>

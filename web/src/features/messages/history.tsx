@@ -207,7 +207,11 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
   });
   /** The latest messages may arrive after the room is opened, and must not count as read before. */
   const isLoaded =
-    !isWaiting && rows.length > 0 && room.log.last >= room.head && (room.missingLatest ?? 0) <= workspace.readSeq(room);
+    !isWaiting &&
+    !room.isStale &&
+    rows.length > 0 &&
+    room.log.last >= room.head &&
+    (room.missingLatest ?? 0) <= workspace.readSeq(room);
   const hasOpened = useRef(false);
   useLayoutEffect(() => {
     if (hasOpened.current || !isLoaded) return;
@@ -324,7 +328,12 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
         {...listeners}
       >
         <div class="history-rows">
-          {room.is_system && room.head === 0 && (
+          {room.isStale && room.head === 0 && workspace.is_loaded.value && (
+            <p class="beginning" data-testid="not-stored">
+              {words.value.connection.notStored}
+            </p>
+          )}
+          {room.is_system && room.head === 0 && !room.isStale && (
             <p class="beginning">{words.value.timeline.nothing}</p>
           )}
           {all[0] !== undefined &&

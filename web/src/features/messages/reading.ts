@@ -51,6 +51,14 @@ export function useReading({ room, scroller, arrival, isAtEnd, returned }: Readi
       reading.current.since = highest.current;
     },
   });
+  // The history on the device has no read marker, so reading starts when the gateway has confirmed the room.
+  const wasStale = useRef(room.isStale);
+  if (wasStale.current) {
+    highest.current = reading.current.since = read;
+    reading.current.line = isUnread ? read : undefined;
+    isCaughtUp.current = false;
+  }
+  wasStale.current = room.isStale;
   // The user has marked messages as unread, here or on another device. They stay so while the room
   // is open, although they are on the screen.
   const isHeld = () => workspace.readSeq(room) < highest.current;

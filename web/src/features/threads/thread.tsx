@@ -34,10 +34,9 @@ interface ThreadProps {
 export function Thread({ room, shown }: ThreadProps) {
   const workspace = useWorkspace();
   const root = shown.seq;
-  const { replies, isLoaded, hasFailed } = useReplies(room, root);
+  const { first, replies, isLoaded, hasFailed } = useReplies(room, root);
   const changes = changesOf(room.log.pieces);
   const known = new Map(replies.map((reply) => [reply.seq, reply]));
-  const first = room.log.find(root);
   const unsent = workspace.outbox.value.filter(
     ({ stored, seq }) =>
       stored.room === room.id && stored.reply_to === root && !known.has(seq ?? 0),
@@ -52,7 +51,7 @@ export function Thread({ room, shown }: ThreadProps) {
       dayOf,
     });
 
-  const isMissing = first === undefined ? root < 1 || root > room.head : first.kind !== "message";
+  const isMissing = first === undefined ? root < 1 || (root > room.head && !room.isStale) : first.kind !== "message";
   // An address that was written by hand may name a reply as the start of a thread.
   const parent = first?.kind === "message" ? first.reply_to : undefined;
   useEffect(() => {
@@ -126,6 +125,8 @@ export function Thread({ room, shown }: ThreadProps) {
   const note = () => {
     if (isMissing) return words.value.panel.notThere;
     if (isLoaded) return words.value.actions.replies(remaining.length);
+    const { outdated, notStored } = words.value.connection;
+    if (workspace.status.value.kind !== "ready" && workspace.is_loaded.value) return first ? outdated : notStored;
     return hasFailed ? words.value.errors.internal : words.value.loading;
   };
   return (

@@ -1,4 +1,5 @@
-// The replies of a thread: loaded from the gateway, and continued by the log of the room.
+// The replies of a thread: loaded from the gateway, and continued by the log of the room. Until they are
+// loaded, the copy on the device stands in for them.
 
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
@@ -8,6 +9,7 @@ import { backoffMs } from "../../core/socket/backoff.ts";
 import { changesOf, isExpired } from "../../core/sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../core/protocol/event.ts";
 import { RequestFailed, retryMsOf } from "../../core/protocol/history.ts";
+import { rememberThread } from "../../core/sync/room-copy.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { useEvents } from "../../ui/use-events.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -16,7 +18,9 @@ import { useWorkspace } from "../../ui/use-workspace.ts";
 const BACKOFF_STEPS_MAX = 3;
 
 interface Replies {
-  /** Ascending, without expired ones. Until they are loaded, only those of the log. */
+  /** The event that started the thread. */
+  first: RoomEvent | undefined;
+  /** Ascending, without expired ones. Until they are loaded, only those of the log and of the device's copy. */
   replies: readonly MessageEvent[];
   isLoaded: boolean;
   hasFailed: boolean;
@@ -50,6 +54,7 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
     async () => {
       const found: RoomEvent[] = [];
       try {
+        if (room.isStale) throw new RequestFailed("internal", "not connected yet", true);
         await room.loadAround(root);
         for (let more = true; more; ) {
           const page = await api.replies(
@@ -70,6 +75,11 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
         throw error;
       }
       failures.value = 0;
+      if (after === 0) {
+        rememberThread(room, root, found);
+        // Has the copy saved.
+        workspace.changes.value += 1;
+      }
       return found;
     },
     // An address opens the thread before the page is connected and has the end of the room.
@@ -81,16 +91,18 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
       attempts.value + log.current.gaps,
     ].join(),
   );
+  const copy = after === 0 ? room.threadCopies.find(([first]) => first.seq === root) : undefined;
   const known = new Map<Seq, MessageEvent>();
   const changes = changesOf(room.log.pieces);
-  for (const event of [...(events ?? []), ...(changes.get(root) ?? [])]) {
+  for (const event of [...(events ?? copy?.slice(1) ?? []), ...(changes.get(root) ?? [])]) {
     const newest = room.log.find(event.seq) ?? event;
     if (newest.kind === "message" && !isExpired(newest, changes)) known.set(event.seq, newest);
   }
   return {
+    first: room.log.find(root) ?? copy?.[0],
     replies: [...known.values()].sort((a, b) => a.seq - b.seq),
     isLoaded: events !== undefined,
-    hasFailed,
+    hasFailed: hasFailed && !room.isStale,
     retry,
   };
 }

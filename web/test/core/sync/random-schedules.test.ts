@@ -1,5 +1,6 @@
-// Random schedules of messages, disconnects, reloads, lag, lost quorums and lost frames on a
-// simulated clock. The invariants hold after every step. After all faults have ended, each message
+// Random schedules of messages, disconnects, reloads with and without the history on the device, lag,
+// lost quorums and lost frames on a simulated clock.
+// The invariants hold after every step. After all faults have ended, each message
 // of the user is in its room exactly once and in order, and the page knows all events. A failing
 // schedule is printed with its seed, which replays it.
 
@@ -26,6 +27,7 @@ type Action =
   | { do: "quorum lost" | "quorum back" }
   | { do: "http down" | "http up" }
   | { do: "lag" | "reload" | "probe" }
+  | { do: "save" | "revisit" }
   | { do: "scroll"; room: number; side: "before" | "after" };
 
 const action: fc.Arbitrary<Action> = fc.oneof(
@@ -61,6 +63,7 @@ const action: fc.Arbitrary<Action> = fc.oneof(
       ),
     }),
   },
+  { weight: 4, arbitrary: fc.record({ do: fc.constantFrom("save" as const, "revisit" as const) }) },
   {
     weight: 1,
     arbitrary: fc.record({
@@ -125,6 +128,10 @@ async function play(device: Device, step: Action, written: Map<number, string[]>
       return gateway.lag();
     case "reload":
       return device.reload();
+    case "save":
+      return device.save();
+    case "revisit":
+      return device.revisit();
     case "probe":
       return engine.probe();
     case "scroll": {
