@@ -10,6 +10,7 @@ const FILES: &[&str] = &[
     "chatterbox/v1/teams.proto",
     "chatterbox/v1/room_controls.proto",
     "chatterbox/v1/pictures.proto",
+    "chatterbox/v1/polls.proto",
     "chatterbox/v1/sign_in.proto",
     "chatterbox/v1/import.proto",
     "chatterbox/v1/bots.proto",
@@ -48,6 +49,10 @@ fn main() -> Result<(), Box<dyn Error>> {
         .bytes("chatterbox.v1.SnapshotChunk.data")
         .bytes("chatterbox.v1.PutChunkRequest.data")
         .bytes("chatterbox.v1.GetChunkResponse.data")
+        // Few messages are polls, so the others should not pay for their size.
+        .boxed(".chatterbox.v1.PostMessage.poll")
+        .boxed(".chatterbox.v1.MessageEvent.poll")
+        .boxed(".chatterbox.v1.MessageState.poll")
         .compile_fds(descriptors)?;
     Ok(())
 }

@@ -207,3 +207,16 @@ pub const SCHEDULED_AHEAD_DAYS_MAX: u64 = 366;
 
 /// Words in a search request, and as many excluded ones.
 pub const SEARCH_WORDS_MAX: usize = 16;
+
+/// A poll's question.
+pub const POLL_QUESTION_CHARS_MAX: usize = 300;
+/// One option of a poll.
+pub const POLL_OPTION_CHARS_MAX: usize = 150;
+/// The fewest options of a poll.
+pub const POLL_OPTIONS_MIN: usize = 2;
+/// The most options of a poll. Its text then still fits into one message.
+pub const POLL_OPTIONS_MAX: usize = 20;
+/// How far ahead the end of a poll can be.
+pub const POLL_DAYS_MAX: u64 = 366;
+/// The voters that one response lists for each option of a poll.
+pub const POLL_VOTERS_LISTED_MAX: u32 = 200;

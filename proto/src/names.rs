@@ -11,6 +11,9 @@ use std::fmt;
 /// `<@U00000007> 2 tickets` would mention the account "Ann 2".
 pub const SEPARATOR: char = '\u{2063}';
 
+/// The characters that begin a mention. Japanese and Chinese keyboards type the full-width form.
+pub const AT_SIGNS: [char; 2] = ['@', '＠'];
+
 /// The room or person that a caller asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target<'a> {
@@ -101,7 +104,12 @@ pub fn exact(name: &str) -> String {
 
 /// The text to put after `@` or `#` so that it is displayed, but mentions and links nothing.
 pub fn inert(name: &str) -> String {
-    format!("{SEPARATOR}{}", name.replace('@', &format!("@{SEPARATOR}")))
+    let mut text = String::from(SEPARATOR);
+    for c in name.chars() {
+        text.push(c);
+        text.extend(AT_SIGNS.contains(&c).then_some(SEPARATOR));
+    }
+    text
 }
 
 /// Converting to upper case and back equates `ß` with `ss`, and `ς` with `σ`.

@@ -114,6 +114,8 @@ queries! {
     GetPeopleTable(GetPeopleTableRequest) -> GetPeopleTableResponse;
     GetRoomTable(GetRoomTableRequest) -> GetRoomTableResponse;
     ListEmoji(ListEmojiRequest) -> ListEmojiResponse;
+    GetPoll(GetPollRequest) -> GetPollResponse;
+    FindFirstMessage(FindFirstMessageRequest) -> FindFirstMessageResponse;
     ListLinkPreviews(ListLinkPreviewsRequest) -> ListLinkPreviewsResponse;
     ListLinkPreviewJobs(ListLinkPreviewJobsRequest) -> ListLinkPreviewJobsResponse;
     CheckPasswordLink(CheckPasswordLinkRequest) -> CheckPasswordLinkResponse;

@@ -31,6 +31,9 @@ pub const fn batch_version_needed(command: &Command) -> u32 {
             14
         }
         Some(command::Body::EraseAccount(erase)) if erase.rooms => 14,
+        Some(command::Body::PostMessage(message)) if message.poll.is_some() => 14,
+        Some(command::Body::VoteInPoll(_) | command::Body::ClosePoll(_)) => 14,
+        Some(command::Body::ChangeTeam(change)) if change.device_history.is_some() => 14,
         Some(command::Body::ReportIdentity(_)) => 13,
         Some(command::Body::CreateBot(bot)) if bot.account != 0 => 13,
         Some(command::Body::Import(Import {

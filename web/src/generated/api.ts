@@ -85,7 +85,7 @@ export interface components {
         };
         /** @description Another member added `author` to the room. */
         AddedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             by: components["schemas"]["UserId"];
             /**
@@ -144,7 +144,7 @@ export interface components {
         };
         /** @description The room is read-only. */
         ArchivedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -162,7 +162,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -522,6 +522,8 @@ export interface components {
             cid: string;
             /** @description Replaces the list. The rooms must be public, and not archived. */
             default_rooms?: number[] | null;
+            /** @description Whether clients may store recent messages on the device. */
+            device_history?: boolean | null;
         };
         /** @description Team-wide data changed. Sent only to clients that set `changes` in `start`. */
         ChangedServerFrame: {
@@ -565,6 +567,11 @@ export interface components {
         };
         /** @description A frame from a client. */
         ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["WatchChangesClientFrame"] | components["schemas"]["FocusClientFrame"] | components["schemas"]["SlotsClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
+        /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/poll/close`. */
+        ClosePoll: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+        };
         /** @description Request body for `POST /api/v1/views/{id}/close`. */
         CloseView: {
             /** @description Closes the whole modal instead of returning to the previous view. */
@@ -736,7 +743,7 @@ export interface components {
         };
         /** @description The room's controls changed. */
         ControlsEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             controls: components["schemas"]["RoomControls"];
             /**
@@ -862,7 +869,7 @@ export interface components {
             until_ms?: number;
         };
         CreatedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -906,7 +913,7 @@ export interface components {
         };
         /** @description A message was deleted by its author, or removed by a moderator. */
         DeletedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /** @description The messages that expired. `of` is the first of them. */
             expired?: components["schemas"]["Seq"][];
@@ -1002,7 +1009,7 @@ export interface components {
         };
         /** @description A message was edited. */
         EditedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /** @description Replaces the previous blocks, even if the list is empty. */
             blocks?: components["schemas"]["Block"][];
@@ -1202,6 +1209,11 @@ export interface components {
         };
         /** @enum {string} */
         FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened" | "access" | "deleted_here" | "file_unused";
+        /** @description Response to `GET /api/v1/rooms/{room}/first-message`. */
+        FirstMessageAnswer: {
+            /** @description Omitted if the room has no message from that time on. */
+            seq?: components["schemas"]["Seq"];
+        };
         /** @description Limits typing notifications to the room on the screen, or turns them off. There is no  response. */
         FocusClientFrame: {
             /** @description The id of a room. */
@@ -1677,7 +1689,7 @@ export interface components {
         };
         /** @description `author` joined the room. */
         JoinedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -1744,7 +1756,7 @@ export interface components {
         };
         /** @description `author` left the room. */
         LeftEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -1815,7 +1827,7 @@ export interface components {
         };
         /** @description The public room became private. */
         MadePrivateEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -1920,7 +1932,7 @@ export interface components {
         MessageEvent: {
             /** @description The reply also appears in the room, and the room's read marker applies to it. */
             also_in_room?: boolean;
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /** @description The layout of a bot's message. History returns the latest version. */
             blocks?: components["schemas"]["Block"][];
@@ -1956,6 +1968,8 @@ export interface components {
             none_before?: boolean;
             /** @description The event that pinned the message. */
             pinned?: components["schemas"]["Seq"];
+            /** @description The message is a poll. `body` has its question and options as text. */
+            poll?: components["schemas"]["Poll"];
             /** @description Link previews as of `rev`, in link order. */
             previews?: components["schemas"]["LinkPreview"][];
             /** @description In the order in which each emoji was first used. */
@@ -2046,11 +2060,30 @@ export interface components {
             /** @description The `seq` of the parent message, for a reply. */
             reply_to?: number | null;
         };
+        /** @description Request body for `POST /api/v1/rooms/{room}/polls`. */
+        NewPoll: {
+            /** @description Also shows the reply in the room. */
+            also_in_room?: boolean;
+            /** @description Hides who has voted. */
+            anonymous?: boolean;
+            /** @description The idempotency key. A retry with the same `cid` does not post a duplicate. */
+            cid: string;
+            /** @description When the poll ends, as Unix time in milliseconds. By default, it stays open until it is closed. */
+            ends_ms?: number | null;
+            /** @description Allows several choices per vote. */
+            multiple?: boolean;
+            /** @description Each option is one line of Markdown, and differs from the others. */
+            options: string[];
+            /** @description One line of Markdown. */
+            question: string;
+            /** @description The `seq` of the parent message, for a poll in a thread. */
+            reply_to?: number | null;
+        };
         /** @description The id of a replica. */
         NodeId: number;
         /** @description Something happened in the cluster. Only the cluster room has these events. */
         NoticeEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2297,7 +2330,7 @@ export interface components {
             t: "ping";
         };
         PinnedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2311,6 +2344,47 @@ export interface components {
             slot: components["schemas"]["Slot"];
             /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
+        };
+        /** @description The poll in a message, with its result as of the message's `rev`. */
+        Poll: {
+            /** @description Nobody can see who has voted. */
+            anonymous?: boolean;
+            /** @description When a user closed the poll, as Unix time in milliseconds. */
+            closed_ms?: number;
+            /** @description The number of votes for each option. */
+            counts: number[];
+            /** @description When the poll ends by itself, as Unix time in milliseconds. */
+            ends_ms?: number;
+            /** @description A vote can have several choices. */
+            multiple?: boolean;
+            options: string[];
+            question: string;
+            /** @description The number of users who have voted. */
+            voters: number;
+        };
+        /** @description The current result of a poll. */
+        PollResult: {
+            /** @description Your own vote. */
+            choices: number[];
+            /** @description When a user closed the poll, as Unix time in milliseconds. */
+            closed_ms?: number;
+            /** @description The number of votes for each option. */
+            counts: number[];
+            /** @description The result includes the room's events up to this one. */
+            head: components["schemas"]["Seq"];
+            /** @description A page of each option's voters, sorted by id. Omitted for an anonymous poll. */
+            people?: components["schemas"]["Person"][][];
+            /** @description If this is not 0, votes cause no event for this many milliseconds after an event about the poll. Read the poll  again after that time. */
+            refresh_ms: number;
+            /** @description The number of users who have voted. */
+            voters: number;
+        };
+        /** @description Request body for `PUT /api/v1/rooms/{room}/messages/{seq}/poll/vote`. */
+        PollVote: {
+            /** @description Indexes of options, starting at 0. They replace your earlier vote, and an empty list withdraws it. */
+            choices: number[];
+            /** @description The idempotency key. A late retry does not undo a newer vote. */
+            cid: string;
         };
         PongServerFrame: {
             /** @description The last log slot that this gateway has received. */
@@ -2448,7 +2522,7 @@ export interface components {
         };
         /** @description `author` reacted to a message. */
         ReactionAddedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             emoji: string;
             /**
@@ -2464,9 +2538,9 @@ export interface components {
             /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description `author` removed a reaction. If `emoji` is empty, the event instead means that the message's  link previews or files changed. */
+        /** @description `author` removed a reaction. If `emoji` is empty, the event instead means that the message's  link previews, files or poll result changed. */
         ReactionRemovedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             emoji: string;
             /**
@@ -2475,6 +2549,8 @@ export interface components {
              */
             kind: "reaction_removed";
             of: components["schemas"]["Seq"];
+            /** @description The result of the message's poll changed. The event has no author. */
+            poll?: boolean;
             /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
             /** @description The event's position in the replicated log. */
@@ -2600,7 +2676,7 @@ export interface components {
         };
         /** @description Another member removed `author` from the room. */
         RemovedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             by: components["schemas"]["UserId"];
             /**
@@ -2630,7 +2706,7 @@ export interface components {
         };
         /** @description The room was renamed. */
         RenamedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2692,7 +2768,7 @@ export interface components {
         };
         /** @description The room is writable again. */
         RestoredEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -3438,6 +3514,8 @@ export interface components {
             call_url?: string;
             /** @description The rooms that new members join in addition to the team's first room. Archived rooms are  excluded. Empty for guests and bots. */
             default_rooms: components["schemas"]["RoomId"][];
+            /** @description Whether clients may store recent messages on the device. Omitted by older gateways. */
+            device_history?: boolean;
             /** @description Whether you can read and search public rooms without joining. Never true for guests and bots. */
             public_rooms_readable?: boolean;
         };
@@ -3613,7 +3691,7 @@ export interface components {
         };
         /** @description The topic changed. */
         TopicEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -3706,7 +3784,7 @@ export interface components {
             name: string;
         };
         UnpinnedEvent: {
-            /** @description The user who caused the event. Cluster events have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -3944,6 +4022,7 @@ export type Cid = components["schemas"]["Cid"];
 export type ClaimLink = components["schemas"]["ClaimLink"];
 export type ClaimLinksAnswer = components["schemas"]["ClaimLinksAnswer"];
 export type ClientFrame = components["schemas"]["ClientFrame"];
+export type ClosePoll = components["schemas"]["ClosePoll"];
 export type CloseView = components["schemas"]["CloseView"];
 export type Cluster = components["schemas"]["Cluster"];
 export type ClusterEvent = components["schemas"]["ClusterEvent"];
@@ -3998,6 +4077,7 @@ export type FileId = components["schemas"]["FileId"];
 export type FindBlockOptions = components["schemas"]["FindBlockOptions"];
 export type FindingClusterEvent = components["schemas"]["FindingClusterEvent"];
 export type FindingReason = components["schemas"]["FindingReason"];
+export type FirstMessageAnswer = components["schemas"]["FirstMessageAnswer"];
 export type FocusClientFrame = components["schemas"]["FocusClientFrame"];
 export type FollowClientFrame = components["schemas"]["FollowClientFrame"];
 export type FollowThread = components["schemas"]["FollowThread"];
@@ -4080,6 +4160,7 @@ export type MoveReminder = components["schemas"]["MoveReminder"];
 export type MsgNo = components["schemas"]["MsgNo"];
 export type MySignIn = components["schemas"]["MySignIn"];
 export type NewMessage = components["schemas"]["NewMessage"];
+export type NewPoll = components["schemas"]["NewPoll"];
 export type NodeId = components["schemas"]["NodeId"];
 export type NoticeEvent = components["schemas"]["NoticeEvent"];
 export type NotificationLevel = components["schemas"]["NotificationLevel"];
@@ -4106,6 +4187,9 @@ export type PersonSignIn = components["schemas"]["PersonSignIn"];
 export type PinClientFrame = components["schemas"]["PinClientFrame"];
 export type PingClientFrame = components["schemas"]["PingClientFrame"];
 export type PinnedEvent = components["schemas"]["PinnedEvent"];
+export type Poll = components["schemas"]["Poll"];
+export type PollResult = components["schemas"]["PollResult"];
+export type PollVote = components["schemas"]["PollVote"];
 export type PongServerFrame = components["schemas"]["PongServerFrame"];
 export type Posted = components["schemas"]["Posted"];
 export type Presence = components["schemas"]["Presence"];

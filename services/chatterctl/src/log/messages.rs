@@ -37,6 +37,9 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
             json!({"room": c.room, "thread": c.thread, "following": c.following}),
         ),
         Body::TakeAwayMessage(c) => ("take_away_message", json!({"room": c.room, "seq": c.seq})),
+        // The choices are left out, because the poll may be anonymous.
+        Body::VoteInPoll(c) => ("vote_in_poll", json!({"room": c.room, "seq": c.seq})),
+        Body::ClosePoll(c) => ("close_poll", json!({"room": c.room, "seq": c.seq})),
         // Links are parts of messages.
         Body::StoreLinkPreviews(c) => (
             "store_link_previews",

@@ -21,7 +21,10 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
         // The address for calls may contain a secret.
         Body::ChangeTeam(c) => {
             let rooms = c.default_rooms.as_ref().map(|rooms| &rooms.ids);
-            ("change_team", json!({"default_rooms": rooms}))
+            (
+                "change_team",
+                json!({"default_rooms": rooms, "device_history": c.device_history}),
+            )
         }
         Body::SetTeamLogo(c) => ("set_team_logo", json!({"file": c.file})),
         Body::AddEmoji(c) => ("add_emoji", json!({"name": c.name, "file": c.file})),

@@ -6,7 +6,7 @@ use crate::errors::Error;
 use frames::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot, UserId, UserSeq};
 use frames::{
     About, ClusterEvent, Edit, Event, EventKind, EventsAnswer, File, Joined, Me, NotificationLevel,
-    NotificationSettings, Person, Reaction, RoomKind, RoomSummary,
+    NotificationSettings, Person, Poll, Reaction, RoomKind, RoomSummary,
 };
 use gateway_blocks::Layout;
 
@@ -34,6 +34,7 @@ pub fn event(event: v1::RoomEvent) -> Result<Event, Error> {
         },
         v1::room_event::Kind::ReactionRemoved(reaction) => EventKind::ReactionRemoved {
             of: Seq(reaction.target),
+            poll: reaction.poll,
             emoji: reaction.emoji,
         },
         v1::room_event::Kind::Pinned(pin) => EventKind::Pinned {
@@ -92,6 +93,7 @@ pub fn serialise(frame: &frames::ServerFrame) -> Option<axum::extract::ws::Utf8B
 /// Converts a message event. `None` if it has no valid `cid`.
 fn message(message: v1::MessageEvent) -> Option<EventKind> {
     let state = message.state.unwrap_or_default();
+    let tally = state.poll.map(|tally| *tally);
     let known = |seq: u64| (seq > 0).then_some(Seq(seq));
     let reactor = |one: v1::Reactor| person(one.user, one.name);
     let reaction = |reaction: v1::Reaction| Reaction {
@@ -130,6 +132,9 @@ fn message(message: v1::MessageEvent) -> Option<EventKind> {
         expired: message.expired,
         none_before: message.none_before,
         blocks: Layout::of(&message.blocks).blocks,
+        poll: message
+            .poll
+            .map(|poll| Box::new(Poll::from_wire(*poll, tally))),
     })
 }
 

@@ -17,7 +17,7 @@ pub struct Event {
     /// Unix time in milliseconds, from the leader's clock. Imported events keep their original
     /// time. For display only.
     pub ts: u64,
-    /// The user who caused the event. Cluster events have id 0 and no name.
+    /// The user who caused the event. Cluster events and poll updates have id 0 and no name.
     pub author: Author,
     #[serde(flatten)]
     pub kind: EventKind,
@@ -106,6 +106,9 @@ pub enum EventKind {
         /// The layout of a bot's message. History returns the latest version.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         blocks: Vec<crate::Block>,
+        /// The message is a poll. `body` has its question and options as text.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        poll: Option<Box<crate::Poll>>,
     },
     /// A message was edited.
     Edited {
@@ -133,10 +136,13 @@ pub enum EventKind {
         emoji: String,
     },
     /// `author` removed a reaction. If `emoji` is empty, the event instead means that the message's
-    /// link previews or files changed.
+    /// link previews, files or poll result changed.
     ReactionRemoved {
         of: Seq,
         emoji: String,
+        /// The result of the message's poll changed. The event has no author.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        poll: bool,
     },
     Pinned {
         of: Seq,

@@ -97,6 +97,15 @@ pub struct NewMessage {
     pub files: Vec<FileId>,
 }
 
+/// Response to `GET /api/v1/rooms/{room}/first-message`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct FirstMessageAnswer {
+    /// Omitted if the room has no message from that time on.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub seq: Option<Seq>,
+}
+
 /// Response to `POST /api/v1/rooms/{room}/messages`. Equivalent to the `ack` frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]

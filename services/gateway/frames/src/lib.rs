@@ -27,6 +27,7 @@ pub mod limits;
 mod notification_settings;
 mod people;
 mod pictures;
+mod polls;
 mod presence;
 mod providers;
 mod reminders;
@@ -56,10 +57,10 @@ pub use hooks::{
     HookEntry, HooksAnswer, OutgoingHookEntry, OutgoingHooksAnswer, ProgramFailure, RunCommand,
 };
 pub use http::{
-    CopyState, ErrorAnswer, ErrorBody, EventsAnswer, FileAnswer, Health, InjectFault, LastReply,
-    MeAnswer, MembersAnswer, MentionsAnswer, MessagesAnswer, NewMessage, Posted, ReplicaFault,
-    RoomsAnswer, SearchAnswer, SearchHit, SignUp, SlotAnswer, SlotCopy, SnippetPiece, Thread,
-    ThreadsAnswer, UnreadAnswer,
+    CopyState, ErrorAnswer, ErrorBody, EventsAnswer, FileAnswer, FirstMessageAnswer, Health,
+    InjectFault, LastReply, MeAnswer, MembersAnswer, MentionsAnswer, MessagesAnswer, NewMessage,
+    Posted, ReplicaFault, RoomsAnswer, SearchAnswer, SearchHit, SignUp, SlotAnswer, SlotCopy,
+    SnippetPiece, Thread, ThreadsAnswer, UnreadAnswer,
 };
 pub use jobs::*;
 pub use later::*;
@@ -70,6 +71,7 @@ pub use notification_settings::{
 };
 pub use people::*;
 pub use pictures::*;
+pub use polls::*;
 pub use presence::{PersonPresence, Presence};
 pub use providers::*;
 pub use reminders::{AddReminder, ReminderEntry, RemindersAnswer};

@@ -99,6 +99,9 @@ pub struct TeamAnswer {
     /// they append the name to the path.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub call_url: Option<String>,
+    /// Whether clients may store recent messages on the device. Omitted by older gateways.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub device_history: Option<bool>,
 }
 
 /// Request body for `PATCH /api/v1/team`. Send at least one setting. Omitted settings are
@@ -115,6 +118,9 @@ pub struct ChangeTeam {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[cfg_attr(feature = "openapi", schemars(length(max = limits::CALL_URL_BYTES_MAX)))]
     pub call_url: Option<String>,
+    /// Whether clients may store recent messages on the device.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub device_history: Option<bool>,
 }
 
 /// Request body for `POST /api/v1/check-invitation`.

@@ -434,6 +434,8 @@ impl Context<'_> {
             }
             command::Body::StoreLinkPreviews(command) => self.store_link_previews(author, &command),
             command::Body::RemoveLinkPreview(command) => self.remove_link_preview(author, command),
+            command::Body::VoteInPoll(command) => self.vote_in_poll(author, &command),
+            command::Body::ClosePoll(command) => self.close_poll(author, command),
             command::Body::SetSections(command) => self.set_sections(author, command),
             command::Body::ChangeNotifications(command) => {
                 self.change_notification_preferences(author, command)

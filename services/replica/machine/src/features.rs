@@ -31,6 +31,7 @@ pub(crate) mod link_previews;
 pub(crate) mod mentions;
 pub(crate) mod messages;
 pub(crate) mod notifications;
+pub(crate) mod polls;
 pub(crate) mod producers;
 pub(crate) mod read_markers;
 pub(crate) mod retention;

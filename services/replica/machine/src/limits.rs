@@ -13,7 +13,7 @@ pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// `PRAGMA application_id` of `state.db`: "CBXS".
 pub const APPLICATION_ID: i32 = 0x4342_5853;
 /// `PRAGMA user_version`: the format that this binary writes.
-pub const FORMAT_VERSION: i32 = 24;
+pub const FORMAT_VERSION: i32 = 25;
 /// The format of the first release. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
 /// The formats of the releases, which are migrated (storage/migrate.rs). All others are rejected.
@@ -49,6 +49,10 @@ pub const NODES_MAX: usize = 16 * 1024;
 
 /// One user's reactions to a message. It takes 25 users to reach the overall limit per message.
 pub const REACTIONS_PER_PERSON_MAX: u64 = 20;
+/// Up to this many voters, every vote in a poll emits an event (features/polls/commands.rs).
+pub const POLL_LIVE_VOTERS_MAX: u32 = 50;
+/// In a larger poll, the pause after each event grows by this much for every voter.
+pub const POLL_QUIET_MS_PER_VOTER: u32 = 10;
 /// Messages that are waiting for link previews. Queueing another one reads the whole queue.
 pub const LINK_PREVIEW_JOBS_MAX: u64 = 1000;
 /// One user's share of that queue. It takes 50 users to fill the queue.

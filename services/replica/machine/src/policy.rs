@@ -167,6 +167,10 @@ fn current(body: &Body) -> Policy {
         Body::SetLanguage(_) => allow(AnyAccount).retain(Recent),
         Body::StartPush(_) => allow(Anonymous).retain(Retention::None).wake_jobs(),
 
+        // Polls. Any account may close its own poll.
+        Body::VoteInPoll(_) => allow_in(AnyAccount, CHANGES_MESSAGES),
+        Body::ClosePoll(_) => allow_in(Managers, CHANGES_MESSAGES),
+
         // Producers.
         Body::OpenSenderSession(_) | Body::CloseSenderSession(_) => {
             allow(AnyAccount).retain(Recent)

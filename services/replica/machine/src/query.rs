@@ -159,6 +159,10 @@ impl Reader {
                 let emoji = self.emoji(UserId(request.user))?.value;
                 Response::ListEmoji(pb::ListEmojiResponse { emoji })
             }
+            Request::GetPoll(request) => Response::GetPoll(self.poll(&request)?),
+            Request::FindFirstMessage(request) => {
+                Response::FindFirstMessage(self.first_message(&request)?)
+            }
             Request::ListLinkPreviews(request) => {
                 let (room, seq) = (RoomId(request.room), Seq(request.seq));
                 let previews = self.link_previews(UserId(request.user), room, seq)?.value?;

@@ -43,6 +43,7 @@ pub(crate) fn steps() -> Box<dyn FnMut() -> Result<()>> {
                 missing_files: Vec::new(),
                 expired: false,
                 none_before: false,
+                poll: None,
                 replies: 0,
                 reactions: Vec::new(),
                 mentions: Vec::new(),

@@ -10,6 +10,7 @@ mod draw;
 mod history;
 mod later;
 mod pictures;
+mod polls;
 mod sign_in;
 mod teams;
 

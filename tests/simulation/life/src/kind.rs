@@ -66,6 +66,8 @@ kinds! {
     TakeAwayMessage = 2,
     AddReaction = 3,
     RemoveReaction = 2,
+    VoteInPoll = 4,
+    ClosePoll = 1,
     PinMessage = 2,
     UnpinMessage = 2,
     MarkRead = 2,

@@ -104,6 +104,7 @@ pub(crate) struct Message {
     pub(crate) author: u64,
     pub(crate) at_ms: u64,
     pub(crate) is_imported: bool,
+    pub(crate) is_poll: bool,
 }
 
 #[derive(Clone, Copy, Default, Debug)]

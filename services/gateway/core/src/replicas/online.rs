@@ -8,6 +8,7 @@ use std::fmt::Debug;
 use std::sync::{Arc, OnceLock, Weak};
 
 use proto::limits::ONLINE_USERS_MAX;
+use proto::names::AT_SIGNS;
 use proto::v1::command::Body;
 use proto::v1::{Command, Ids};
 
@@ -51,7 +52,7 @@ impl Online {
 /// Whether the text may contain `@here`. This cheap check can give false positives. The state
 /// machine decides what really is a mention.
 fn may_call_here(text: &str) -> bool {
-    let mut after_signs = text.split('@').skip(1);
+    let mut after_signs = text.split(AT_SIGNS).skip(1);
     after_signs.any(|rest| {
         rest.get(..4)
             .is_some_and(|word| word.eq_ignore_ascii_case("here"))
@@ -96,6 +97,7 @@ mod tests {
     fn lists_users_only_for_here_and_within_the_limit() {
         assert_eq!(listed(3, "@Ann, @HERE!"), Some(3));
         assert_eq!(listed(0, "@here"), Some(0));
+        assert_eq!(listed(3, "皆さん＠here"), Some(3));
         assert_eq!(listed(3, "here is @Ann, @her and @日本"), None);
         assert_eq!(listed(ONLINE_USERS_MAX, "@here"), Some(ONLINE_USERS_MAX));
         assert_eq!(listed(ONLINE_USERS_MAX + 1, "@here"), None);

@@ -10,6 +10,7 @@ mod jobs;
 mod later;
 mod limits;
 mod pictures;
+mod polls;
 pub mod reminders;
 pub mod retention;
 mod room_controls;
@@ -67,6 +68,7 @@ pub fn routes() -> Routes<Chat> {
         .merge(jobs::routes())
         .merge(later::routes())
         .merge(pictures::routes())
+        .merge(polls::routes())
         .merge(reminders::routes())
         .merge(retention::routes())
         .merge(room_controls::routes())

@@ -5,7 +5,8 @@ use axum::extract::{Path, State};
 use proto::v1::get_history_request::Range;
 use proto::v1::list_messages_request::Which;
 use proto::v1::{
-    GetHistoryRequest, ListMembersRequest, ListMessagesRequest, ListRoomsRequest, outcome,
+    FindFirstMessageRequest, GetHistoryRequest, ListMembersRequest, ListMessagesRequest,
+    ListRoomsRequest, Outcome, outcome,
 };
 use serde::Deserialize;
 
@@ -13,7 +14,8 @@ use crate::Chat;
 use crate::selection::ListQuery;
 use frames::ids::{MsgNo, RoomId, Seq, Slot};
 use frames::{
-    EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomsAnswer, UnreadAnswer,
+    EventsAnswer, FirstMessageAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted,
+    RoomsAnswer, UnreadAnswer,
 };
 use gateway_core::auth::Identity;
 use gateway_core::convert;
@@ -36,6 +38,9 @@ pub(crate) fn routes() -> Routes<Chat> {
         get "/api/v1/rooms" => list, "getRooms", "List the rooms you are in or can join";
         get "/api/v1/rooms/{room}/events" => events, "getRoomEvents",
             "Get a page of a room's history",
+            |op| op.fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/first-message" => first_message, "getRoomFirstMessage",
+            "Find a room's first message from a given time on",
             |op| op.fails(&[NotMember]);
         get "/api/v1/rooms/{room}/members" => members, "getRoomMembers", "List a room's members",
             |op| op.fails(&[NotMember]);
@@ -156,6 +161,35 @@ async fn events(
     Ok(Json(found))
 }
 
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+struct FirstMessageQuery {
+    /// Unix time in milliseconds. Deleted messages and replies that appear only in a thread are skipped.
+    #[serde(default)]
+    from_ms: u64,
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
+    #[serde(default)]
+    min_slot: Slot,
+}
+
+async fn first_message(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Path(room): Path<String>,
+    Params(query): Params<FirstMessageQuery>,
+) -> Result<Json<FirstMessageAnswer>, Error> {
+    let request = FindFirstMessageRequest {
+        user: caller.user.id.0,
+        room: room_id(&room)?.0,
+        from_ms: query.from_ms,
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    let seq = (found.seq > 0).then_some(Seq(found.seq));
+    Ok(Json(FirstMessageAnswer { seq }))
+}
+
 async fn pins(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
@@ -193,7 +227,11 @@ async fn post(
         message.also_in_room,
         &message.files,
     )?;
-    let outcome = replicas.router.execute(caller.user.id, cid, body).await?;
+    posted(replicas.router.execute(caller.user.id, cid, body).await?)
+}
+
+/// The response to a request that posts a message.
+pub(crate) fn posted(outcome: Outcome) -> Result<Created<Posted>, Error> {
     let (slot, dup) = (Slot(outcome.slot), outcome.duplicate);
     match accepted(outcome)? {
         outcome::Result::MessagePosted(posted) => {

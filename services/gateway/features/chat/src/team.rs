@@ -104,6 +104,7 @@ async fn team(
         public_rooms_readable: found.public_rooms_readable,
         default_rooms: found.default_rooms.into_iter().map(RoomId).collect(),
         call_url: Some(found.call_url).filter(|url| !url.is_empty()),
+        device_history: Some(!found.device_history_off),
     }))
 }
 
@@ -114,8 +115,10 @@ async fn change_team(
     JsonBody(request): JsonBody<ChangeTeam>,
 ) -> Result<NoContent, Error> {
     match request.call_url.as_deref().map(str::trim) {
-        None if request.default_rooms.is_none() => {
-            return Err(Error::bad_request("send default_rooms, call_url or both"));
+        None if request.default_rooms.is_none() && request.device_history.is_none() => {
+            return Err(Error::bad_request(
+                "send at least one of default_rooms, call_url and device_history",
+            ));
         }
         None | Some("") => {}
         Some(url) => require_call_url(url)?,
@@ -126,6 +129,7 @@ async fn change_team(
     let body = command::Body::ChangeTeam(v1::ChangeTeam {
         default_rooms,
         call_url: request.call_url,
+        device_history: request.device_history,
     });
     replicas.submit(admin.user.id, request.cid, body).await?;
     Ok(NoContent)

@@ -122,7 +122,7 @@ impl Message {
                 shown.emoji = emoji;
                 (Kind::ReactionAdded, Some(of))
             }
-            EventKind::ReactionRemoved { of, emoji } => {
+            EventKind::ReactionRemoved { of, emoji, .. } => {
                 shown.emoji = emoji;
                 (Kind::ReactionRemoved, Some(of))
             }

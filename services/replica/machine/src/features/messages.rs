@@ -3,6 +3,7 @@
 pub(crate) mod commands;
 pub(crate) mod deletions;
 mod erasure;
+mod first_message;
 pub(crate) mod history;
 pub(crate) mod message_states;
 pub(crate) mod queries;

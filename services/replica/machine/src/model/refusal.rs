@@ -378,6 +378,19 @@ command_refusals! {
     HourlyFollowers = 169, Forbidden,
         "your replies have mentioned {} people in the last hour: remove @here and the groups, or post in the room",
         limits::FOLLOWERS_PER_HOUR;
+    PollQuestionInvalid = 178, BadRequest,
+        "question: must be one line of 1 to {} characters", limits::POLL_QUESTION_CHARS_MAX;
+    PollOptionsInvalid = 179, BadRequest,
+        "options: must be {} to {} different texts, each one line of 1 to {} characters",
+        limits::POLL_OPTIONS_MIN, limits::POLL_OPTIONS_MAX, limits::POLL_OPTION_CHARS_MAX;
+    PollEndInvalid = 180, BadRequest,
+        "ends_ms: must be in the future, and at most {} days from now", limits::POLL_DAYS_MAX;
+    NoSuchPoll = 181, NotFound, "there is no such poll, or it has been deleted";
+    PollChoiceUnknown = 182, BadRequest, "choices: must be indexes of the poll's options, starting at 0";
+    PollChoiceSingle = 183, BadRequest, "choices: this poll allows only one choice";
+    PollEnded = 184, Forbidden, "this poll has ended, so its votes can no longer change";
+    PollNotEditable = 185, BadRequest,
+        "a poll cannot be edited, because that would change the meaning of its votes: delete it and create a new one";
     BlockedByPerson = 170, Forbidden,
         "this person does not accept direct messages or invitations from you";
     PersonBlocked = 171, Forbidden, "you have blocked this person: unblock them first";

@@ -133,6 +133,12 @@ impl Rule {
     pub(crate) const PACKING: Self = Self(14);
     /// A retry of a deleted message puts its text into the log again, so replicas wipe their logs again.
     pub(crate) const WIPED_RETRIES: Self = Self(14);
+    /// A message can be a poll.
+    pub(crate) const POLLS: Self = Self(14);
+    /// An admin can stop browsers from storing messages on the device.
+    pub(crate) const DEVICE_HISTORY: Self = Self(14);
+    /// The full-width `＠` begins a mention, as `@` does.
+    pub(crate) const FULL_WIDTH_MENTIONS: Self = Self(14);
 }
 
 /// All rules up to a batch version.

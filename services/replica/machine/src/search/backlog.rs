@@ -168,10 +168,11 @@ impl Batch {
                 true
             }
             // An import signals a corrected text or a late file with a `ReactionRemoved` event without an
-            // emoji.
-            kind::REACTION_REMOVED => {
-                matches!(event()?, Some(room_event::Kind::ReactionRemoved(one)) if one.emoji.is_empty())
-            }
+            // emoji. Votes use that event too, but change no text.
+            kind::REACTION_REMOVED => match event()? {
+                Some(room_event::Kind::ReactionRemoved(one)) if !one.poll => one.emoji.is_empty(),
+                _ => return Ok(()),
+            },
             kind::REACTION_ADDED | kind::PINNED | kind::UNPINNED => false,
             _ => return Ok(()),
         };

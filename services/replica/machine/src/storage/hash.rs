@@ -74,6 +74,8 @@ const LATER_TABLES: &[&str] = &[
     "room_purges",
     "packed_events",
     "packing",
+    "polls",
+    "poll_votes",
 ];
 
 /// Splits a column into the values that format 14 stores instead, and the remaining bytes that format 14

@@ -728,6 +728,23 @@ CREATE TABLE link_previews (
     PRIMARY KEY (room, seq)
 ) STRICT, WITHOUT ROWID;
 
+-- The result of each poll that is not deleted (features/polls). The poll's definition is in its message.
+CREATE TABLE polls (
+    room  INTEGER NOT NULL,
+    seq   INTEGER NOT NULL, -- the message
+    tally BLOB    NOT NULL, -- `PollTally`, encoded
+    PRIMARY KEY (room, seq)
+) STRICT, WITHOUT ROWID;
+
+-- One row for each choice of each voter. Anonymous polls need the user too, so that nobody votes twice.
+CREATE TABLE poll_votes (
+    room   INTEGER NOT NULL,
+    seq    INTEGER NOT NULL, -- the message
+    choice INTEGER NOT NULL, -- the index of an option
+    user   INTEGER NOT NULL,
+    PRIMARY KEY (room, seq, choice, user)
+) STRICT, WITHOUT ROWID;
+
 -- Messages whose links a gateway has yet to fetch.
 CREATE TABLE link_preview_jobs (
     room    INTEGER NOT NULL,

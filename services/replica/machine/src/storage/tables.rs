@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 88] = [
+pub(crate) const TABLES: [Table; 90] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -385,6 +385,16 @@ pub(crate) const TABLES: [Table; 88] = [
         name: "link_previews",
         columns: "room, seq, previews",
         key: &["room", "seq"],
+    },
+    Table {
+        name: "polls",
+        columns: "room, seq, tally",
+        key: &["room", "seq"],
+    },
+    Table {
+        name: "poll_votes",
+        columns: "room, seq, choice, user",
+        key: &["room", "seq", "choice", "user"],
     },
     Table {
         name: "link_preview_jobs",

@@ -306,6 +306,8 @@ impl Draw<'_> {
                     body!(TakeAwayMessage { room, seq }),
                 )
             }
+            Kind::VoteInPoll => self.vote_in_poll(),
+            Kind::ClosePoll => self.close_poll(),
             Kind::AddReaction => {
                 let (Message { room, seq, .. }, emoji) = (self.message(), self.emoji());
                 (
@@ -758,6 +760,7 @@ impl Draw<'_> {
             shown_name: self.word(&["", "", "", "", "Builder"]),
             online: self.online(),
             blocks: self.blocks(),
+            poll: self.chance(200).then(|| Box::new(self.poll())),
             calls_room: self.chance(300),
             shown_emoji: if self.chance(200) {
                 self.emoji()

@@ -82,6 +82,7 @@ impl Draw<'_> {
                 ids: vec![self.room()],
             }),
             call_url: self.chance(500).then(|| self.word(&urls)),
+            device_history: self.chance(300).then(|| self.chance(500)),
         };
         (self.account(Account::is_admin), Body::ChangeTeam(change))
     }

@@ -131,6 +131,8 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::TakeAwayMessage(change) => is_in(change.room),
         Body::AddReaction(change) => is_in(change.room),
         Body::RemoveReaction(change) => is_in(change.room),
+        Body::VoteInPoll(change) => is_in(change.room),
+        Body::ClosePoll(change) => is_in(change.room),
         Body::PinMessage(change) => is_in(change.room),
         Body::UnpinMessage(change) => is_in(change.room),
         Body::SaveMessage(change) if change.saved => is_in(change.room),

@@ -365,11 +365,15 @@ impl Team {
                     author,
                     at_ms: event.timestamp_ms,
                     is_imported: message.imported,
+                    is_poll: message.poll.is_some(),
                 });
                 if message.imported {
                     self.history
                         .keys
                         .insert((room, message.cid.clone()), author);
+                }
+                if let Some(poll) = &message.poll {
+                    self.places.add(&poll.question, place);
                 }
                 for missing in &message.missing_files {
                     self.places.add(&missing.name, place);

@@ -66,6 +66,7 @@ const fn is_recorded(body: &Body) -> bool {
             | Body::DeleteRoom(_)
             | Body::RemoveMember(_)
             | Body::TakeAwayMessage(_)
+            | Body::ClosePoll(_)
             | Body::SetMailAddress(_)
             | Body::StartSession(_)
             | Body::RecordFailedSignIn(_)

@@ -4,7 +4,7 @@ use proto::v1::{ListMentionsResponse, SearchHit, SnippetPiece, room_event};
 use rusqlite::{Connection, params};
 
 use crate::features::activity::newest::{Entry, List, Newest, rooms_of};
-use crate::features::mentions::parse::{name_ends, starts};
+use crate::features::mentions::parse::{name_ends, signs};
 use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::messages::message_states::{add_current_state, add_large_mentions};
 use crate::features::read_markers;
@@ -210,14 +210,14 @@ fn snippet(text: &str, own_name: &str) -> Vec<SnippetPiece> {
 /// Splits the text at the first mention of the user or the room: the text before it, the mention
 /// with its `@`, and the text after it.
 fn split<'t>(text: &'t str, own_name: &str) -> Option<(&'t str, &'t str, &'t str)> {
-    for start in starts(text).take(limits::MENTION_CANDIDATES_MAX) {
-        let rest = text.get(start..)?;
+    for sign in signs(text, true).take(limits::MENTION_CANDIDATES_MAX) {
+        let rest = text.get(sign.end..)?;
         let is_mentioned = |end: &usize| {
             let name = rest.get(..*end).unwrap_or_default();
             is_keyword(&fold_name(name)) || fold_for_search(name) == own_name
         };
         if let Some(end) = name_ends(rest).filter(is_mentioned).last() {
-            let (at, end) = (start - 1, start + end);
+            let (at, end) = (sign.start, sign.end + end);
             return Some((text.get(..at)?, text.get(at..end)?, text.get(end..)?));
         }
     }

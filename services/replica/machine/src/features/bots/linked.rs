@@ -2,6 +2,7 @@
 //! Slack's API without further reads.
 
 use paxos::ids::Slot;
+use proto::names::AT_SIGNS;
 use proto::v1::{LinkedEvent, MentionSpan, RoomEvent, mention_span, room_event};
 use rusqlite::{Connection, params};
 
@@ -95,7 +96,7 @@ pub(super) fn link(
         _ => ("", 0),
     };
     let sees_all = match role {
-        Some(role) if body.contains('@') => sees_everyone(connection, author, role)?,
+        Some(role) if body.contains(AT_SIGNS) => sees_everyone(connection, author, role)?,
         _ => false,
     };
     let mentionable = Mentionable {
@@ -157,7 +158,7 @@ fn role_of(connection: &Connection, user: UserId) -> rusqlite::Result<Option<Rol
 }
 
 fn spans(mentionable: &Mentionable<'_>, body: &str) -> rusqlite::Result<Vec<MentionSpan>> {
-    if !body.contains('@') {
+    if !body.contains(AT_SIGNS) {
         return Ok(Vec::new());
     }
     let found = mentionable.spans(body)?.into_iter();

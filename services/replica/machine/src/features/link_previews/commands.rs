@@ -256,7 +256,7 @@ impl Context<'_> {
         // it, see a gap in `seq`, and fail on every page of history that contains it.
         let changed = ReactionEvent {
             target: seq.0,
-            emoji: String::new(),
+            ..ReactionEvent::default()
         };
         let rev = self.emit_room_event(room, author, room_event::Kind::ReactionRemoved(changed))?;
         self.connection.run(

@@ -13,6 +13,7 @@ use std::collections::BTreeSet;
 use std::collections::btree_map::{BTreeMap, Entry};
 
 use prost::Message as _;
+use proto::names::AT_SIGNS;
 use proto::v1::{Ids, StoredCalls};
 use rusqlite::{Connection, params};
 
@@ -79,7 +80,7 @@ impl Context<'_> {
         text: Text<'_>,
         may_call_several: bool,
     ) -> Result<Mentioned, StorageError> {
-        if !text.body.contains('@') {
+        if !text.body.contains(AT_SIGNS) {
             return Ok(Mentioned::default());
         }
         self.called_accounts(text, may_call_several, None)
@@ -110,7 +111,7 @@ impl Context<'_> {
     }
 
     fn restricted_mentions(&mut self, text: Text<'_>) -> Result<Vec<Mention>, StorageError> {
-        if !text.body.contains('@') || self.restrictions(text.author, text.room)?.is_none() {
+        if !text.body.contains(AT_SIGNS) || self.restrictions(text.author, text.room)?.is_none() {
             return Ok(Vec::new());
         }
         let mut mentions = self.parse_mentions(text)?;
@@ -122,7 +123,7 @@ impl Context<'_> {
         let mentionable = Mentionable {
             connection: self.connection,
             event: self.next_event_id()?,
-            only_shared_with: match text.body.contains('@') {
+            only_shared_with: match text.body.contains(AT_SIGNS) {
                 true => self.only_shared_rooms(text.author)?,
                 false => Some(text.author),
             },
@@ -141,7 +142,7 @@ impl Context<'_> {
         let calls = stored(self.connection, room, message)?;
         let is_bot = self.known_account(text.author)?.role == Role::Bot;
         // Skip the lookup if the new text cannot have mentions.
-        let had_room = text.body.contains('@')
+        let had_room = text.body.contains(AT_SIGNS)
             && self.connection.exists(
                 "SELECT 1 FROM mentions WHERE user = ?1 AND room = ?2 AND seq = ?3",
                 params![to_sql(WHOLE_ROOM), room, message],

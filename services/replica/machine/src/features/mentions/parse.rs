@@ -7,6 +7,8 @@
 //! but a keyword or a group is not: `@channel` is a variable in Ruby. The beginning of a longer word, as in
 //! `@all-hands`, is not a keyword either.
 //!
+//! The full-width `＠` counts as `@`, except inside a mentioned name: `田中＠営業` is a usual way to name an account.
+//!
 //! A name never extends past a [`SEPARATOR`], which gateways and imports add when they convert an id.
 //!
 //! Among names of equal length, the precedence is: `@room`, an account with exactly this name, another
@@ -18,7 +20,7 @@
 
 use std::ops::Range;
 
-use proto::names::SEPARATOR;
+use proto::names::{AT_SIGNS, SEPARATOR};
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use crate::model::fold::{fold_for_search, fold_name, is_letter, is_mark, is_unspaced};
@@ -70,14 +72,22 @@ impl Mentionable<'_> {
             true => code_spans(text),
             false => Vec::new(),
         };
-        let mut spans = Vec::new();
-        for start in starts(text).take(limits::MENTION_CANDIDATES_MAX) {
+        let mut spans: Vec<(Range<usize>, Mention)> = Vec::new();
+        let has_full_width = self.rules.has(Rule::FULL_WIDTH_MENTIONS);
+        for sign in signs(text, has_full_width).take(limits::MENTION_CANDIDATES_MAX) {
+            let is_in_name = spans
+                .last()
+                .is_some_and(|(span, _)| span.contains(&sign.start));
+            if sign.len() > 1 && is_in_name {
+                continue;
+            }
+            let start = sign.end;
             let is_prose = !code.iter().any(|span| span.contains(&start));
             if let Some((mention, bytes)) =
                 self.longest_name(text.get(start..).unwrap_or_default())?
                 && (is_prose || matches!(mention, Mention::Account(_)))
             {
-                spans.push((start - 1..start + bytes, mention));
+                spans.push((sign.start..start + bytes, mention));
             }
         }
         Ok(spans)
@@ -202,10 +212,10 @@ impl Mentionable<'_> {
     }
 }
 
-/// The position after each `@` that can begin a mention.
+/// The byte range of each `@` that can begin a mention.
 ///
 /// An `@` inside an email address, a URL or a path does not count. `@Ann/@Bob` has two mentions, though.
-pub(crate) fn starts(text: &str) -> impl Iterator<Item = usize> {
+pub(crate) fn signs(text: &str, has_full_width: bool) -> impl Iterator<Item = Range<usize>> {
     let mut before = None;
     let (mut in_address, mut follows_at) = (false, false);
     text.char_indices().filter_map(move |(at, c)| {
@@ -215,13 +225,13 @@ pub(crate) fn starts(text: &str) -> impl Iterator<Item = usize> {
         in_address = c.is_ascii_graphic() && (in_address || begins_address);
         follows_at &= !c.is_whitespace();
         let before = before.replace(c);
-        if c != '@' {
+        if c != '@' && !(has_full_width && AT_SIGNS.contains(&c)) {
             return None;
         }
         let in_path = before == Some('/') && !follows_at;
         follows_at = true;
         let begins = !in_address && !in_path && !before.is_some_and(is_email_char);
-        begins.then_some(at + 1)
+        begins.then_some(at..at + c.len_utf8())
     })
 }
 

@@ -18,9 +18,10 @@ use rusqlite::params;
 use crate::features::mentions::audience::{Mentioned, Text};
 use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::messages::streams;
+use crate::features::polls::rows::PollId;
 use crate::features::threads::commands::Reply;
 use crate::features::threads::thread_states::ThreadId;
-use crate::features::{audit, link_previews, mentions};
+use crate::features::{audit, link_previews, mentions, polls};
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::fold::same_emoji;
@@ -72,9 +73,14 @@ impl Context<'_> {
             shown_emoji,
             online,
             blocks,
+            poll,
         } = command;
         if files.is_empty() || !body.is_empty() {
             require_text(&body)?;
+        }
+        let poll = poll.filter(|_| self.rules.has(Rule::POLLS));
+        if let Some(poll) = &poll {
+            polls::commands::require_valid(poll, self.timestamp.0)?;
         }
         let blocks = self.kept_blocks(author, blocks)?;
         let room = self.permitted_room(author, room)?;
@@ -113,12 +119,14 @@ impl Context<'_> {
         // A reply that mentions the whole room is also shown in the room, so that all members see it.
         let also_in_room = is_threaded && (also_in_room || mentioned.listed.contains(&WHOLE_ROOM));
         let thread_only = is_threaded && !also_in_room;
+        let poll_options = poll.as_ref().map(|poll| poll.options.len());
         let message = MessageEvent {
             msg_no,
             cid: cid.to_vec(),
             later,
             body,
             blocks,
+            poll,
             reply_to,
             also_in_room,
             thread_only,
@@ -135,6 +143,9 @@ impl Context<'_> {
         };
         let seq = self.emit_room_event(room, author, room_event::Kind::Message(message))?;
         self.attach_files(room, seq, &files)?;
+        if let Some(options) = poll_options {
+            PollId { room, seq }.create(self.connection, options)?;
+        }
         if may_have_links {
             self.request_link_previews(author, room, seq, seq)?;
         }
@@ -188,6 +199,10 @@ impl Context<'_> {
         let blocks = self.kept_blocks(author, command.blocks)?;
         let target = self.own_message(author, command.room, command.seq)?;
         self.require_no_block(author, target.room)?;
+        let (room, seq) = (target.room, target.seq);
+        if (PollId { room, seq }).tally(self.connection)?.is_some() {
+            return Err(CommandRefusal::PollNotEditable.into());
+        }
         let newest = lookup::newest_content(self.connection, target.room, target.seq)?;
         if newest.is_some_and(|newest| newest.body == command.body && newest.blocks == blocks) {
             return Ok(target);
@@ -313,7 +328,7 @@ impl Context<'_> {
         Ok(Answer::room_changed(room))
     }
 
-    /// Deletes a message's files, previews, mentions, reactions and pin, but not its texts. `rev` is the
+    /// Deletes a message's files, previews, votes, mentions, reactions and pin, but not its texts. `rev` is the
     /// event that reports the deletion.
     pub(crate) fn delete_belongings(
         &mut self,
@@ -323,6 +338,7 @@ impl Context<'_> {
         let (room, seq) = (target.room, target.seq);
         self.delete_files_of(room, seq)?;
         self.delete_link_previews(room, seq)?;
+        PollId { room, seq }.delete(self.connection)?;
         mentions::rows::delete(self.connection, room, seq)?;
         self.remove_from_thread(room, seq)?;
         self.connection.run(
@@ -383,6 +399,7 @@ impl Context<'_> {
         let added = ReactionEvent {
             target: seq.0,
             emoji: emoji.to_owned(),
+            poll: false,
         };
         let rev =
             self.emit_room_event_at(room, author, at_ms, room_event::Kind::ReactionAdded(added))?;
@@ -418,6 +435,7 @@ impl Context<'_> {
         let removed = ReactionEvent {
             target: seq.0,
             emoji,
+            poll: false,
         };
         let rev = self.emit_room_event(room, author, room_event::Kind::ReactionRemoved(removed))?;
         self.update_state(&target, rev, "", None, None)?;

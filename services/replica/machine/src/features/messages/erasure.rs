@@ -38,6 +38,7 @@ impl Context<'_> {
         self.rewrite_message(room, seq, |message| {
             message.body.clear();
             message.blocks.clear();
+            message.poll = None;
             message.files.clear();
             message.missing_files.clear();
             message.deleted = true;

@@ -4,10 +4,12 @@
 //! `seq` of its latest change. A client that applies later events reaches the same state. Tests:
 //! tests/suite/features/messages.rs.
 
+use proto::names::AT_SIGNS;
 use proto::v1::{ListMessagesResponse, MessageState, Reaction, Reactor, RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
 use crate::features::mentions::rows::WHOLE_ROOM;
+use crate::features::polls::rows::PollId;
 use crate::features::threads::thread_states::{ThreadId, add_following};
 use crate::features::{link_previews, mentions};
 use crate::limits;
@@ -67,8 +69,10 @@ fn mentions_in<'e>(
     event: &'e mut RoomEvent,
 ) -> rusqlite::Result<Option<(Seq, event_rows::MentionLists<'e>)>> {
     let message = match &event.kind {
-        Some(room_event::Kind::Message(message)) if message.body.contains('@') => Some(event.seq),
-        Some(room_event::Kind::Edited(edited)) if edited.body.contains('@') => {
+        Some(room_event::Kind::Message(message)) if message.body.contains(AT_SIGNS) => {
+            Some(event.seq)
+        }
+        Some(room_event::Kind::Edited(edited)) if edited.body.contains(AT_SIGNS) => {
             let newest: Option<Option<i64>> = connection.find_value(
                 "SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2",
                 params![to_sql(event.room), to_sql(edited.target)],
@@ -168,6 +172,9 @@ pub(crate) fn add_current_state(
             };
             (state.edited_seq, state.edited_ms) = (edit, timestamp_ms);
             (message.body, message.blocks) = (edited.body, edited.blocks);
+        }
+        if message.poll.is_some() {
+            state.poll = PollId { room, seq }.tally(connection)?.map(Box::new);
         }
         if message.deleted {
             state.taken_away_by = removed_by(connection, room, seq)?;

@@ -1,6 +1,6 @@
 //! The team settings. Owners change the team name, who can sign up and who can read public rooms.
-//! Admins can also change the default rooms and the URL for calls. Tests:
-//! tests/suite/features/settings.rs.
+//! Admins can also change the default rooms, the URL for calls and whether browsers store messages.
+//! Tests: tests/suite/features/settings.rs.
 
 use proto::v1::{AuditAction, AuditRecord, ChangeTeam, SetSignUpMode, TeamSettings};
 
@@ -61,11 +61,28 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
         let mut settings = rows::read(self.connection)?;
+        let has_other_changes = command.default_rooms.is_some() || command.call_url.is_some();
         if let Some(rooms) = command.default_rooms {
             settings.default_rooms = self.default_rooms(rooms.ids)?;
         }
         if let Some(url) = &command.call_url {
             call_url(url)?.clone_into(&mut settings.call_url);
+        }
+        if let Some(enabled) = command.device_history
+            && self.rules.has(Rule::DEVICE_HISTORY)
+        {
+            if enabled == settings.device_history_off {
+                settings.device_history_off = !enabled;
+                rows::write(self.connection, &settings)?;
+                let action = match enabled {
+                    true => AuditAction::DeviceHistoryEnabled,
+                    false => AuditAction::DeviceHistoryDisabled,
+                };
+                self.record(author, action, AuditRecord::default())?;
+            }
+            if !has_other_changes {
+                return Ok(Answer::done());
+            }
         }
         self.store_settings(author, &settings)
     }

@@ -27,6 +27,7 @@ impl Reader {
                 public_rooms_readable: reads_public_rooms(connection, caller)?,
                 default_rooms,
                 call_url: stored.call_url,
+                device_history_off: stored.device_history_off,
             })
         })
     }

@@ -347,7 +347,7 @@ impl Context<'_> {
     pub(super) fn emit_reload(&mut self, target: &Target, at_ms: u64) -> Result<Seq, StorageError> {
         let changed = room_event::Kind::ReactionRemoved(ReactionEvent {
             target: target.seq.0,
-            emoji: String::new(),
+            ..ReactionEvent::default()
         });
         let rev = self.emit_room_event_at(target.room, target.author, at_ms, changed)?;
         self.update_state(target, rev, "", None, None)?;

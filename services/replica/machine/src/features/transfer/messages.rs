@@ -9,6 +9,7 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
+use crate::features::polls::{self, rows::PollId};
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::fold::same_emoji;
@@ -124,6 +125,10 @@ fn as_of(
         missing_files: written.missing_files,
         ..ExportedMessage::default()
     };
+    if let Some(poll) = &written.poll {
+        let (room, seq) = (RoomId(event.room), Seq(event.seq));
+        message.body = polls::queries::result_text(connection, PollId { room, seq }, poll)?;
+    }
     if !connection.exists(
         "SELECT 1 FROM message_states WHERE room = ?1 AND seq = ?2",
         [room, seq],

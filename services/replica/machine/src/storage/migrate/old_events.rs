@@ -96,6 +96,7 @@ fn room_event_kind_of(row: &Row<'_>, event: EventId) -> Result<room_event::Kind,
             let reaction = ReactionEvent {
                 target: target()?,
                 emoji: row.get(8)?,
+                poll: false,
             };
             if number == room_event_kind::REACTION_ADDED {
                 room_event::Kind::ReactionAdded(reaction)

@@ -47,6 +47,8 @@ add_reaction               all      all     -         -          all     -      
 remove_reaction            all      all     -         -          all     -        -
 pin_message                all      all     -         -          all     -        -
 unpin_message              all      all     -         -          all     -        -
+vote_in_poll               all      all     -         -          all     -        -
+close_poll                 OAMm     OAM     -         -          -       -        -
 save_message               all      all     all       all        all     -        -
 remind_of_message          all      all     all       all        all     -        -
 schedule_message           all      all     -         -          all     -        -

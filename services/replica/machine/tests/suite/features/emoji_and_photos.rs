@@ -275,6 +275,7 @@ fn reacts_with_an_emoji_while_it_exists_and_removes_the_reaction_afterwards() {
     let removed = room_event::Kind::ReactionRemoved(ReactionEvent {
         target: seq,
         emoji: emoji(),
+        poll: false,
     });
     assert_eq!(room_effects(&effects)[0].kind, Some(removed));
 }

@@ -107,8 +107,10 @@ fn reports_a_preview_once_by_an_event_that_releases_know() {
     let (result, picture) = result(&mut w);
     let store = command(7, GATEWAY, Body::StoreLinkPreviews(result));
     let (_, effects) = w.fixture.one_applied(store.clone());
-    let (target, emoji) = (seq, String::new());
-    let changed = room_event::Kind::ReactionRemoved(ReactionEvent { target, emoji });
+    let changed = room_event::Kind::ReactionRemoved(ReactionEvent {
+        target: seq,
+        ..ReactionEvent::default()
+    });
     assert_eq!(effects.len(), 1);
     assert_eq!(room_effects(&effects)[0].kind, Some(changed));
     assert_eq!(w.fixture.one_applied(store).1, []);

@@ -68,6 +68,8 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::AddReaction(_) => "add_reaction",
         Body::RemoveReaction(_) => "remove_reaction",
         Body::PinMessage(_) => "pin_message",
+        Body::VoteInPoll(_) => "vote_in_poll",
+        Body::ClosePoll(_) => "close_poll",
         Body::UnpinMessage(_) => "unpin_message",
         Body::MarkRead(_) => "mark_read",
         Body::MarkThreadRead(_) => "mark_thread_read",
@@ -243,7 +245,10 @@ impl Workspace {
         };
         let first_message = commands.len();
         if case != RoomCase::Cluster {
-            commands.extend([SUBJECT, OTHER].map(|author| (author, message(id, "hi"))));
+            commands.extend([
+                (SUBJECT, message(id, "hi")),
+                (OTHER, poll_message(id, lunch_poll())),
+            ]);
         }
         if matches!(
             case,
@@ -279,6 +284,23 @@ pub(crate) fn set_role(user: u64, role: Role) -> Body {
 
 pub(crate) fn message(room: u64, body: &str) -> Body {
     post(0, 0, room, body).body.unwrap()
+}
+
+pub(crate) fn lunch_poll() -> Poll {
+    Poll {
+        question: "Lunch?".to_owned(),
+        options: ["Pizza", "Ramen", "Salad"].map(String::from).into(),
+        ..Poll::default()
+    }
+}
+
+pub(crate) fn poll_message(room: u64, poll: Poll) -> Body {
+    Body::PostMessage(PostMessage {
+        room,
+        body: "A poll".to_owned(),
+        poll: Some(Box::new(poll)),
+        ..PostMessage::default()
+    })
 }
 
 fn archive(room: u64, archived: bool) -> Body {
@@ -325,6 +347,12 @@ pub(crate) fn room_commands(
         }),
         Body::PinMessage(PinMessage { room, seq }),
         Body::UnpinMessage(UnpinMessage { room, seq }),
+        Body::VoteInPoll(VoteInPoll {
+            room,
+            seq,
+            choices: vec![0],
+        }),
+        Body::ClosePoll(ClosePoll { room, seq }),
         Body::SaveMessage(SaveMessage {
             room,
             seq,

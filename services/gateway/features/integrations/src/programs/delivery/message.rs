@@ -158,6 +158,7 @@ mod tests {
             missing_files: Vec::new(),
             expired: false,
             none_before: false,
+            poll: None,
             blocks: Vec::new(),
         })
     }

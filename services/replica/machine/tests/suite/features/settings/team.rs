@@ -25,14 +25,14 @@ fn default_rooms(rooms: &[u64]) -> Body {
     });
     Body::ChangeTeam(ChangeTeam {
         default_rooms,
-        call_url: None,
+        ..ChangeTeam::default()
     })
 }
 
 fn call_url(url: &str) -> Body {
     Body::ChangeTeam(ChangeTeam {
-        default_rooms: None,
         call_url: Some(url.to_owned()),
+        ..ChangeTeam::default()
     })
 }
 
