@@ -66,6 +66,7 @@ test("finds a room that the admin has not joined, and deletes it from its menu",
   await olga.id("open-rooms").click();
   await olga.id("room-table-find").fill("PLANS");
   await expect(olga.id("room-table-count")).toHaveText("1 room");
+  await expect(olga.page.getByRole("row", { name: /old-plans/ })).toContainText("No messages");
   await olga.id("row-menu").click();
   await checkScreen(olga.page, "room-table-menu", { phone: [360, 740], desktop: [1280, 800] });
   await olga.id("room-table-delete").click();
