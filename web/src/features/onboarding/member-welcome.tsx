@@ -113,7 +113,9 @@ function SuggestedRoom({ room }: { room: RoomSummary }) {
   const workspace = useWorkspace();
   const { browse, rooms } = allWords.value;
   const { busy, failure, send } = useRequest();
-  const isMember = workspace.room(room.id) !== undefined;
+  const joined = workspace.room(room.id);
+  const isMember = joined !== undefined;
+  const about = room.topic || rooms.members((joined ?? room).members);
   const join = () =>
     send(
       () => workspace.untilJoined(workspace.engine.joinRoom(room.id)),
@@ -122,7 +124,7 @@ function SuggestedRoom({ room }: { room: RoomSummary }) {
   return (
     <li data-testid="suggested-room">
       <div>
-        <bdi>#{room.name}</bdi> <span dir="auto">{room.topic || rooms.members(room.members)}</span>
+        <bdi>#{room.name}</bdi> <span dir="auto">{about}</span>
         <Failure of={failure} />
       </div>
       <button

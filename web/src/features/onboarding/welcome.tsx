@@ -116,16 +116,8 @@ function Card({ done, isFirstScreen, hide }: CardProps) {
           title={text.invite}
           hint={text.inviteHint}
           is_done={done.invite || has_copied.value}
-          note={
-            link.value !== undefined && (
-              <>
-                <p class="hint" data-testid="welcome-terms">
-                  {usesAndEnd(link.value)}
-                </p>
-                <LinkNote />
-              </>
-            )
-          }
+          result={link.value && <span data-testid="welcome-terms">{usesAndEnd(link.value)}</span>}
+          note={link.value && <LinkNote />}
         >
           <button
             type="button"
@@ -149,18 +141,20 @@ interface StepProps {
   title: string;
   hint: string;
   is_done: boolean;
+  /** Replaces the hint and "Done". */
+  result?: ComponentChildren;
   /** Below the others. */
   note?: ComponentChildren;
   children?: ComponentChildren;
 }
 
-function Step({ name, icon, title, hint, is_done, note, children }: StepProps) {
+function Step({ name, icon, title, hint, is_done, result, note, children }: StepProps) {
   return (
     <li data-testid="welcome-step" data-name={name} data-done={is_done}>
       {is_done ? <CheckIcon /> : icon}
       <div>
         <strong>{title}</strong>
-        <span>{is_done ? allWords.value.welcome.done : hint}</span>
+        {result ?? <span>{is_done ? allWords.value.welcome.done : hint}</span>}
       </div>
       {children}
       {note}
