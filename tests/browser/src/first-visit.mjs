@@ -1,4 +1,4 @@
-// Measures what a browser with an empty cache loads until a room is usable. The browser talks to the
+// Measures a first or a returning visit until a room is usable. The browser talks to the
 // gateway through a TCP proxy, which also sees and delays the socket and the service worker.
 
 import { once } from "node:events";
@@ -56,6 +56,54 @@ export async function firstVisit(browser, { url, cookies, latencyMs = 0 }) {
     await context.close();
     server.close();
   }
+}
+
+/**
+ * A browser that has opened these rooms before. Each `visit` opens a new tab, without an open connection or a
+ * running service worker, and returns the milliseconds until the message field and a message are shown.
+ * @param {import("@playwright/test").Browser} browser
+ * @param {{url: string, cookies: import("@playwright/test").Cookie[], latencyMs: number, rooms: string[]}} options
+ */
+export async function returningVisitor(browser, { url, cookies, latencyMs, rooms }) {
+  const { server, requests } = await startProxy(new URL(url), latencyMs);
+  const sockets = [];
+  server.on("connection", (socket) => sockets.push(socket));
+  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, locale: "en-GB" });
+  await context.addCookies(cookies);
+  await context.addInitScript(noteWhenUsable);
+  const visit = async (opened = []) => {
+    const page = await context.newPage();
+    await page.goto(Object.assign(new URL(url), { port: server.address().port }).href, {
+      waitUntil: "commit",
+    });
+    const usable = await page.waitForFunction(() => window.usable, null, {
+      polling: 250,
+      timeout: USABLE_MS_MAX,
+    });
+    const { ms } = await usable.jsonValue();
+    for (const room of opened) {
+      await page.locator(`[data-testid="room-item"][data-room-name="${room}"]`).click();
+      await page
+        .locator(`[data-testid="history"][aria-label$="${room}"] [data-testid="message"]`)
+        .first()
+        .waitFor();
+    }
+    await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, { polling: 250 });
+    do await sleep(QUIET_MS);
+    while (Date.now() - requests.at(-1).at < QUIET_MS);
+    const devTools = await context.newCDPSession(page);
+    await devTools.send("ServiceWorker.enable");
+    await devTools.send("ServiceWorker.stopAllWorkers");
+    await page.close();
+    for (const socket of sockets.splice(0)) socket.destroy();
+    return ms;
+  };
+  await visit(rooms);
+  const close = async () => {
+    await context.close();
+    server.close();
+  };
+  return { visit: () => visit(), close };
 }
 
 /** Runs in the browser. */

@@ -6,8 +6,10 @@ import { test } from "node:test";
 
 import { checkMessages, meet } from "../src/conversation.mjs";
 import { expect } from "../../support/expect.mjs";
-import { numbered } from "../src/requests.mjs";
+import { api } from "../src/http.mjs";
+import { numbered, request } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
+import { leftIn, untilGone, untilStored } from "../src/storage.mjs";
 
 const { cluster, signUp } = await setUp({ cluster: { replicas: 3 } });
 
@@ -26,6 +28,34 @@ test("sends a message that was written offline once the device is back", async (
   await expect(eve.page.locator('[data-kind="back"]')).toContainText("Your message was sent.");
   const texts = await checkMessages(eve, finn, ["Where are you?", "Written in a tunnel"]);
   assert.equal(texts.at(-1), "Written in a tunnel");
+});
+
+test("reads offline, and keeps nothing of a room after removal, and nothing at all after signing out", async (t) => {
+  const [ida, jon] = await Promise.all([signUp(t, "Ida"), signUp(t, "Jon")]);
+  await ida.send("Hello everyone");
+  await untilStored(jon, "Hello everyone");
+  await meet(ida, jon, "takeover");
+  await ida.send("We offer 42");
+  await untilStored(jon, "We offer 42");
+  await jon.page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
+  const { user } = await api(jon, "GET", "/me");
+
+  await jon.context.setOffline(true);
+  await jon.page.reload();
+  await jon.sees("We offer 42");
+  await expect(jon.id("banner")).toContainText("These messages may be out of date.");
+  await jon.enter("general");
+  await jon.sees("Hello everyone");
+
+  await request(ida, [{ t: "remove", room: "takeover", user: user.id }]);
+  await jon.context.setOffline(false);
+  await untilGone(jon, /takeover|We offer/);
+  await untilStored(jon, "Hello everyone");
+
+  await jon.id("sign-out").click();
+  await jon.id("sign-out-confirm").click();
+  await jon.id("sign-in-name").waitFor();
+  assert.deepEqual(await leftIn(jon.page), []);
 });
 
 test("delivers each message once and in order, without an alarm, while the leader is killed", async (t) => {

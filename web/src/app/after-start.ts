@@ -7,6 +7,7 @@ import { registerServiceWorker } from "./service-worker/register.ts";
 import { restoreForms } from "../features/apps/stored-forms.ts";
 import { followBlocked } from "../features/blocking/requests.ts";
 import { watchPaste } from "../features/composer/watch-paste.ts";
+import { keepHistory } from "../features/device-history/keep-history.ts";
 import { followEmoji } from "../features/emoji/follow-emoji.ts";
 import { session } from "../core/store/session.ts";
 import { followTeam } from "../core/store/team.ts";
@@ -34,6 +35,7 @@ export function afterStart(): void {
   warnBeforeLoss();
   noticeProxySignIn();
   followTeam();
+  keepHistory();
   followBlocked();
   followKeyboard();
   followEmoji();

@@ -4,6 +4,7 @@
 import { batch, effect } from "@preact/signals";
 
 import { private_notes } from "../core/store/private-notes.ts";
+import { discardShare } from "../features/installed-app/shared.ts";
 import { known_commands } from "../features/slash-commands/integration-commands.ts";
 import { session, team } from "../core/store/session.ts";
 import { deleting, menu, profile } from "../ui/navigation/view-state.ts";
@@ -25,6 +26,8 @@ function forget(): void {
     announce("");
   });
   void closeNotifications().catch(() => {});
+  // Shared content is unsent work, which outlasts a session that expires: that one is loaded again first.
+  if (session.peek().kind === "signed-out") void discardShare().catch(() => {});
 }
 
 /** The system keeps notifications, with the text of their messages, until they are closed. */

@@ -40,8 +40,7 @@ export async function clearCachedUser(user = cachedUser()?.id): Promise<void> {
     const keysOf = (storage: Storage) => Object.keys(storage).filter((key) => key.startsWith(prefix));
     for (const key of keysOf(localStorage))
       if (!OUTLASTS_SESSION.test(key.slice(prefix.length))) localStorage.removeItem(key);
-    for (const key of keysOf(sessionStorage))
-      if (localStorage.getItem(sessionStorage.getItem(key) ?? "") === null) sessionStorage.removeItem(key);
+    for (const key of keysOf(sessionStorage)) sessionStorage.removeItem(key);
   }
   await deleteHistory();
 }

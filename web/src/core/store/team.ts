@@ -1,4 +1,5 @@
-// The default rooms and the address for calls. Follows changes of these and of the public settings.
+// The team settings that members can read, such as the default rooms. Follows changes of these and of the public
+// settings.
 
 import { effect, signal, untracked } from "@preact/signals";
 
@@ -29,7 +30,13 @@ export async function changeTeam(change: Omit<ChangeTeam, "cid">): Promise<void>
   const url = change.call_url ?? known?.call_url;
   const rooms = change.default_rooms ?? known?.default_rooms ?? [];
   const { call_url: _, ...others } = known ?? {};
-  teamSettings.value = { ...others, default_rooms: rooms, ...(url && { call_url: url }) };
+  const history = change.device_history ?? undefined;
+  teamSettings.value = {
+    ...others,
+    default_rooms: rooms,
+    ...(url && { call_url: url }),
+    ...(history !== undefined && { device_history: history }),
+  };
 }
 
 /** Keeps the settings current for each user who signs in on this page. */

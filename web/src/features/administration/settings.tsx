@@ -8,6 +8,7 @@ import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Failure } from "../../ui/failure.tsx";
 import { SignUpModes, TeamName, useSettings } from "../invitations/team-settings.tsx";
 import { useLoaded } from "../../ui/use-request.ts";
+import { DeviceHistorySetting } from "../device-history/setting.tsx";
 import { PublicRooms } from "../public-rooms/setting.tsx";
 import { CallAddress } from "../video-calls/call-address.tsx";
 import { DefaultRooms } from "./default-rooms.tsx";
@@ -21,6 +22,7 @@ export function Settings() {
     <>
       <OwnerSettings />
       <PublicRooms />
+      <DeviceHistorySetting />
       {team !== undefined && <DefaultRooms chosen={team.default_rooms} />}
       {team !== undefined && <CallAddress saved={team.call_url ?? ""} />}
       {team === undefined && failure.value !== undefined && (
