@@ -9,7 +9,7 @@ const LANGUAGE = /\/generated\/texts\/(?!index)([\w-]+?)(?:-rest)?\.ts$/;
 /** Large files that many visits never need. */
 const ON_USE = /\/(highlighter|text-start)\.ts$|\/chrono-node\/|\/editor\/editor\.tsx$/;
 /** Large parts that the first screen does not show. */
-const EXTRAS = /\/(account\/account|administration\/administration|apps\/(?:home|modal)|emoji\/emoji|installed-app\/(?:install|share)|room-controls\/section|slash-commands\/start-command)\.tsx?$/;
+const EXTRAS = /\/(account\/account|administration\/administration|apps\/(?:home|modal)|emoji\/emoji|installed-app\/(?:install|share)|polls\/new-poll|room-controls\/section|slash-commands\/start-command)\.tsx?$/;
 
 /** Compiles the catalogues, and checks that the first screen reads none that arrives later. */
 const texts: Plugin = {

@@ -26,7 +26,7 @@ import { Banner } from "./banner.tsx";
 import { useKeyboard } from "./keyboard.ts";
 import { HANDLERS, PendingRequests } from "../features/messages/deferred-parts.ts";
 import { RoomHeader } from "./room-header.tsx";
-import { RoomPane } from "./room-pane.tsx";
+import { openPane, RoomPane } from "./room-pane.tsx";
 import { isPhone } from "../ui/widths.ts";
 
 // Dialogs and panels are not part of the first load.
@@ -52,6 +52,7 @@ const Install = onDemand(() => import("../features/installed-app/install.tsx"), 
 const Share = onDemand(() => import("../features/installed-app/share.tsx"), "Share");
 const JumpToDate = onDemand(() => import("../features/jump-to-date/jump-to-date.tsx"), "JumpToDate");
 const MemberWelcome = onDemand(() => import("../features/onboarding/member-welcome.tsx"), "MemberWelcome");
+const NewPoll = onDemand(() => import("../features/polls/new-poll.tsx"), "NewPoll");
 const NewRoom = onDemand(() => import("../features/rooms/new-room.tsx"), "NewRoom");
 const SignOut = onDemand(() => import("../features/sign-in/sign-out.tsx"), "SignOut");
 const MessageDetails = onDemand(() => import("../features/message-details/message-details.tsx"), "MessageDetails");
@@ -161,6 +162,7 @@ export function Shell() {
       <Suspense key={dialogsKey} fallback={<LoadingDialog close={closeAll} />}>
         {dialog.value === "palette" && <Palette close={closeDialog} />}
         {dialog.value === "new-room" && <NewRoom close={closeDialog} />}
+        {dialog.value === "new-poll" && <NewPoll close={closeDialog} toLatest={() => openPane.toLatest()} />}
         {dialog.value === "browse-rooms" && <BrowseRooms close={closeDialog} />}
         {inspecting.value !== undefined && (
           <MessageDetails

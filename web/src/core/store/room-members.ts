@@ -2,7 +2,7 @@
 
 import type { Person, UserId } from "../../generated/api.ts";
 import * as api from "../http/api.ts";
-import type { RoomEvent, Seq } from "../protocol/event.ts";
+import { isPollUpdate, type RoomEvent, type Seq } from "../protocol/event.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -42,11 +42,11 @@ export function membersVersion(room: RoomSync): string {
   return `${room.members}/${lastChange(room)}`;
 }
 
-/** Whether nothing has happened after the event `seq` except that people joined or left. */
+/** Whether nothing has happened after the event `seq` except that people joined, left or voted. */
 export function hasOnlyMovements({ log }: Pick<RoomSync, "log">, seq: Seq): boolean {
   for (let later = log.last; later > seq; later -= 1) {
     const event = log.find(later);
-    if (event === undefined || movement(event) === undefined) return false;
+    if (event === undefined || (movement(event) === undefined && !isPollUpdate(event))) return false;
   }
   return true;
 }

@@ -2,7 +2,7 @@
 // deleted or edited. Tests: test/core/sync/device-history.test.ts
 
 import type { PersonEntry, UserId } from "../../generated/api.ts";
-import type { MessageEvent, RoomEvent, Seq } from "../protocol/event.ts";
+import { isAttachmentUpdate, type MessageEvent, type RoomEvent, type Seq } from "../protocol/event.ts";
 import {
   type Changes,
   changesOf,
@@ -132,7 +132,7 @@ function withCurrentText(message: MessageEvent, changes: Changes): MessageEvent 
     else result.blocks = edit.blocks;
   }
   // The author may have removed a link preview. After such an event, the view loads the previews again.
-  if (later.some((event) => event.kind === "reaction_removed" && event.emoji === "")) delete result.previews;
+  if (later.some(isAttachmentUpdate)) delete result.previews;
   return result;
 }
 

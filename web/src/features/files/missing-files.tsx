@@ -4,7 +4,7 @@ import { untracked } from "@preact/signals";
 
 import { fileWords } from "./texts/words.ts";
 import { type CurrentMessage, changesOf } from "../../core/sync/current-message.ts";
-import type { MessageEvent } from "../../core/protocol/event.ts";
+import { isAttachmentUpdate, type MessageEvent } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { useEventCopy } from "../../ui/use-copy.ts";
 import type { MessageProps } from "../../ui/message-props.ts";
@@ -26,9 +26,8 @@ interface CardsProps {
 
 function Cards({ room, event }: CardsProps) {
   const { seq, rev = 0 } = event;
-  // The removal of an empty reaction also stands for a file that has arrived.
   const changed = untracked(() => changesOf(room.log.pieces).get(seq) ?? []).findLast(
-    (change) => change.kind === "reaction_removed" && change.emoji === "" && change.seq > rev,
+    (change) => isAttachmentUpdate(change) && change.seq > rev,
   )?.seq;
   const copy = useEventCopy(room, seq, changed);
   const latest = copy?.value?.kind === "message" && copy.asOf > rev ? copy.value : event;

@@ -9,7 +9,7 @@ import { linkWords } from "./texts/words.ts";
 import { safeAddress } from "../../core/markdown/address.ts";
 import { newCid } from "../../core/store/session.ts";
 import { type CurrentMessage, changesOf } from "../../core/sync/current-message.ts";
-import type { MessageEvent } from "../../core/protocol/event.ts";
+import { isAttachmentUpdate, type MessageEvent } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { IconButton } from "../../ui/buttons.tsx";
 import { CloseIcon } from "../../ui/icons.tsx";
@@ -33,9 +33,8 @@ interface PageCardsProps {
 export function PageCards({ room, event }: PageCardsProps) {
   const workspace = useWorkspace();
   const { seq, rev = 0 } = event;
-  // The removal of an empty reaction stands for a change of the previews (docs/protocol.md, section 1.4).
   const changed = untracked(() => changesOf(room?.log.pieces ?? []).get(seq) ?? [])
-    .filter((change) => change.kind === "reaction_removed" && change.emoji === "" && change.seq > rev)
+    .filter((change) => isAttachmentUpdate(change) && change.seq > rev)
     .at(-1)?.seq;
   const copy = usePreviewsCopy(room, seq, changed);
   const shown = copy !== undefined && copy.asOf > rev ? copy.value : (event.previews ?? []);

@@ -7,7 +7,7 @@ import { useId, useMemo } from "preact/hooks";
 import { customEmoji, emojiPieces } from "../../core/store/custom-emoji.ts";
 import { isOnlyEmoji } from "../emoji/only-emoji.ts";
 import { words } from "../../core/i18n/language.ts";
-import type { Inline } from "../../core/markdown/inline.ts";
+import { type Inline, inlines as parseInlines } from "../../core/markdown/inline.ts";
 import { mentions } from "../../core/markdown/mentions.ts";
 import { type Block, parse } from "../../core/markdown/parse.ts";
 import { names } from "../../core/store/names.ts";
@@ -30,6 +30,11 @@ export function Body({ text, isOpen = false }: { text: string; isOpen?: boolean 
     const plain = emojiPieces(text).map((piece) => (typeof piece === "string" ? piece : "🎉"));
     return <div class={isOnlyEmoji(plain.join("")) ? "message-body message-emoji" : "message-body"}>{shown}</div>;
   }, [text, text.includes(":") && customEmoji.value]);
+}
+
+/** One line of Markdown without blocks, such as an option of a poll. */
+export function Line({ text }: { text: string }) {
+  return useMemo(() => <>{inlines(parseInlines(text))}</>, [text, text.includes(":") && customEmoji.value]);
 }
 
 /** Shows the beginning of a long text, and a button for the rest. */

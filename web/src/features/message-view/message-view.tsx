@@ -125,6 +125,8 @@ export function MessageView(props: MessageViewProps) {
             <MessageText
               body={event.later?.failed ? actions.notSent : current.body}
               blocks={current.blocks}
+              event={event}
+              isPreview
               origin={{ room, seq: event.seq, bot: author.name }}
               isMentioned={mentionsMe(author.id, current.mentions)}
             />

@@ -4,6 +4,7 @@ import { Suspense } from "preact/compat";
 
 import { words } from "../../core/i18n/language.ts";
 import { forwardIn } from "../../core/markdown/forward.ts";
+import type { MessageEvent } from "../../core/protocol/event.ts";
 import type { CurrentMessage } from "../../core/sync/current-message.ts";
 import { fullDate } from "../../ui/dates.ts";
 import type { MessageProps } from "../../ui/message-props.ts";
@@ -18,22 +19,45 @@ const MissingFiles = onDemand(files, "MissingFiles");
 export const WaitingFiles = onDemand(files, "WaitingFiles");
 const LinkCards = onDemand(() => import("./link-cards.tsx"), "LinkCards");
 const CallCard = onDemand(() => import("../video-calls/call-card.tsx"), "CallCard");
+const PollCard = onDemand(() => import("../polls/poll-card.tsx"), "PollCard");
 
 interface MessageTextProps {
   body: string;
   blocks: CurrentMessage["blocks"];
+  /** Undefined for an unsent message. */
+  event: MessageEvent | undefined;
+  /** The message is shown outside of its room, where a poll only shows its result. */
+  isPreview?: boolean;
   origin: Origin;
   isMentioned: boolean;
 }
 
 /** Belongs in a `.message-line`. */
-export function MessageText({ body, blocks, origin, isMentioned }: MessageTextProps) {
+export function MessageText({
+  body,
+  blocks,
+  event,
+  isPreview = false,
+  origin,
+  isMentioned,
+}: MessageTextProps) {
   // An unsent message has no card yet, so it keeps its link.
   const forward = origin.seq === undefined ? undefined : forwardIn(body);
   return (
     <MentionsMe.Provider value={isMentioned}>
       <Content body={forward?.comment ?? body} blocks={blocks} origin={origin} />
-      {body.includes("https://") && (
+      {event?.poll !== undefined && (
+        <Suspense fallback={null}>
+          <PollCard
+            key={`${origin.room}/${event.seq}`}
+            room={origin.room}
+            event={event}
+            poll={event.poll}
+            isPreview={isPreview}
+          />
+        </Suspense>
+      )}
+      {event?.poll === undefined && body.includes("https://") && (
         <Suspense fallback={null}>
           <CallCard body={body} author={origin.bot} />
         </Suspense>

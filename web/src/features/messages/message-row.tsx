@@ -62,6 +62,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       author={author}
       body={event.later?.failed ? words.value.actions.notSent : current.body}
       blocks={current.blocks}
+      event={event}
       ts={ts}
       state="applied"
       is_own={is_own}
@@ -178,6 +179,8 @@ interface MessageProps extends RowProps {
   author: ShownAuthor;
   body: string;
   blocks?: CurrentMessage["blocks"];
+  /** Undefined until the message is committed. */
+  event?: MessageEvent;
   ts: number;
   state: DeliveryState;
   is_own: boolean;
@@ -208,6 +211,7 @@ function Message({
   author,
   body,
   blocks,
+  event,
   ts,
   state,
   is_own,
@@ -246,6 +250,7 @@ function Message({
       data-author={author.name}
       tabIndex={isTabStop ? 0 : -1}
       data-deleted={is_deleted}
+      data-poll={event?.poll !== undefined || undefined}
       aria-label={`${author.name}, ${shown && `${shown}, `}${timeOfDay(ts)}${state_text}${remarks}`}
     >
       <div class="message-side">
@@ -284,6 +289,7 @@ function Message({
               <MessageText
                 body={body}
                 blocks={blocks}
+                event={event}
                 origin={{ room: room.id, seq, bot: author.name }}
                 isMentioned={isMentioned}
               />

@@ -73,7 +73,7 @@ export function useReading({ room, scroller, arrival, isAtEnd, returned }: Readi
     firstUnread,
     returned,
     reachedEnd: () => {
-      // A join is never unread, and would make all readers of the room send a marker at once.
+      // A join or a vote is never unread, and would make all readers of the room send a marker at once.
       if (!isHeld() && !hasOnlyMovements(room, workspace.readSeq(room))) workspace.markRead(room);
     },
     rested: ({ last }, isSkipping) => {

@@ -90,21 +90,20 @@ export class Ballot {
   }
 
   /** Retries transient errors while the socket is connected, and after each reconnect. */
-  private async withRetries(send: () => Promise<void>): Promise<void> {
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const loader = new Loader(this.options, () =>
-      send().then(resolve, (error: unknown) => {
-        if (!(error instanceof RequestFailed && error.temporary)) return reject(error);
-        this.isRetrying.value = true;
-        throw error;
-      }),
-    );
-    void loader.load();
-    try {
-      await promise;
-    } finally {
+  private withRetries(send: () => Promise<void>): Promise<void> {
+    let loader: Loader;
+    return new Promise<void>((resolve, reject) => {
+      loader = new Loader(this.options, () =>
+        send().then(resolve, (error: unknown) => {
+          if (!(error instanceof RequestFailed && error.temporary)) return reject(error);
+          this.isRetrying.value = true;
+          throw error;
+        }),
+      );
+      void loader.load();
+    }).finally(() => {
       loader.stop();
       this.isRetrying.value = false;
-    }
+    });
   }
 }

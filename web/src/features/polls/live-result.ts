@@ -133,6 +133,7 @@ export class LiveResult {
   /** When to read next. Undefined if the result is current. */
   private dueMs(): number | undefined {
     const result = this.result.peek();
+    if (result?.closed_ms !== undefined) return undefined;
     const quietMs = result?.refresh_ms ?? 0;
     const delayMs = this.jitter * Math.max(quietMs, this.options.spreadMs());
     if (result === undefined || this.covered < this.invalidations || result.head < this.lastEvent) {
@@ -140,7 +141,7 @@ export class LiveResult {
       return this.outdatedSinceMs + delayMs;
     }
     const quietEndMs = this.changedMs + quietMs;
-    const mayLackVotes = quietMs > 0 && result.closed_ms === undefined && this.requestedMs < quietEndMs;
+    const mayLackVotes = quietMs > 0 && this.requestedMs < quietEndMs;
     return mayLackVotes ? quietEndMs + delayMs : undefined;
   }
 }

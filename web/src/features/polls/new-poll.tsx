@@ -108,7 +108,8 @@ function PollForm({ room: roomId, thread, close, toLatest, ...target }: NewPollP
     if (seq === undefined) return;
     close();
     if (thread === undefined) toLatest();
-    else if (isThreadOpen(roomId, thread)) panel.value = { kind: "thread", room: roomId, seq: thread, reply: seq };
+    else if (isThreadOpen(roomId, thread))
+      panel.value = { kind: "thread", room: roomId, seq: thread, reply: seq };
   };
 
   const { question: questionProblem, end: endProblem } = problems.value ?? {};
@@ -136,7 +137,8 @@ function PollForm({ room: roomId, thread, close, toLatest, ...target }: NewPollP
             data-autofocus={!target.question || undefined}
             value={question.value}
             failure={
-              questionProblem && (questionProblem === "tooLong" ? text.tooLong(QUESTION_CHARS_MAX) : text.noQuestion)
+              questionProblem &&
+              (questionProblem === "tooLong" ? text.tooLong(QUESTION_CHARS_MAX) : text.noQuestion)
             }
             onInput={({ currentTarget }) => {
               question.value = currentTarget.value;
@@ -150,7 +152,9 @@ function PollForm({ room: roomId, thread, close, toLatest, ...target }: NewPollP
             change={(changed) => {
               const isSame = (index: number) =>
                 changed.length >= options.value.length && changed[index] === options.value[index];
-              clear({ options: problems.value?.options.map((one, index) => (isSame(index) ? one : undefined)) ?? [] });
+              clear({
+                options: problems.value?.options.map((one, index) => (isSame(index) ? one : undefined)) ?? [],
+              });
               options.value = changed;
             }}
           />

@@ -51,7 +51,9 @@ export function PollCard({ room: roomId, event, poll, isPreview }: PollCardProps
     text.voters(voters),
     poll.multiple && text.multiple,
     poll.anonymous ? text.anonymous : text.named,
-    endedMs === undefined ? poll.ends_ms && text.ends(fullTime(poll.ends_ms)) : text.ended(dayAndTime(endedMs)),
+    endedMs === undefined
+      ? poll.ends_ms && text.ends(fullTime(poll.ends_ms))
+      : text.ended(dayAndTime(endedMs)),
   ];
   const status = () => {
     if (isPreview) return undefined;

@@ -57,7 +57,7 @@ export function PollOption({ text, count, share, isChosen, isWinner, control }: 
       <span class="poll-share" data-testid="poll-share">
         {share.toLocaleString(language.value, { style: "percent" })}
       </span>
-      <span class="poll-bar" style={{ "--share": share }} />
+      <span class="poll-bar" style={{ "--share": `${share * 100}%` }} />
     </Row>
   );
 }

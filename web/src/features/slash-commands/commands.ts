@@ -14,6 +14,7 @@ export const COMMANDS = [
   "invite",
   "me",
   "msg",
+  "poll",
   "remind",
   "shrug",
   "status",
@@ -23,7 +24,7 @@ export const COMMANDS = [
 export type CommandName = (typeof COMMANDS)[number];
 
 /** The gateway lets a team give these names to commands of its own, which then take their place. */
-export const REPLACEABLE: readonly CommandName[] = ["away", "back", "dm", "help", "msg"];
+export const REPLACEABLE: readonly CommandName[] = ["away", "back", "dm", "help", "msg", "poll"];
 
 export interface Command {
   name: CommandName;

@@ -9,6 +9,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { settingsWords } from "../../core/i18n/settings/words.ts";
 import { findNames } from "../../core/store/find-names.ts";
 import { membersWith } from "../../core/store/room-members.ts";
+import { openPollDialog } from "../polls/open-dialog.ts";
 import { chooseAway, isAway } from "../status/away.ts";
 import { openDialog } from "../../ui/navigation/view-state.ts";
 import { changeStatus } from "../status/change-status.ts";
@@ -29,6 +30,7 @@ const RUN: Record<Command["name"], (run: Run, command: Command) => Promise<void>
   invite: invite,
   me: incomplete,
   msg: message,
+  poll: ({ room, thread }, { text }) => openPollDialog({ room: room.id, thread, question: text }),
   remind: remind,
   shrug: incomplete,
   status: setStatus,

@@ -7,6 +7,7 @@ import type { MessageEvent, RoomId, Seq } from "../../core/protocol/event.ts";
 
 export type DialogName =
   | "new-room"
+  | "new-poll"
   | "browse-rooms"
   | "sign-out"
   | "palette"

@@ -58,7 +58,7 @@ test("holds back what may be meant as a command, but no path", () => {
 });
 
 test("names the nearest command only if one is near", () => {
-  const cases = { remnid: "remind", reminder: "remind", mgs: "msg", hlep: "help", inv: "invite", me: "me", poll: undefined, x: undefined };
+  const cases = { remnid: "remind", reminder: "remind", mgs: "msg", hlep: "help", inv: "invite", me: "me", giphy: undefined, x: undefined };
   for (const [typed, name] of Object.entries(cases)) assert.equal(nearest(typed, COMMANDS), name, typed);
 });
 

@@ -111,6 +111,7 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
       run: () => void markUnread(workspace, room, event),
     },
     is_own &&
+      event.poll === undefined &&
       !current.deleted && {
         name: "edit",
         label: text.edit,
