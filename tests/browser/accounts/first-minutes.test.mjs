@@ -8,6 +8,7 @@ import { devices } from "@playwright/test";
 import { findings } from "../src/axe.mjs";
 import { expect } from "../../support/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
+import { checkScreen } from "../src/screens.mjs";
 import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -65,6 +66,7 @@ test("welcomes the owner with the first steps, and ticks each when it is done", 
   await step("invite", true).waitFor();
   // The link does not decide yet who can join: one click changes that.
   await nora.id("link-note").filter({ hasText: "even without the link" }).waitFor();
+  await checkScreen(nora.page, "welcome-copied");
   assert.equal(await clicks(nora, "require-link"), 1);
   await nora.id("link-note").waitFor({ state: "detached" });
   const visitor = await Person.visit(browser, cluster);

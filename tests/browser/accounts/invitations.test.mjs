@@ -50,11 +50,14 @@ async function expectDead(visitor, text) {
 }
 
 test("makes the first link for seven days and any number, and says how colleagues can reach it", async () => {
+  await olga.page.setViewportSize({ width: 1280, height: 600 });
   await olga.id("welcome-copy").click();
   await expect(olga.id("welcome-terms")).toHaveText(/^For any number of people · expires \d/);
   const link = await newest();
   assert.equal(link.unlimited, true);
   assert.equal(Math.round((link.until_ms - link.created_ms) / DAY_MS), 7);
+  await expect(olga.id("link-local").locator("code")).toBeHidden();
+  await expect(olga.id("welcome").getByRole("heading")).toBeInViewport({ ratio: 1 });
   await olga.id("link-local-how").click();
   await expect(olga.id("link-local").locator("code")).toContainText("chatterbox up --host 0.0.0.0");
   await expect(olga.id("link-local")).toContainText("docs/operate/proxies.md");

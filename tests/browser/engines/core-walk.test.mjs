@@ -133,6 +133,21 @@ const STEPS = {
     await ada.sees(".message-target", NOTES);
   },
 
+  async "drags a room into Favourites"({ ada }) {
+    const [room] = await ada.all(id("room-item"));
+    await ada.driver.actions().move({ origin: room }).press().move({ origin: room, x: 30 }).perform();
+    await ada.sees('[data-section-id="favourites"]');
+    const [favourites] = await ada.all('[data-section-id="favourites"]');
+    // WebKit's driver cannot locate an element that ignores the pointer, as the sections do during a drag.
+    const { x, y } = await ada.driver.executeScript(
+      (one) => one.getBoundingClientRect().toJSON(),
+      favourites,
+    );
+    const point = { x: Math.round(x) + 40, y: Math.round(y) + 10 };
+    await ada.driver.actions().move(point).release().perform();
+    await ada.sees(`[data-section-id="favourites"] ${id("room-item")}`);
+  },
+
   async "saves the profile"({ ada, bob, screenshot }) {
     await ada.choose("account");
     await ada.type("account-title", "Navigator");

@@ -9,7 +9,7 @@ import { numbered, request } from "../src/requests.mjs";
 import { saveForReview } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { users } = await setUp({ users: ["Ann"] });
+const { users } = await setUp({ users: [["Ann", { reducedMotion: "reduce" }]] });
 const [ann] = users;
 const { mouse } = ann.page;
 
@@ -35,7 +35,6 @@ async function drag(room, target, destination = target) {
   await pickUp(room);
   await moveOver(section(target).getByRole("heading"));
   await expect(highlighted).toHaveText(destination);
-  await saveForReview(ann.page, "drag-room-desktop");
   await mouse.up();
   await expect(label).toHaveCount(0);
 }
@@ -63,6 +62,7 @@ test("Esc, a drop outside of the list and a drop on the room's own section chang
   await pickUp("plans");
   await moveOver(section("Work"));
   await expect(highlighted).toHaveText("Work");
+  await saveForReview(ann.page, "drag-room-desktop");
   await ann.page.keyboard.press("Escape");
   await expect(label.or(highlighted)).toHaveCount(0);
   await moveOver(section("Work"));

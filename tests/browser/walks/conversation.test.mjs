@@ -42,6 +42,12 @@ test("signs up, talks, replies in a thread, edits, reacts and searches", async (
   await finds(ada, "notes", 1);
   await ada.id("search-hit").click();
   await expect(ada.page.locator(".message-target")).toContainText("The notes are ready");
+
+  await ada.enter("general");
+  await ada.page.keyboard.press("Control+k");
+  await ada.id("palette-field").fill("notes are");
+  await ada.id("palette-hit").click();
+  await expect(ada.page.locator(".message-target")).toContainText("The notes are ready");
 });
 
 test("sends a file from a phone, which another user downloads and answers", async (t) => {
