@@ -49,6 +49,11 @@ export const FRAMES = {
 
 const later = ({ clock }) => clock.now() + 300 * DAY_MS;
 const message = ({ room, seq }) => `/rooms/${room}/messages/${seq}`;
+const largestPoll = () => ({
+  question: wide(300),
+  options: Array.from({ length: 20 }, () => uniqueName(150)),
+  multiple: true,
+});
 const firstOf = async ({ client }, list) => (await client.ok("GET", "/later"))[list]?.[0]?.id ?? newCid();
 const scheduled = async (scene) => `/later/scheduled/${await firstOf(scene, "scheduled")}`;
 
@@ -60,6 +65,13 @@ export const REQUESTS = {
   ],
   "POST /rooms/{room}/messages/{seq}/follow": (scene) => [`${message(scene)}/follow`, { on: false }],
   "POST /rooms/{room}/messages/{seq}/read": (scene) => [`${message(scene)}/read`, { seq: scene.seq }],
+  "POST /rooms/{room}/polls": ({ room }) => [`/rooms/${room}/polls`, largestPoll()],
+  "PUT /rooms/{room}/messages/{seq}/poll/vote": async (scene) => {
+    const { body } = await scene.client.send("POST", `/rooms/${scene.room}/polls`, largestPoll());
+    scene.poll = `${message({ ...scene, seq: body.seq ?? scene.seq })}/poll`;
+    return [`${scene.poll}/vote`, { choices: [...Array(20).keys()] }];
+  },
+  "POST /rooms/{room}/messages/{seq}/poll/close": ({ poll }) => [`${poll}/close`, {}],
   "PATCH /rooms/{room}/controls": ({ own }) => [`/rooms/${own}/controls`, { allow_replies: true }],
   "PUT /rooms/{room}/hidden": ({ direct }) => [`/rooms/${direct}/hidden`, { hidden: true }],
   "PUT /me/blocked/{user}": ({ owner }) => [`/me/blocked/${owner.id}`, { blocked: ++serial % 2 === 0 }],

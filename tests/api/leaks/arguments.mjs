@@ -179,6 +179,10 @@ const SPECIAL = {
   "POST /rooms/{room}/actions": ({ blocks }) => [{ seq: blocks.seq, id: blocks.button }],
   "POST /rooms/{room}/commands": () => [{ text: "/probe" }],
   "POST /rooms/{room}/messages": () => [{ body: "probe" }],
+  "POST /rooms/{room}/polls": () => [{ question: "probe", options: ["a", "b"] }],
+  "GET /rooms/{room}/messages/{seq}/poll": ({ poll }) => [{ seq: poll }],
+  "PUT /rooms/{room}/messages/{seq}/poll/vote": ({ poll }) => [{ seq: poll, choices: [1] }],
+  "POST /rooms/{room}/messages/{seq}/poll/close": ({ poll }) => [{ seq: poll }],
   // The wrong name keeps the room, but would count as a malformed request in controls.test.mjs.
   "POST /rooms/{room}/delete": ({ loss, room }) => [{ room: loss.hidden.length > 0 ? room : UNUSED_ID }],
   "GET /apps/{id}/home": ({ author }) => [{}, { id: author.id }],

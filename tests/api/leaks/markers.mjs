@@ -10,6 +10,7 @@ export const MESSAGES = [
   "message",
   "original",
   "reply",
+  "poll",
   "filename",
   "file",
   "preview",

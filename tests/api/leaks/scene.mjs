@@ -116,6 +116,10 @@ export class Scene {
     await this.request({ t: "edit", seq, body: `${this.text("message")} ${link}` }, this.authorSocket);
     await this.request({ t: "pin", seq, on: true });
     await this.post(this.text("reply"), { reply_to: seq });
+    const poll = { question: markers.of("poll"), options: ["Yes", "No"] };
+    this.poll = (await author.ok("POST", `/rooms/${room}/polls`, poll)).seq;
+    this.messages.push(this.poll);
+    await author.ok("PUT", `/rooms/${room}/messages/${this.poll}/poll/vote`, { choices: [0] });
     await this.#plantBlocks();
     await this.#plantHomeTab();
     const at_ms = team.clock.now() + 30 * DAY_MS;

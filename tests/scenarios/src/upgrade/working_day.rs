@@ -53,6 +53,16 @@ pub(super) async fn add(base: &str, people: &[(Client, Account)]) -> Result<()> 
     fail_to_send_later(base, ben, ben_client).await
 }
 
+/// The owner posts a poll, and Ben votes in it.
+pub(super) async fn vote(base: &str, people: &[(Client, Account)]) -> Result<()> {
+    let (owner, ben) = (&people[0].1, &people[1].1);
+    let poll = json!({"question": "Lunch?", "options": ["Pizza", "Ramen"], "anonymous": true});
+    let posted = ask(base, &owner.token, "POST", "rooms/1/polls", poll).await?;
+    let path = format!("rooms/1/messages/{}/poll/vote", posted["seq"]);
+    ask(base, &ben.token, "PUT", &path, json!({"choices": [1]})).await?;
+    Ok(())
+}
+
 /// Ben blocks `stranger` and hides their conversation, and the owner puts Ben under legal hold.
 pub(super) async fn restrict(
     base: &str,

@@ -35,6 +35,7 @@ mod features {
     mod bots;
     mod emoji_and_photos;
     mod files;
+    mod first_message;
     mod groups;
     mod invitations;
     mod jobs;
@@ -43,6 +44,7 @@ mod features {
     mod mentions;
     mod messages;
     mod notifications;
+    mod polls;
     mod producers;
     mod read_markers;
     mod retention;

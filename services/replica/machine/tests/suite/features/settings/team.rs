@@ -3,10 +3,11 @@
 use machine::{Caller, Role, RoomId, UserId, limits};
 use proto::v1::command::Body;
 use proto::v1::{
-    ArchiveRoom, ChangeProfile, ChangeTeam, CreateInvitation, CreateRoom, GetTeamResponse, Ids,
-    LeaveRoom, RefusalCode, SetActive, TeamChanges, outcome,
+    ArchiveRoom, AuditAction, ChangeProfile, ChangeTeam, CreateInvitation, CreateRoom,
+    GetTeamResponse, Ids, LeaveRoom, RefusalCode, SetActive, TeamChanges, outcome,
 };
 
+use crate::support::sign_in::{ADMIN, ANN, Team};
 use crate::support::team::{GENERAL, OWNER, invitation, new_group};
 use crate::support::workspace::{message, set_role};
 use crate::support::{Fixture, command};
@@ -216,5 +217,28 @@ fn reads_only_changed_people_whom_the_caller_can_see() {
             .map(|person| person.user)
             .collect();
         assert_eq!(ids, expected, "{caller}");
+    }
+}
+
+#[test]
+fn turns_history_on_devices_off_and_on_with_one_audit_entry_each() {
+    let mut team = Team::new();
+    let entries = team.audit().len();
+    for (enabled, added, action) in [
+        (false, 1, AuditAction::DeviceHistoryDisabled),
+        (false, 1, AuditAction::DeviceHistoryDisabled),
+        (true, 2, AuditAction::DeviceHistoryEnabled),
+    ] {
+        let change = ChangeTeam {
+            device_history: Some(enabled),
+            ..ChangeTeam::default()
+        };
+        team.applied(ADMIN, Body::ChangeTeam(change));
+        assert_eq!(settings(&team.fixture, ANN).device_history_off, !enabled);
+        let audit = team.audit();
+        assert_eq!(
+            (audit.len(), audit[0].1.action()),
+            (entries + added, action)
+        );
     }
 }
