@@ -133,7 +133,7 @@ kinds! {
     RecordTransfer = 2,
     SetRetention = 3,
     ExpireMessages = 4,
-    EraseAccount = 2,
+    EraseAccount = 3,
     SetBotPermissions = 3,
     ConfigureBot = 2,
     RecordBot = 3,

@@ -22,32 +22,27 @@ use crate::shared::context::Context;
 use crate::storage::import_runs;
 use crate::storage::sql::Sql as _;
 
-/// The SQL condition for counting the mention `m`, with the parameters of [`COUNT_MENTIONS`].
-macro_rules! is_counted {
-    () => {
-        "(?5 OR NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
-           AND NOT EXISTS (SELECT 1 FROM events a INDEXED BY replies_by_author
-             WHERE a.room = ?1 AND a.reply_to = m.thread AND a.author = ?3 AND a.kind = 1
-               AND a.seq > m.seq))"
-    };
-}
-
-/// Parameters: the room, its marker, the user, the highest count, and `with_threads`.
-const COUNT_MENTIONS: &str = concat!(
-    "SELECT count(*) FROM (
+/// Parameters: the room, its marker, the user, the highest count, and `with_threads`. Each part of the union repeats
+/// the last condition, because query_plans.rs can check only a statement that is one literal.
+const COUNT_MENTIONS: &str = "SELECT count(*) FROM (
        SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-       WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND ",
-    is_counted!(),
-    " UNION
+       WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3
+         AND (?5 OR NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
+           AND NOT EXISTS (SELECT 1 FROM events a INDEXED BY replies_by_author WHERE a.room = ?1
+             AND a.reply_to = m.thread AND a.author = ?3 AND a.kind = 1 AND a.seq > m.seq))
+       UNION
        SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-       WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND ",
-    is_counted!(),
-    " UNION
+       WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3
+         AND (?5 OR NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
+           AND NOT EXISTS (SELECT 1 FROM events a INDEXED BY replies_by_author WHERE a.room = ?1
+             AND a.reply_to = m.thread AND a.author = ?3 AND a.kind = 1 AND a.seq > m.seq))
+       UNION
        SELECT m.seq FROM mention_blocks m
-       WHERE m.block = ?3 >> 6 AND m.room = ?1 AND m.seq > ?2 AND m.bits >> (?3 & 63) & 1 AND ",
-    is_counted!(),
-    " ORDER BY 1 LIMIT ?4)"
-);
+       WHERE m.block = ?3 >> 6 AND m.room = ?1 AND m.seq > ?2 AND m.bits >> (?3 & 63) & 1
+         AND (?5 OR NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
+           AND NOT EXISTS (SELECT 1 FROM events a INDEXED BY replies_by_author WHERE a.room = ?1
+             AND a.reply_to = m.thread AND a.author = ?3 AND a.kind = 1 AND a.seq > m.seq))
+       ORDER BY 1 LIMIT ?4)";
 
 impl Context<'_> {
     pub(crate) fn mark_read(

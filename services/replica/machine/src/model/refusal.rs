@@ -459,7 +459,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 178] {
+        for unknown in [0, 186] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

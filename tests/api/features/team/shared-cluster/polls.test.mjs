@@ -42,7 +42,10 @@ test("posts a poll that is also readable as text, counts votes and closes it", a
 });
 
 test("names no anonymous voter to an admin, a bot or an export", async (t) => {
-  const [voter, bot] = [await team.signUp(), await team.owner.newBot(team.newName("bot"))];
+  const [voter, bot] = [
+    await team.signUp(),
+    await team.withToken(await team.owner.newBot(team.newName("bot"))),
+  ];
   const { admin, room } = await adminWithRoom(voter, bot);
   const { seq } = await admin.ok("POST", `/rooms/${room.id}/polls`, { ...LUNCH, anonymous: true });
   const poll = `/rooms/${room.id}/messages/${seq}/poll`;

@@ -82,7 +82,13 @@ impl Draw<'_> {
     pub(super) fn expire_messages(&mut self) -> (u64, Body) {
         // The room 0 stands for erased accounts, deleted rooms and packing.
         let has_work = !self.team.history.erased.is_empty() || !self.team.deleted.is_empty();
-        let room = if has_work && self.chance(400) {
+        // A purge is rare, and would otherwise often wait until the run ends.
+        let per_mille = if self.team.history.purged.is_empty() {
+            400
+        } else {
+            800
+        };
+        let room = if has_work && self.chance(per_mille) {
             0
         } else {
             self.message().room
