@@ -67,7 +67,9 @@ test("shows code and images in search results and in the lists, but only the tex
     await expectOriginal(person.id(row));
   }
   await ann.id("list-threads").click();
-  await expect(ann.id("thread-row").locator(".message-body")).toHaveText("For you too @ben Forwarded message");
+  await expect(ann.id("thread-row").locator(".message-body")).toHaveText(
+    "For you too @ben Forwarded message",
+  );
   assert.deepEqual(await findings(ann.page), []);
 });
 

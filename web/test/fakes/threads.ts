@@ -86,7 +86,10 @@ export class FakeThreads {
       ...this.count(room, messages),
       without_threads: {
         unread: this.count(room, inRoom).unread,
-        mentions: this.count(room, inRoom.filter(({ seq }) => !hasAnswered(messages, seq, this.user))).mentions,
+        mentions: this.count(
+          room,
+          inRoom.filter(({ seq }) => !hasAnswered(messages, seq, this.user)),
+        ).mentions,
       },
       threads: threads.slice(0, this.listedMax),
       threads_more: threads.length > this.listedMax,

@@ -10,8 +10,9 @@ import fc from "fast-check";
 import type { Joined } from "../../../src/generated/api.ts";
 import type { RoomEvent } from "../../../src/core/protocol/event.ts";
 import { ReadMarkers } from "../../../src/core/sync/read-markers.ts";
+import { RoomLog } from "../../../src/core/sync/room-log.ts";
 import { RoomSync } from "../../../src/core/sync/room-sync.ts";
-import { computeUnread, forNotificationLevel, type GatewayCount, recountDelayMs } from "../../../src/core/sync/unread.ts";
+import { computeUnread, firstUnreadAfter, forNotificationLevel, type GatewayCount, recountDelayMs } from "../../../src/core/sync/unread.ts";
 import { anyActions } from "../../fakes/arbitrary.ts";
 import { countUnread, eventsOf, readAt } from "../../fakes/changes.ts";
 import { FakeClock } from "../../fakes/clock.ts";
@@ -224,4 +225,19 @@ test("applies the notification settings to an unread count", () => {
     more: false,
     mentions: 0,
   });
+});
+
+test("property: a marker that moves up to the first unread message passes no unread one", () => {
+  fc.assert(
+    fc.property(anyActions, fc.nat(), (actions, position) => {
+      const events = eventsOf(actions);
+      const log = new RoomLog();
+      for (const event of events) log.append(event);
+      const read = position % (events.length + 1);
+      const first = firstUnreadAfter(log, read, ME);
+      const [before, at, after] = [read, first - 1, first].map((seq) => countUnread(events, seq, ME).count);
+      assert.equal(at, before);
+      assert.equal(after, Math.max(0, (before ?? 0) - 1));
+    }),
+  );
 });

@@ -58,7 +58,9 @@ test("never passes off the messages after a gap as the first ones", () => {
 
 test("does not bring forward a mention that the user has answered", () => {
   const answer = message(4, { author: ME, reply_to: 2, thread_only: true });
-  const pieces = [loaded(message(1), message(2, { mentions: [ME.id] }), message(3, { mentions: [ME.id] }), answer)];
+  const pieces = [
+    loaded(message(1), message(2, { mentions: [ME.id] }), message(3, { mentions: [ME.id] }), answer),
+  ];
   const { mentions, mentionCount } = excerptOf({ ...afterMarker(pieces, 0), ownId: ME.id, limit: 1 });
   assert.deepEqual([mentions.map(({ seq }) => seq), mentionCount], [[3], 1]);
 });
