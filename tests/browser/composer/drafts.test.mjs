@@ -34,7 +34,7 @@ async function reload(page) {
 
 beforeEach(async () => {
   for (const page of tabs.splice(0)) await page.close();
-  for (let left = 5; left > 0 && (await field(alice.page).inputValue()) !== ""; left -= 1) {
+  for (let left = 5; left > 0 && (await field(alice.page).evaluate(({ value }) => value)) !== ""; left -= 1) {
     await field(alice.page).fill("");
     await reload(alice.page);
   }

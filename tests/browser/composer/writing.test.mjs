@@ -122,7 +122,7 @@ test("edits the last own message with the up key, and shows why an edit is refus
   await alice.id("edit-field").fill("ä".repeat(9_000));
   await press("Enter");
   await alice.page.locator(".edit-box .hint-error").waitFor();
-  assert.equal((await alice.id("edit-field").inputValue()).length, 9_000);
+  await expect(alice.id("edit-field")).toHaveValue("ä".repeat(9_000));
   await alice.id("edit-field").fill("The price is 200, says @B");
   await offered("Bén Baker").waitFor();
   await press("Tab");
@@ -153,8 +153,9 @@ test("takes pasted text as text, and pasted or dropped files as files", async ()
       const event = new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true });
       return field.dispatchEvent(event);
     }, items);
-  // Office programs copy a picture together with the text: the browser pastes the text.
-  assert.equal(await paste([["text/plain", "a\tb"], ["file", "…"]]), true);
+  // Office programs copy a picture together with the text.
+  await paste([["text/plain", "a\tb"], ["file", "…"]]);
+  await expect(alice.id("composer")).toHaveValue("a\tb");
   await expect(alice.id("attachment")).toHaveCount(0);
   assert.equal(await paste([["file", "…"]]), false);
   await alice.id("attachment").waitFor();

@@ -140,7 +140,7 @@ test("takes shortcuts by their letter in Dvorak, and by their place in Russian",
   await field.selectText();
   await press("c", "KeyI");
   await press("b", "KeyN");
-  assert.equal(await field.inputValue(), "**hello**");
+  await expect(field).toHaveValue("**hello**");
   await press("л", "KeyK");
   await alice.id("palette-field").waitFor();
 });

@@ -109,7 +109,7 @@ test("measures rendering and typing with 125 rows", async () => {
     `typing ${text.length} characters: the slowest took ${longest(keys_ms)} ms, ` +
       `${long_ms.length} tasks took over 50 ms (${longest(long_ms)} ms)`,
   );
-  assert.equal(await alice.id("composer").inputValue(), text);
+  assert.equal(await alice.id("composer").evaluate(({ value }) => value), text);
 });
 
 test("shows on another device within a second that a room was read", async (t) => {

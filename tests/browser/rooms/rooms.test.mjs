@@ -79,7 +79,7 @@ test("restricts a room, makes it private and deletes it", async () => {
   await bob.id("composer").fill("@channel lunch?");
   await bob.id("composer").press("Enter");
   await expect(bob.id("field-error")).toHaveText(/Only some people can use @channel/);
-  assert.equal(await bob.id("composer").inputValue(), "@channel lunch?");
+  await expect(bob.id("composer")).toHaveValue("@channel lunch?");
   await bob.id("composer").fill("");
 
   await changeControls(() => ada.id("announcement-room").check());

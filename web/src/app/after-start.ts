@@ -6,6 +6,7 @@ import { saveFirstZone } from "../features/time/first-zone.ts";
 import { registerServiceWorker } from "./service-worker/register.ts";
 import { restoreForms } from "../features/apps/stored-forms.ts";
 import { followBlocked } from "../features/blocking/requests.ts";
+import { loadEditorWhenNeeded } from "../features/composer/load-editor.ts";
 import { watchPaste } from "../features/composer/watch-paste.ts";
 import { keepHistory } from "../features/device-history/keep-history.ts";
 import { followEmoji } from "../features/emoji/follow-emoji.ts";
@@ -42,6 +43,7 @@ export function afterStart(): void {
   saveFirstZone();
   watchTyping();
   watchPaste();
+  loadEditorWhenNeeded();
   watchMentions();
   watchShared();
   forgetUsers();

@@ -7,6 +7,7 @@ import { settingsWords } from "../../core/i18n/settings/words.ts";
 import { AppearanceSwitch } from "../../ui/appearance-switch.tsx";
 import { LanguageSwitch } from "../../ui/language-switch.tsx";
 import { BlockedPeople } from "../blocking/blocked-people.tsx";
+import { FieldSetting } from "../composer/field-setting.tsx";
 import { SignInSettings } from "../sign-in/account/section.tsx";
 import "../../ui/styles/settings.css";
 import { OwnData } from "../import-export/own-data.tsx";
@@ -75,6 +76,7 @@ function Appearance() {
       <AppearanceSwitch />
       <h4>{text.languages}</h4>
       <LanguageSwitch />
+      <FieldSetting />
     </>
   );
 }

@@ -32,15 +32,14 @@ import { groups, names } from "../../core/store/names.ts";
 import { known_commands, loadCommands } from "../slash-commands/integration-commands.ts";
 import { membersOf, membersVersion } from "../../core/store/room-members.ts";
 import type { RoomEvent } from "../../core/protocol/event.ts";
-import { endsInCodeBlock } from "../../core/markdown/open-code.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { announce } from "../../ui/announcer.tsx";
 import { OnlineNote } from "../mentions/online-note.tsx";
 import "../mentions/mentions.css";
 import { usePeopleSearch, useSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { insertText } from "./insert-text.ts";
 import { SuggestionSymbol } from "./suggestion-symbol.tsx";
+import { inputOf } from "./text-input.ts";
 
 /** Two letters after a colon may be a smiley: Enter sends them, unless an emoji is selected. */
 const EMOJI_SELECTED_FROM = 3;
@@ -49,8 +48,9 @@ const EMOJI_SELECTED_FROM = 3;
 const ADDRESSEE = /^\/(?:msg|dm)\s+@?[^@]*$/i;
 
 interface CompletionOptions {
-  field: RefObject<HTMLTextAreaElement | null>;
-  room: RoomSync;
+  field: RefObject<HTMLElement | null>;
+  room: RoomSync | undefined;
+  isEdit: boolean;
   /** The slash commands of the field, if it has any. */
   commands: readonly CommandName[];
 }
@@ -75,7 +75,7 @@ export interface Completion {
   completeNames(text: string): string;
 }
 
-export function useCompletion({ field, room, commands }: CompletionOptions): Completion {
+export function useCompletion({ field, room, isEdit, commands }: CompletionOptions): Completion {
   const workspace = useWorkspace();
   const shown = useSignal<Suggestions | undefined>(undefined);
   const members = useSignal<readonly Person[]>([]);
@@ -89,12 +89,18 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
   const isLargeRoom = useSignal(false);
   const foundPeople = usePeopleSearch(searched.value) && workspace.people.value;
   const foundMembers = useRef<readonly Person[]>([]);
-  foundMembers.current = useSearch(isLargeRoom.value ? searched.value : undefined, (query) =>
-    query.q ? api.members(room.id, workspace.engine.seen_slot, query) : membersOf(workspace, room),
-  ).items.value;
+  foundMembers.current = useSearch(isLargeRoom.value ? searched.value : undefined, async (query) => {
+    if (room === undefined) return { items: [], hasMore: false };
+    return query.q ? api.members(room.id, workspace.engine.seen_slot, query) : membersOf(workspace, room);
+  }).items.value;
+  const otherPeople = () =>
+    workspace.people.value
+      .filter(({ id, active }) => active && id !== workspace.user.id)
+      .map(({ name }) => ({ name, insert: `@${name}` }));
 
   const sources = {
     "@": () => {
+      if (room === undefined) return otherPeople();
       const request = membersOf(workspace, room);
       if (requested.current !== request) {
         requested.current = request;
@@ -116,11 +122,8 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
       const known = new Map([...members.value, ...foundMembers.current].map((person) => [person.id, person]));
       // Only the user cache says who is deactivated.
       for (const id of known.keys()) workspace.userCache.get(id);
-      const typed = commands.length > 0 ? (field.current?.value ?? "") : "";
-      if (ADDRESSEE.test(typed))
-        return workspace.people.value
-          .filter(({ id, active }) => active && id !== workspace.user.id)
-          .map(({ name }) => ({ name, insert: `@${name}` }));
+      const typed = commands.length > 0 ? (inputOf(field.current)?.surroundings().text ?? "") : "";
+      if (ADDRESSEE.test(typed)) return otherPeople();
       if (commandIn(typed)?.name === "invite") {
         return workspace.people.value
           .filter(({ id, active }) => active && !known.has(id))
@@ -134,7 +137,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
         hasAllMembers: hasAllMembers.current,
         authors: authorsIn(room, (kind) => kind === "message").map(({ id }) => id),
         isDirect: room.kind === "direct",
-        isEdit: commands.length === 0,
+        isEdit,
         isRestricted: !mayMentionRoom(workspace.me.value, room),
       };
       return mentionSuggestions(offer, mentionWords.value.completion);
@@ -188,13 +191,13 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
   };
 
   const update = () => {
-    const element = field.current;
-    if (element === null || element.selectionStart !== element.selectionEnd) return close();
-    if (document.activeElement !== element) return close();
-    const partial = partialNameAt(element.value, element.selectionStart);
-    if (partial === undefined || endsInCodeBlock(element.value.slice(0, partial.start))) return close();
+    const around = inputOf(field.current)?.surroundings();
+    if (around === undefined || around.from !== around.to || around.isInCode) return close();
+    if (document.activeElement !== field.current) return close();
+    const partial = partialNameAt(around.text, around.from);
+    if (partial === undefined) return close();
     // A name without its sign, as after `/invite`.
-    const is_unmarked = element.value[partial.start] !== partial.trigger;
+    const is_unmarked = around.text[partial.start]?.normalize("NFKC") !== partial.trigger;
     if (is_unmarked && commands.length === 0) return close();
     searched.value = partial.trigger === "@" && workspace.userCache.isPartial.peek() ? partial.typed : undefined;
     const list = suggestionsFor(partial, sources[partial.trigger]());
@@ -217,18 +220,18 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
     if (selected >= 0) shown.value = { ...shown.value, selected };
   }, [foundPeople, foundMembers.current]);
   const choose = (index: number) => {
-    const element = field.current;
+    const input = inputOf(field.current);
     const suggestion = shown.value?.list[index];
-    if (element === null || shown.value === undefined || suggestion === undefined) return;
+    if (input === undefined || shown.value === undefined || suggestion === undefined) return;
     const { partial } = shown.value;
-    const end = element.selectionStart;
+    const { text, from: end } = input.surroundings();
     if (suggestion.shortcut !== undefined) {
-      insertText(element, partial.start, end, "");
+      input.replace(partial.start, end, "");
       close();
       return suggestion.shortcut.run();
     }
-    const { insert, caret } = accept(element.value, end, partial, suggestion);
-    insertText(element, partial.start, end, insert, [caret, caret]);
+    const { insert, caret } = accept(text, end, partial, suggestion);
+    input.replace(partial.start, end, insert, caret);
     close();
     // `/invite` is followed by a name.
     if (partial.trigger === "/") update();
@@ -266,6 +269,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
 
   const completeNames = (typed: string): string => {
     const { userCache, user } = workspace;
+    if (room === undefined) return typed;
     const isNewMessage = commands.length > 0 && !COMMAND_START.test(typed);
     const knowsMembers = hasAllMembers.current && loadedVersion.current === membersVersion(room);
     const knowsNames = userCache.isLoaded && groups.peek() !== undefined;
@@ -295,7 +299,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
     );
     // The list of commands may be long.
     if (current) document.getElementById(optionId(list_id, current.selected))?.scrollIntoView({ block: "nearest" });
-  }, [current]);
+  }, [current, field.current]);
 
   return { shown, list_id, update, close, choose, onKeyDown, completeNames };
 }

@@ -149,7 +149,9 @@ export function Composer({ room, thread, toLatest, alsoInRoom }: ComposerProps) 
         }}
         onKeyDown={(event) => isPlainArrowUp(event) && draft.text.value === "" && editLast(room, event)}
       >
-        <span class="composer-hint">{endsInCodeBlock(draft.text.value) ? text.codeHint : text.hint}</span>
+        <span class="composer-hint">
+          {state.isInCode.value || endsInCodeBlock(draft.text.value) ? text.codeHint : text.hint}
+        </span>
         <Suspense fallback={null}>
           <SendLaterButton {...later} />
         </Suspense>

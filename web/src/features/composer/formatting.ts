@@ -25,7 +25,7 @@ export function formatted(text: string, from: number, to: number, format: Format
     case "link":
       return asLink(text, from, to);
     default:
-      return withMarks(text, from, to, MARKS[format]);
+      return withMarksByLine(text, from, to, MARKS[format]);
   }
 }
 
@@ -43,9 +43,43 @@ export function continued(text: string, caret: number): Replacement | undefined 
   return { start: caret, end: caret, text: next, selected: [end, end] };
 }
 
+/** What makes a line a quote, a list item, a task or a heading. */
+const LINE_SIGNS = /^(?:[ \t]*(?:>(?: |$)|(?:[-*•]|\d{1,9}[.)])[ \t]+(?:\[[ xX]\] )?|#{1,6} ))*/;
+
+/** Marks cannot span blocks, so each line gets its own, after its list or quote sign. */
+function withMarksByLine(text: string, from: number, to: number, mark: string): Replacement {
+  const changes = selectedLines(text, from, to).map(({ start, end }) => withMarks(text, start, end, mark));
+  const adds = ({ start, end, text: changed }: Replacement) => changed.length > end - start;
+  // If only some lines have the format, the others get it too.
+  const [first, ...others] = changes.some(adds) ? changes.filter(adds) : changes;
+  if (first === undefined) return withMarks(text, to, to, mark);
+  return others.reduce((all, next) => {
+    const before = all.text + text.slice(all.end, next.start);
+    const end = all.start + before.length + next.selected[1] - next.start;
+    return { start: all.start, end: next.end, text: before + next.text, selected: [all.selected[0], end] };
+  }, first);
+}
+
+/** The selected text of each line, without line signs, blank lines and code blocks. */
+function selectedLines(text: string, from: number, to: number): { start: number; end: number }[] {
+  const lines = linesAt(text, from, to);
+  const isOneLine = !text.slice(from, to).includes("\n");
+  return [...text.slice(lines.start, lines.end).matchAll(/.+/g)].flatMap(({ 0: line, index }) => {
+    const at = lines.start + index;
+    const start = Math.max(from, at + (LINE_SIGNS.exec(line)?.[0].length ?? 0));
+    const end = Math.min(to, at + line.length);
+    const isCode = !isOneLine && (line.includes("```") || endsInCodeBlock(text.slice(0, at)));
+    return isCode || text.slice(start, end).trim() === "" ? [] : { start, end };
+  });
+}
+
 function withMarks(text: string, from: number, to: number, mark: string): Replacement {
   let { start, end } = withoutSpaces(text, from, to);
-  // The marks may be part of the selection.
+  // The marks may be part of the selection, at both ends or at one.
+  if (text[start] !== text[end - 1]) {
+    while (start > 0 && text[start - 1] === mark[0] && text[end - 1] === mark[0]) start -= 1;
+    while (text[end] === mark[0] && text[start] === mark[0]) end += 1;
+  }
   while (end - start > 2 && text[start] === mark[0] && text[end - 1] === mark[0]) {
     start += 1;
     end -= 1;

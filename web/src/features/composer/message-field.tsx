@@ -4,26 +4,27 @@
 import { type Signal, useSignal } from "@preact/signals";
 import type { ComponentChildren, RefObject } from "preact";
 import { Suspense } from "preact/compat";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 
 import type { Draft, Place } from "../../core/store/drafts.ts";
 import { words } from "../../core/i18n/language.ts";
-import { endsInCodeBlock } from "../../core/markdown/open-code.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { announce } from "../../ui/announcer.tsx";
 import { onDemand } from "../../ui/on-demand.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import { FieldBox } from "./field-box.tsx";
 import type { Typing } from "./tools.tsx";
 
 const AttachmentList = onDemand(() => import("./attachments.tsx"), "AttachmentList");
-const Tools = onDemand(() => import("./tools.tsx"), "Tools");
 
 /** The fields of a `send` frame other than the body. */
 const FRAME_OVERHEAD_BYTES = 512;
 
 export interface FieldState {
-  field: RefObject<HTMLTextAreaElement | null>;
+  field: RefObject<HTMLElement | null>;
   draft: Draft;
+  /** Whether the caret is in a code block of the editor. */
+  isInCode: Signal<boolean>;
   /** Shown at the field. */
   failure: Signal<string | undefined>;
   fail(reason: string): void;
@@ -31,14 +32,14 @@ export interface FieldState {
 
 export function useField(place: Place, original?: string): FieldState {
   const workspace = useWorkspace();
-  const field = useRef<HTMLTextAreaElement>(null);
+  const field = useRef<HTMLElement>(null);
   const [draft] = useState(() => workspace.storage.drafts.open(place, original));
   const failure = useSignal<string | undefined>(undefined);
   const fail = (reason: string) => {
     failure.value = reason;
     announce(reason);
   };
-  return { field, draft, failure, fail };
+  return { field, draft, isInCode: useSignal(false), failure, fail };
 }
 
 interface MessageFieldProps {
@@ -66,15 +67,6 @@ export function MessageField(props: MessageFieldProps) {
   const { room, state, testid, label, placeholder, submit, children } = props;
   const { field, draft, failure, fail } = state;
   const typing = useRef<Typing | undefined>(undefined);
-  const value = draft.text.value;
-
-  useLayoutEffect(() => fitHeight(field.current), [value]);
-  useEffect(() => {
-    // Another width changes the line breaks, and with them the height.
-    const listener = () => fitHeight(field.current);
-    addEventListener("resize", listener);
-    return () => removeEventListener("resize", listener);
-  }, []);
 
   const send = () => {
     // Enter may follow a paste within milliseconds.
@@ -95,14 +87,11 @@ export function MessageField(props: MessageFieldProps) {
     typing.current?.onBlur();
     submit(typing.current?.completeNames(text) ?? text);
   };
-  const onKeyDown = (event: KeyboardEvent) => {
-    // Input methods have shortcuts too: Ctrl+I converts a word to katakana.
-    if (event.isComposing || event.keyCode === 229) return;
-    const is_used = typing.current?.onKeyDown(event) === true || props.onKeyDown?.(event) === true;
-    if (!is_used && !sends(event)) return;
-    event.preventDefault();
-    event.stopPropagation();
-    if (!is_used) send();
+  const onKeyDown = (event: KeyboardEvent, isInCode: boolean) => {
+    if (props.onKeyDown?.(event)) return true;
+    if (!sends(event, isInCode)) return false;
+    send();
+    return true;
   };
 
   return (
@@ -124,54 +113,35 @@ export function MessageField(props: MessageFieldProps) {
           <AttachmentList place={props.place} />
         </Suspense>
       )}
-      <div class="message-field-box">
-        <textarea
-          ref={field}
-          rows={1}
-          data-markdown
-          data-testid={testid}
-          aria-label={label}
-          aria-invalid={failure.value !== undefined}
-          placeholder={placeholder}
-          value={value}
-          // Each line has its own direction.
-          dir="auto"
-          onInput={(event) => {
-            failure.value = undefined;
-            draft.write(event.currentTarget.value);
-            props.onInput?.(draft.text.value);
-            typing.current?.onInput(event);
-          }}
-          onKeyDown={onKeyDown}
-          onClick={() => typing.current?.onMove()}
-          onBlur={() => typing.current?.onBlur()}
-        />
-        <div class="message-field-tools">
-          <Suspense fallback={null}>
-            <Tools room={room} field={field} value={value} typing={typing} place={props.place} />
-          </Suspense>
-        </div>
-        <div class="message-field-buttons">{children}</div>
-      </div>
+      <FieldBox
+        room={room}
+        field={field}
+        typing={typing}
+        draft={draft}
+        isInCode={state.isInCode}
+        attributes={{ "data-testid": testid, "aria-label": label, "aria-invalid": failure.value !== undefined }}
+        placeholder={placeholder}
+        place={props.place}
+        isEdit={props.place === undefined}
+        onInput={(text) => {
+          failure.value = undefined;
+          props.onInput?.(text);
+        }}
+        onKeyDown={onKeyDown}
+      >
+        {children}
+      </FieldBox>
     </form>
   );
 }
 
 /** The keyboard of a phone has no Shift+Enter: its Enter starts a new line, and the button sends. */
-function sends({ key, shiftKey, ctrlKey, metaKey, target }: KeyboardEvent): boolean {
+function sends({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent, isInCode: boolean): boolean {
   if (key !== "Enter" || shiftKey) return false;
   if (ctrlKey || metaKey) return true;
-  const { value, selectionStart } = target as HTMLTextAreaElement;
-  return !matchMedia("(pointer: coarse)").matches && !endsInCodeBlock(value.slice(0, selectionStart));
+  return !matchMedia("(pointer: coarse)").matches && !isInCode;
 }
 
 function bytesOf(text: string): number {
   return new TextEncoder().encode(text).length;
-}
-
-/** For browsers without `field-sizing`. */
-function fitHeight(field: HTMLTextAreaElement | null): void {
-  if (field === null || CSS.supports("field-sizing", "content")) return;
-  field.style.height = "auto";
-  field.style.height = `${field.scrollHeight}px`;
 }

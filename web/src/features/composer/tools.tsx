@@ -7,7 +7,7 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
 import { type CommandName, COMMANDS } from "../slash-commands/commands.ts";
 import { objectionTo } from "./objection.ts";
-import { continued, type Format, formatted, type Replacement } from "./formatting.ts";
+import type { Format } from "./formatting.ts";
 import { withEmoji } from "../emoji/with-emoji.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { names } from "../../core/store/names.ts";
@@ -24,18 +24,23 @@ import { EmojiPicker } from "../emoji/emoji-picker.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { CompletionList, useCompletion } from "./completion.tsx";
 import { addFiles, filesIn, withPastedName } from "./add-files.ts";
-import { insertText } from "./insert-text.ts";
+import { LinkForm } from "./link-form.tsx";
+import { continueList } from "./plain-input.ts";
+import { inputOf, insertWord } from "./text-input.ts";
 import "./composer-tools.css";
 
 /** What the tools do while the user types. */
 export interface Typing {
   /** Returns whether the tools used the key. */
   onKeyDown(event: KeyboardEvent): boolean;
-  onInput(event: InputEvent): void;
+  /** The editor passes an event only for typed text. */
+  onInput(event: InputEvent | undefined): void;
   /** While files are being read that the user has pasted or chosen. */
   adding(): Promise<void> | undefined;
-  /** The caret moved. */
+  /** The user has clicked into the text. */
   onMove(): void;
+  /** The editor's selection or its formats have changed. */
+  onSelect(): void;
   onBlur(): void;
   /** Returns the text to send. */
   completeNames(text: string): string;
@@ -56,39 +61,41 @@ const FORMATS: readonly { format: Format; sign: ComponentChild; key: string; shi
 ];
 
 interface ToolsProps {
-  room: RoomSync;
-  field: RefObject<HTMLTextAreaElement | null>;
+  room: RoomSync | undefined;
+  field: RefObject<HTMLElement | null>;
   /** The text of the field. */
   value: string;
   typing: RefObject<Typing | undefined>;
   /** Takes files; absent: a message that is edited. */
   place: string | undefined;
+  isEdit: boolean;
 }
 
-export function Tools({ room, field, value, typing, place }: ToolsProps) {
+export function Tools({ room, field, value, typing, place, isEdit }: ToolsProps) {
   const workspace = useWorkspace();
   const open = useSignal<"formats" | "emoji" | undefined>(undefined);
+  const isLinkOpen = useSignal(false);
+  /** The formats of the selection, separated by spaces. The plain field has none. */
+  const active = useSignal<string | undefined>(undefined);
   const adding = useRef<Promise<void> | undefined>(undefined);
   const isGuest = workspace.me.value.role === "guest";
-  const completion = useCompletion({ field, room, commands: commandsAt(place, room, isGuest) });
+  const completion = useCompletion({ field, room, isEdit, commands: commandsAt(place, room, isGuest) });
   const text = allWords.value;
 
-  const change = (by: (text: string, from: number, to: number) => Replacement | undefined) => {
-    const element = field.current;
-    if (element === null) return;
-    const changed = by(element.value, element.selectionStart, element.selectionEnd);
-    if (changed !== undefined)
-      insertText(element, changed.start, changed.end, changed.text, changed.selected);
+  const apply = (format: Format) => {
+    const input = inputOf(field.current);
+    if (format === "link" && input?.rich !== undefined) isLinkOpen.value = true;
+    else input?.format(format);
   };
-  const apply = (format: Format) => change((text, from, to) => formatted(text, from, to, format));
-  const continueList = () => change(continued);
-  /** At the caret, separated from the word before it. */
-  const insert = (inserted: string) => {
-    const element = field.current;
-    if (element === null) return;
-    const { selectionStart, selectionEnd, value } = element;
-    const is_in_word = /\S$/.test(value.slice(0, selectionStart));
-    insertText(element, selectionStart, selectionEnd, (is_in_word ? " " : "") + inserted);
+  const insert = (word: string) => insertWord(field.current, word);
+  const showActive = () => {
+    const rich = inputOf(field.current)?.rich;
+    active.value = rich && FORMATS.flatMap(({ format }) => (rich.hasFormat(format) ? format : [])).join(" ");
+  };
+  const onMove = () => {
+    if (open.value === "emoji") open.value = undefined;
+    isLinkOpen.value = false;
+    completion.update();
   };
 
   useLayoutEffect(() => {
@@ -99,22 +106,22 @@ export function Tools({ room, field, value, typing, place }: ToolsProps) {
         if (found !== undefined) apply(found.format);
         return found !== undefined;
       },
-      onInput: ({ inputType, data }) => {
-        if (inputType === "insertLineBreak") continueList();
-        if (inputType === "insertText" && data === ":") void replaceEmojiName(field.current);
-        if (open.value === "emoji") open.value = undefined;
-        completion.update();
+      onInput: (event) => {
+        if (event?.inputType === "insertLineBreak") continueList(event.target as HTMLTextAreaElement);
+        if (event?.inputType === "insertText" && event.data === ":") void replaceEmojiName(field.current);
+        onMove();
       },
       adding: () => adding.current,
-      onMove: () => {
-        if (open.value === "emoji") open.value = undefined;
-        completion.update();
+      onMove,
+      onSelect: () => {
+        showActive();
+        selection.update();
       },
       onBlur: completion.close,
       completeNames: completion.completeNames,
       // An edit may keep a mention, which only the server can check.
       objection: (typed) =>
-        place === undefined
+        place === undefined || room === undefined
           ? undefined
           : objectionTo(typed, names.value, workspace.me.value, room, place !== `${room.id}`),
     };
@@ -129,10 +136,11 @@ export function Tools({ room, field, value, typing, place }: ToolsProps) {
     adding.current = added;
   };
   useFiles(field, add);
-  const hasSelection = useSelectionOnPhone(field, value);
+  const selection = useSelectionOnPhone(field, value);
 
   const toggle = (what: "formats" | "emoji") => {
     open.value = open.value === what ? undefined : what;
+    showActive();
   };
   useLayer(() => toggle("emoji"), open.value === "emoji" && panelCoversRoom.value);
   // Keeps the focus, and with it the keyboard of a phone.
@@ -140,6 +148,19 @@ export function Tools({ room, field, value, typing, place }: ToolsProps) {
   return (
     <>
       <CompletionList completion={completion} />
+      {isLinkOpen.value && (
+        <LinkForm
+          url={inputOf(field.current)?.rich?.url()}
+          setLink={(url) => {
+            isLinkOpen.value = false;
+            inputOf(field.current)?.rich?.setLink(url);
+          }}
+          cancel={() => {
+            isLinkOpen.value = false;
+            field.current?.focus();
+          }}
+        />
+      )}
       {open.value === "emoji" && (
         <div class="composer-emoji">
           <EmojiPicker
@@ -194,7 +215,7 @@ export function Tools({ room, field, value, typing, place }: ToolsProps) {
           @
         </IconButton>
       </div>
-      {(open.value === "formats" || hasSelection) && (
+      {(open.value === "formats" || selection.isShown) && (
         <div class="composer-formats" role="toolbar" aria-label={text.help.writing} onPointerDown={keepFocus}>
           {FORMATS.map(({ format, sign, key, shift }) => {
             const keys = `Ctrl ${shift === true ? "Shift " : ""}${key.toUpperCase()}`;
@@ -206,6 +227,7 @@ export function Tools({ room, field, value, typing, place }: ToolsProps) {
                 class="button-icon"
                 data-format={format}
                 aria-label={label}
+                aria-pressed={active.value?.split(" ").includes(format)}
                 title={`${label} (${keys})`}
                 onClick={() => apply(format)}
               >
@@ -220,24 +242,24 @@ export function Tools({ room, field, value, typing, place }: ToolsProps) {
 }
 
 /** A phone hides "Aa" while the field has text, so selecting text shows the formatting buttons there. */
-function useSelectionOnPhone(field: RefObject<HTMLTextAreaElement | null>, value: string): boolean {
+function useSelectionOnPhone(field: RefObject<HTMLElement | null>, value: string) {
   const hasSelection = useSignal(false);
+  const update = () => {
+    const around = isPhone.peek() ? inputOf(field.current)?.surroundings() : undefined;
+    hasSelection.value = around?.from !== around?.to;
+  };
   useEffect(() => {
-    const update = () => {
-      const element = field.current;
-      hasSelection.value = isPhone.peek() && element?.selectionStart !== element?.selectionEnd;
-    };
     // Sending or deleting the selected text causes no `selectionchange`.
     update();
     document.addEventListener("selectionchange", update, true);
     return () => document.removeEventListener("selectionchange", update, true);
   }, [value]);
-  return hasSelection.value;
+  return { isShown: hasSelection.value, update };
 }
 
 /** Those that make sense there: an edited message has none. */
-function commandsAt(place: string | undefined, room: RoomSync, isGuest: boolean): readonly CommandName[] {
-  if (place === undefined) return [];
+function commandsAt(place: string | undefined, room: RoomSync | undefined, isGuest: boolean): readonly CommandName[] {
+  if (place === undefined || room === undefined) return [];
   const isFixed = room.kind === "direct" || isGuest;
   const is_thread = place !== `${room.id}`;
   return COMMANDS.filter(
@@ -249,7 +271,7 @@ function commandsAt(place: string | undefined, room: RoomSync, isGuest: boolean)
  * Adds pasted and dropped files to the field below or around them: that of the thread in the panel, that
  * of the room everywhere else.
  */
-function useFiles(field: RefObject<HTMLTextAreaElement | null>, add: (files: readonly File[]) => void): void {
+function useFiles(field: RefObject<HTMLElement | null>, add: (files: readonly File[]) => void): void {
   useEffect(() => {
     const until = new AbortController();
     const options = { signal: until.signal };
@@ -268,13 +290,15 @@ function useFiles(field: RefObject<HTMLTextAreaElement | null>, add: (files: rea
 }
 
 /** Replaces `:tada:` when its last colon is typed. */
-async function replaceEmojiName(field: HTMLTextAreaElement | null): Promise<void> {
-  if (field === null) return;
-  const { value, selectionStart: end } = field;
-  const typed = value.slice(0, end);
+async function replaceEmojiName(field: HTMLElement | null): Promise<void> {
+  const before = inputOf(field)?.surroundings();
+  if (before === undefined || before.isInCode) return;
+  const typed = before.text.slice(0, before.from);
   const replaced = await withEmoji(typed);
-  if (replaced === typed || field.value !== value) return;
-  let start = 0;
-  while (typed[start] === replaced[start]) start += 1;
-  insertText(field, start, end, replaced.slice(start));
+  const input = inputOf(field);
+  if (replaced === typed || !field?.isConnected || input?.surroundings().text !== before.text) return;
+  // Only the last name: replacing the text since an earlier one would remove its formatting.
+  const start = typed.search(/:[a-z0-9_+-]+:$/);
+  const emoji = await withEmoji(typed.slice(start));
+  if (start >= 0 && replaced.endsWith(emoji) && emoji !== typed.slice(start)) input.replace(start, before.from, emoji);
 }

@@ -1,8 +1,10 @@
-// Keeps pasted links in every text field that is marked with `data-markdown`.
+// Turns pasted HTML into Markdown in every plain field.
 
 import { filesIn } from "./add-files.ts";
-import { insertText } from "./insert-text.ts";
-import { pastedText } from "./pasted-links.ts";
+import { editorModule } from "./editor-choice.ts";
+import { loadEditor } from "./load-editor.ts";
+import { clipboardOf, pastedText } from "./pasted-text.ts";
+import { plainInput } from "./plain-input.ts";
 
 export function watchPaste(): void {
   addEventListener("paste", (event) => {
@@ -10,16 +12,27 @@ export function watchPaste(): void {
     if (!(field instanceof HTMLTextAreaElement && field.hasAttribute("data-markdown"))) return;
     if (data === null || filesIn(data).length > 0) return;
     const { value, selectionStart: start, selectionEnd: end } = field;
-    const text = data.getData("text/plain").replaceAll("\r\n", "\n");
-    const html = data.getData("text/html");
-    const pasted = pastedText({
-      text,
-      html,
-      before: value.slice(0, start),
-      selected: value.slice(start, end),
-    });
-    if (pasted === text) return;
-    event.preventDefault();
-    insertText(field, start, end, pasted);
+    const clipboard = clipboardOf(data);
+    const { text } = clipboard;
+    const convert = (editor = editorModule.peek()) =>
+      pastedText(
+        text,
+        value.slice(0, start),
+        value.slice(start, end),
+        () => editor?.pastedMarkdown(clipboard) ?? text,
+      );
+    const pasted = convert();
+    if (pasted !== text) {
+      event.preventDefault();
+      plainInput(field).replace(start, end, pasted);
+    } else if (clipboard.html !== "" && editorModule.peek() === undefined) {
+      // The browser pastes the text now, and its formatting follows unless the user has changed something.
+      void loadEditor((editor) => {
+        const isUnchanged = field.value === value.slice(0, start) + text + value.slice(end);
+        const late = convert(editor);
+        if (isUnchanged && late !== text && field === document.activeElement)
+          plainInput(field).replace(start, start + text.length, late);
+      });
+    }
   });
 }

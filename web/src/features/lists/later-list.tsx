@@ -12,7 +12,7 @@ import { laterOf } from "../later/store.ts";
 import { List } from "./list.tsx";
 import "../later/later.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { EditScheduled } from "../later/edit-scheduled.tsx";
+import { EditScheduled } from "./edit-scheduled.tsx";
 import { errorText } from "../later/requests.ts";
 import { ReminderRow, SavedRow, ScheduledRow } from "../later/rows.tsx";
 

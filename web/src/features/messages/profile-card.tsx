@@ -7,6 +7,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { knownPeople } from "../../core/store/known-people.ts";
 import { showRoom } from "../../ui/navigation/route.ts";
 import { homeRoom, profile } from "../../ui/navigation/view-state.ts";
+import { insertWord } from "../composer/text-input.ts";
 import { composerField } from "../../ui/composer-field.ts";
 import { HomeButton } from "../apps/home-button.tsx";
 import { BlockButton } from "../blocking/controls.tsx";
@@ -93,10 +94,7 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
   };
   const mention = () => {
     close();
-    const field = composerField();
-    field?.focus();
-    // Unlike a new value, this can be undone with Ctrl+Z.
-    document.execCommand("insertText", false, `@${name} `);
+    insertWord(composerField(), `@${name} `);
   };
   return (
     <div

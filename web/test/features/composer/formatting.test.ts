@@ -36,6 +36,22 @@ test("leaves spaces outside of the marks, and accepts a selection with marks", (
   assert.equal(apply("a <>", "bold"), "a **<>**");
 });
 
+test("formats each line after its list or quote sign, and removes that again", () => {
+  for (const [before, format, after] of [
+    ["- <apples\n- pears>", "bold", "- **<apples**\n- **pears>**"],
+    ["<one\n\ntwo>", "italic", "*<one*\n\n*two>*"],
+    ["1. <one\n2. two\n  - [ ] three>", "strike", "1. ~~<one~~\n2. ~~two~~\n  - [ ] ~~three>~~"],
+    ["## <Title\ntext>", "code", "## `<Title`\n`text>`"],
+    ["<a\n```\nx\n```\nb>", "bold", "**<a**\n```\nx\n```\n**b>**"],
+  ] as const) {
+    assert.equal(apply(before, format), after);
+    assert.equal(apply(after, format), before);
+  }
+  assert.equal(apply("<- apples>", "bold"), "- **<apples>**");
+  assert.equal(apply("<**one**\ntwo>", "bold"), "**one**\n**<two>**");
+  assert.equal(formatted("> one\n> two", 0, 11, "bold").text, "**one**\n> **two**");
+});
+
 test("formats whole lines as a quote or as code", () => {
   assert.equal(apply("one\ntw<>o", "list"), "one\n- two<>");
   assert.equal(apply("one\nt<w>o\nthree", "block"), "one\n```\n<two>\n```\nthree");

@@ -9,6 +9,7 @@ import { checkEdit } from "../../mentions/mention-notices.ts";
 import { editing } from "../../../ui/navigation/view-state.ts";
 import { RequestCancelled, type RequestFrame } from "../../../core/sync/requests.ts";
 import { MessageField, useField } from "../../composer/message-field.tsx";
+import { inputOf } from "../../composer/text-input.ts";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
 import type { MessageProps } from "../../../ui/message-props.ts";
 import { reasonOf } from "../../../ui/attempt.ts";
@@ -24,10 +25,8 @@ export function EditBox({ room, event, current }: MessageProps) {
     frame.t === "edit" && frame.room === room && frame.seq === event.seq;
 
   useLayoutEffect(() => {
-    const element = field.current;
-    element?.focus();
-    element?.setSelectionRange(element.value.length, element.value.length);
-    element?.closest(".edit-box")?.scrollIntoView({ block: "nearest" });
+    inputOf(field.current)?.focusEnd();
+    field.current?.closest(".edit-box")?.scrollIntoView({ block: "nearest" });
   }, []);
   const close = () => {
     const box = field.current?.closest(".edit-box");

@@ -1,8 +1,9 @@
 // The dialog that forwards a message: it posts a comment and the link, and on request a quote.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 
+import { DialogField } from "../../composer/dialog-field.tsx";
 import { withEmoji } from "../../emoji/with-emoji.ts";
 import type { Person } from "../../../generated/api.ts";
 import { LIST_PAGE, members } from "../../../core/http/api.ts";
@@ -35,8 +36,6 @@ export function Forward({ message: selected, close }: { message: MessageProps; c
   const message = useOriginal(selected);
   const { room, event, current } = message;
   const text = laterWords.value.forward;
-  const id = useId();
-  const field = useRef<HTMLTextAreaElement>(null);
   const target = useSignal<Target | undefined>(undefined);
   const comment = useSignal("");
   const hasQuote = useSignal(false);
@@ -44,9 +43,6 @@ export function Forward({ message: selected, close }: { message: MessageProps; c
   const unanswered = useRef<{ key: string; cid: Cid } | undefined>(undefined);
   const { busy, failure, send, refuse } = useRequest();
   const to = target.value;
-  useLayoutEffect(() => {
-    if (to !== undefined) field.current?.focus();
-  }, [to]);
   // Closing the dialog gives up a conversation that waits for the servers, and the message with it.
   useEffect(() => () => workspace.engine.requests.cancel((frame) => frame.t === "direct"), [workspace]);
 
@@ -108,19 +104,11 @@ export function Forward({ message: selected, close }: { message: MessageProps; c
               {text.change}
             </button>
           </p>
-          <label for={id}>{text.comment}</label>
-          <textarea
-            id={id}
-            ref={field}
-            class="field later-field"
-            data-testid="forward-comment"
-            data-markdown
-            dir="auto"
-            rows={2}
-            value={comment.value}
-            onInput={({ currentTarget }) => {
-              comment.value = currentTarget.value;
-            }}
+          <DialogField
+            room={"room" in to ? workspace.room(to.room) : undefined}
+            text={comment}
+            label={text.comment}
+            testid="forward-comment"
           />
           <Outsiders key={room} source={room} target={to} />
           <label class="check">

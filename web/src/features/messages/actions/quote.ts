@@ -1,6 +1,7 @@
 // Quotes a message in the field where the user would answer it.
 
 import { quoteOf, withQuote } from "../../composer/quote.ts";
+import { inputOf } from "../../composer/text-input.ts";
 import { names } from "../../../core/store/names.ts";
 import { isThreadOpen, panel } from "../../../ui/navigation/view-state.ts";
 import type { Workspace } from "../../../core/store/workspace.ts";
@@ -31,8 +32,6 @@ export function quote(workspace: Workspace, message: MessageProps, inThread: boo
   // After the field has been rendered with the text.
   setTimeout(() => {
     const field = composerField((inThread && document.querySelector(PANEL)) || undefined);
-    field?.focus();
-    if (field instanceof HTMLTextAreaElement) field.setSelectionRange(field.value.length, field.value.length);
-    field?.scrollTo(0, field.scrollHeight);
+    inputOf(field)?.focusEnd();
   });
 }

@@ -3,12 +3,13 @@
 import { useSignal } from "@preact/signals";
 import { useId } from "preact/hooks";
 
+import { DialogField } from "../composer/dialog-field.tsx";
 import { withEmoji } from "../emoji/with-emoji.ts";
 import type { ScheduledMessage } from "../../generated/api.ts";
-import { changeScheduled } from "./http.ts";
+import { changeScheduled } from "../later/http.ts";
 import { words } from "../../core/i18n/language.ts";
-import { laterWords } from "./texts/words.ts";
-import { laterOf } from "./store.ts";
+import { laterWords } from "../later/texts/words.ts";
+import { laterOf } from "../later/store.ts";
 import { newCid } from "../../core/store/session.ts";
 import { FormDialog } from "../../ui/form-dialog.tsx";
 import { UnknownNameWarning } from "../mentions/unknown-name-warning.tsx";
@@ -19,7 +20,7 @@ import { useRequest } from "../../ui/use-request.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";
 import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { errorText } from "./requests.ts";
+import { errorText } from "../later/requests.ts";
 
 export function EditScheduled({ message, close }: { message: ScheduledMessage; close(): void }) {
   const workspace = useWorkspace();
@@ -44,6 +45,7 @@ export function EditScheduled({ message, close }: { message: ScheduledMessage; c
   };
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
+    if (current === undefined) return;
     if (typed.value.trim() === "" && (files.length === 0 || removesFiles.value)) refuse(text.noText);
     else void send(store);
   };
@@ -54,20 +56,12 @@ export function EditScheduled({ message, close }: { message: ScheduledMessage; c
       close={close}
     >
       <form onSubmit={submit}>
-        <label for={id}>{text.text}</label>
-        <textarea
-          id={id}
-          class="field later-field"
-          data-testid="scheduled-text"
-          data-autofocus
-          data-markdown
-          aria-describedby={`${id}-time`}
-          dir="auto"
-          rows={5}
-          value={typed.value}
-          onInput={({ currentTarget }) => {
-            typed.value = currentTarget.value;
-          }}
+        <DialogField
+          room={workspace.room(message.room)}
+          text={typed}
+          label={text.text}
+          testid="scheduled-text"
+          describedBy={`${id}-time`}
         />
         <p id={`${id}-time`} class={current ? "hint" : "warning"} role="status" data-testid="scheduled-time">
           {current === undefined

@@ -1,0 +1,53 @@
+// The message field as part of a dialog's form. Enter starts a new line there, and Ctrl+Enter submits.
+
+import type { Signal } from "@preact/signals";
+import { useLayoutEffect, useRef } from "preact/hooks";
+
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { FieldBox } from "./field-box.tsx";
+import { inputOf } from "./text-input.ts";
+import type { Typing } from "./tools.tsx";
+import "./composer-tools.css";
+
+interface DialogFieldProps {
+  room: RoomSync | undefined;
+  text: Signal<string>;
+  label: string;
+  testid: string;
+  describedBy?: string;
+}
+
+export function DialogField({ room, text, label, testid, describedBy }: DialogFieldProps) {
+  const field = useRef<HTMLElement>(null);
+  const typing = useRef<Typing | undefined>(undefined);
+  const focus = () => inputOf(field.current)?.focusEnd();
+  useLayoutEffect(focus, []);
+  const write = (typed: string) => {
+    text.value = typed;
+  };
+  return (
+    <div class="message-field dialog-field">
+      {/* A label element cannot refer to the editor, which has the same text as its `aria-label`. */}
+      <p class="dialog-field-label" aria-hidden="true" onClick={focus}>
+        {label}
+      </p>
+      <FieldBox
+        room={room}
+        field={field}
+        typing={typing}
+        draft={{ text, write }}
+        attributes={{
+          "data-testid": testid,
+          "data-autofocus": true,
+          "aria-label": label,
+          ...(describedBy !== undefined && { "aria-describedby": describedBy }),
+        }}
+        onKeyDown={({ key, ctrlKey, metaKey }) => {
+          const submits = key === "Enter" && (ctrlKey || metaKey);
+          if (submits) field.current?.closest("form")?.requestSubmit();
+          return submits;
+        }}
+      />
+    </div>
+  );
+}

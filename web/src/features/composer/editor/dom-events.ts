@@ -1,0 +1,89 @@
+// The DOM events that the editor handles itself, before ProseMirror sees them.
+
+import { closeHistory } from "prosemirror-history";
+import { TextSelection, type Transaction } from "prosemirror-state";
+import type { EditorProps, EditorView } from "prosemirror-view";
+
+import { filesIn } from "../add-files.ts";
+import { clipboardOf } from "../pasted-text.ts";
+import { insertMarkdown, isPlain, paste, selectsAll } from "./clipboard.ts";
+import { CONVERT } from "./inline-rules.ts";
+import { documentOf } from "./source.ts";
+
+/** ProseMirror reads the last change of a composition up to 20 ms after its end. */
+const AFTER_COMPOSITION_MS = 30;
+
+/** A handler that returns true hides the event from ProseMirror, but not from the browser. */
+export function domEvents(
+  onEscape: (event: KeyboardEvent) => void,
+): NonNullable<EditorProps["handleDOMEvents"]> {
+  return {
+    keydown(_, event) {
+      // ProseMirror would prevent the default of Esc, which closes dialogs and panels.
+      if (event.key === "Escape") onEscape(event);
+      return event.key === "Escape" || (event.key === "Enter" && event.keyCode === 229);
+    },
+    // After `element.focus()`, browsers put the caret at the start, where the next key would arrive.
+    focus(view) {
+      const selection = getSelection();
+      if (selection?.isCollapsed || !view.dom.contains(selection?.anchorNode ?? null)) view.focus();
+      return false;
+    },
+    paste(view, event) {
+      // The tools attach files.
+      if (event.clipboardData === null || filesIn(event.clipboardData).length > 0) return true;
+      readSelection(view);
+      return insert(view, event, paste(view.state, clipboardOf(event.clipboardData)));
+    },
+    drop(view, event) {
+      if (view.dragging !== null) return false;
+      if (event.dataTransfer === null || filesIn(event.dataTransfer).length > 0) return true;
+      const at = view.posAtCoords({ left: event.clientX, top: event.clientY });
+      if (at !== null)
+        view.dispatch(view.state.tr.setSelection(TextSelection.near(view.state.doc.resolve(at.pos))));
+      view.focus();
+      return insert(view, event, paste(view.state, clipboardOf(event.dataTransfer)));
+    },
+    beforeinput(view, event) {
+      // The browser would insert HTML or an image that nothing above has taken.
+      if (/^insertFrom(?:Paste|Drop)/.test(event.inputType)) event.preventDefault();
+      const text = event.inputType === "insertText" && !view.composing ? (event.data ?? "") : "";
+      if (text.length < 2) return false;
+      // Dictation and text expanders insert whole lines. Plain words are left to the browser, which may revise them.
+      readSelection(view);
+      const { doc, selection } = view.state;
+      const replacesFormats =
+        !selection.empty && selectsAll(view.state) && (doc.childCount > 1 || !isPlain(doc));
+      const hasFormats = text.includes("\n") || !isPlain(documentOf(text));
+      return (
+        (replacesFormats || hasFormats) &&
+        insert(view, event, insertMarkdown(view.state, text.replace(/\r\n?/g, "\n")))
+      );
+    },
+    // Changing the text during a composition would cancel it.
+    compositionend(view, { data }) {
+      setTimeout(() => {
+        if (view.isDestroyed || view.composing) return;
+        const { head } = view.state.selection;
+        view.dispatch(view.state.tr.setMeta(CONVERT, [head - data.length, head]));
+      }, AFTER_COMPOSITION_MS);
+      return false;
+    },
+  };
+}
+
+function insert(view: EditorView, event: Event, tr: Transaction): true {
+  event.preventDefault();
+  view.dispatch(closeHistory(tr).scrollIntoView());
+  return true;
+}
+
+/** `selectionchange` is asynchronous, so ProseMirror may not know a selection that was made just before. */
+function readSelection(view: EditorView): void {
+  const { anchorNode, anchorOffset = 0, focusNode, focusOffset = 0 } = getSelection() ?? {};
+  if (!anchorNode || !focusNode || !view.dom.contains(anchorNode) || !view.dom.contains(focusNode)) return;
+  const { doc, tr, selection } = view.state;
+  const resolve = (node: Node, offset: number) => doc.resolve(view.posAtDOM(node, offset));
+  const actual = TextSelection.between(resolve(anchorNode, anchorOffset), resolve(focusNode, focusOffset));
+  if (!actual.eq(selection)) view.dispatch(tr.setSelection(actual));
+}
