@@ -9,6 +9,7 @@ import { devices } from "@playwright/test";
 
 import { checkMessages, meet } from "../src/conversation.mjs";
 import { expect } from "../../support/expect.mjs";
+import { numbered, sendAll } from "../src/requests.mjs";
 import { finds } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -48,6 +49,20 @@ test("signs up, talks, replies in a thread, edits, reacts and searches", async (
   await ada.id("palette-field").fill("notes are");
   await ada.id("palette-hit").click();
   await expect(ada.page.locator(".message-target")).toContainText("The notes are ready");
+});
+
+test("reads and answers a mention above many new messages, which stay unread", async (t) => {
+  const [eve, finn] = await Promise.all([signUp(t, "Eve"), signUp(t, "Finn")]);
+  await meet(eve, finn, "pricing");
+  await finn.enter("general");
+  await sendAll(eve, "pricing", ["@Finn can you sign off?", ...numbered("detail", 40)]);
+  await expect(finn.room("pricing")).toHaveAttribute("data-mentions", "1");
+  await finn.enter("pricing");
+  await finn.act("can you sign off?", "reply");
+  await finn.id("reply-field").fill("Signed");
+  await finn.id("reply-field").press("Enter");
+  await expect(finn.id("list-mentions").locator(".call-count")).toHaveCount(0);
+  await expect(finn.id("jump-latest")).toHaveText(/^[123]?\d new messages$/);
 });
 
 test("sends a file from a phone, which another user downloads and answers", async (t) => {
