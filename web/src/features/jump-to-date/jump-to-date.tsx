@@ -14,19 +14,25 @@ import { showMessage } from "../../ui/navigation/route.ts";
 import { homeRoom } from "../../ui/navigation/view-state.ts";
 import { tell } from "../../ui/toast.tsx";
 import { useRequest } from "../../ui/use-request.ts";
+import type { FirstMessageAnswer } from "../../generated/api.ts";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { useCloseWithRoom } from "../../ui/use-close-with-room.ts";
 import { PRESETS, startOfDate, startOfPreset } from "./days.ts";
 import { jumpWords } from "./texts/words.ts";
 import "./jump-to-date.css";
 
 export function JumpToDate({ room, close }: { room: RoomSync; close(): void }) {
+  const { engine } = useWorkspace();
   const text = jumpWords.value;
   const { busy, failure, send } = useRequest({ internal: text.offline });
   const isDateMissing = useSignal(false);
+  useCloseWithRoom(close);
 
   const jump = (fromMs: number) => {
     isDateMissing.value = false;
+    const query = `from_ms=${fromMs}&min_slot=${engine.seen_slot}`;
     void send(
-      () => get<{ seq?: Seq }>(`api/v1/rooms/${room.id}/first-message?from_ms=${fromMs}`),
+      () => get<FirstMessageAnswer>(`api/v1/rooms/${room.id}/first-message?${query}`),
       ({ seq }) => {
         close();
         homeRoom.value = undefined;

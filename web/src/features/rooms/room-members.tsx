@@ -19,7 +19,7 @@ import { Failure } from "../../ui/failure.tsx";
 import { FindField, HiddenCount, useMatches } from "../../ui/find.tsx";
 import { ChoosePerson } from "../people/people.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
-import { useCloseWithRoom } from "./use-close-with-room.ts";
+import { useCloseWithRoom } from "../../ui/use-close-with-room.ts";
 import { useRequest } from "../../ui/use-request.ts";
 import { mayManage } from "./may-manage.ts";
 

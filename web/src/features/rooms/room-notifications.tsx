@@ -7,7 +7,7 @@ import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Failure } from "../../ui/failure.tsx";
-import { useCloseWithRoom } from "./use-close-with-room.ts";
+import { useCloseWithRoom } from "../../ui/use-close-with-room.ts";
 import { PauseButtons } from "../notifications/pause-buttons.tsx";
 import { useRequest } from "../../ui/use-request.ts";
 

@@ -18,7 +18,7 @@ import { useUnsaved } from "../../ui/unsaved.ts";
 import { Failure } from "../../ui/failure.tsx";
 import { RoomName } from "./room-name.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
-import { useCloseWithRoom } from "./use-close-with-room.ts";
+import { useCloseWithRoom } from "../../ui/use-close-with-room.ts";
 import { useRequest } from "../../ui/use-request.ts";
 import { mayManage } from "./may-manage.ts";
 import { leave, leaveWarning, moveOnWhenGone } from "./leave.ts";
