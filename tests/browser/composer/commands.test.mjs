@@ -142,10 +142,10 @@ test("sends `/Me` in italics, also into a thread", async () => {
   await press("Enter");
   await expect(question()).toContainText("Threads have no topic");
   await expect(alice.id("reply-field")).toHaveValue("/topic Lunch");
-  await alice.id("reply-field").fill("/poll lunch?");
+  await alice.id("reply-field").fill("/giphy lunch?");
   await press("Enter");
   await choose("Send as message");
-  await alice.id("thread").getByText("/poll lunch?").waitFor();
+  await alice.id("thread").getByText("/giphy lunch?").waitFor();
 });
 
 test("sets the topic, and keeps a refused one in the field", async () => {

@@ -10,12 +10,13 @@ import { devices } from "@playwright/test";
 import { checkMessages, meet } from "../src/conversation.mjs";
 import { expect } from "../../support/expect.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
+import { expectCounts, fillOptions, optionOf, pollCard } from "../src/polls.mjs";
 import { finds } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { signUp } = await setUp();
 
-test("signs up, talks, replies in a thread, edits, reacts and searches", async (t) => {
+test("signs up, talks, replies in a thread, edits, reacts, votes and searches", async (t) => {
   const [ada, bob] = await Promise.all([signUp(t, "Ada"), signUp(t, "Bob")]);
   await meet(ada, bob, "launch");
   await ada.send("We launch on Thursday");
@@ -38,6 +39,12 @@ test("signs up, talks, replies in a thread, edits, reacts and searches", async (
   await bob.message("We launch").hover();
   await bob.message("We launch").getByTestId("quick-reaction").filter({ hasText: "👍" }).click();
   await expect(ada.message("We launch").getByTestId("reaction")).toHaveText(/👍\s*1/);
+
+  await ada.send("/poll Morning or afternoon?");
+  await fillOptions(ada, ["At nine", "At three"]);
+  await ada.id("poll-submit").click();
+  await optionOf(pollCard(bob, "Morning or afternoon?"), "At three").click();
+  await expectCounts(pollCard(ada, "Morning or afternoon?"), [0, 1]);
 
   await ada.enter("general");
   await finds(ada, "notes", 1);

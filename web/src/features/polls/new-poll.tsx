@@ -225,8 +225,8 @@ function PollForm({ room: roomId, thread, close, toLatest, ...target }: NewPollP
             </p>
           )}
         </fieldset>
-        <Failure of={failure} />
-        <div class="dialog-actions">
+        <div class="dialog-actions poll-form-actions">
+          <Failure of={failure} />
           <SubmitButton testid="poll-submit" class="button-primary" isBusy={busy.value}>
             {unanswered.value !== undefined && !busy.value ? text.retry : text.submit}
           </SubmitButton>

@@ -45,6 +45,8 @@ export function PollCard({ room: roomId, event, poll, isPreview }: PollCardProps
   const { choices } = ballot;
   const isPending = ballot.pending.value !== undefined;
   const isClosing = ballot.isClosing.value;
+  const isWaiting = isOffline || ballot.isRetrying.value;
+  const hasNames = !poll.anonymous && voters > 0;
   const highest = Math.max(...counts);
 
   const facts = [
@@ -58,7 +60,7 @@ export function PollCard({ room: roomId, event, poll, isPreview }: PollCardProps
   const status = () => {
     if (isPreview) return undefined;
     if (!isPending && !isClosing) return isOpen && isOffline ? text.offline : undefined;
-    if (isOffline || ballot.isRetrying.value) return text.waiting;
+    if (isWaiting) return text.waiting;
     return isPending ? text.saving : text.ending;
   };
   /** A button that is about to disappear must not take the keyboard focus with it. */
@@ -120,9 +122,9 @@ export function PollCard({ room: roomId, event, poll, isPreview }: PollCardProps
       <p id={`${id}-facts`} class="poll-facts" data-testid="poll-facts">
         {facts.filter(Boolean).join(" · ")}
       </p>
-      {!isPreview && (isOpen || (!poll.anonymous && voters > 0) || isPending) && (
+      {!isPreview && (isOpen || hasNames || isPending) && (
         <div class="poll-actions">
-          {!poll.anonymous && voters > 0 && (
+          {hasNames && (
             <button
               type="button"
               data-testid="poll-show-voters"
@@ -158,7 +160,10 @@ export function PollCard({ room: roomId, event, poll, isPreview }: PollCardProps
               {text.end}
             </button>
           )}
-          <span role="status" data-testid="poll-status">
+          {isOpen && !isOffline && choices.length === 0 && !mayEnd && !hasNames && (
+            <span>{poll.multiple ? text.chooseAny : text.chooseOne}</span>
+          )}
+          <span role="status" data-testid="poll-status" data-brief={!isWaiting && (isPending || isClosing)}>
             {status()}
           </span>
         </div>
