@@ -40,8 +40,9 @@ impl Context<'_> {
         if !self.can_see_account(author, user)? {
             return Err(CommandRefusal::NoSuchPerson.into());
         }
-        let sends_reminders = "SELECT 1 FROM service_accounts WHERE user = ?1";
-        if user == author || self.connection.exists(sends_reminders, [user])? {
+        // A block in either direction would reject a reminder that is already being sent.
+        let sends_reminders = "SELECT 1 FROM service_accounts WHERE user IN (?1, ?2)";
+        if user == author || self.connection.exists(sends_reminders, [user, author])? {
             return Err(CommandRefusal::NotBlockable.into());
         }
         if stored(self.connection, author)?.len() >= limits::BLOCKED_MAX {

@@ -7,7 +7,7 @@ use proto::v1::*;
 
 use crate::support::team::{GENERAL, OWNER, mentions_in};
 use crate::support::workspace::message;
-use crate::support::{Fixture, edit, pin, react, user_effects};
+use crate::support::{Fixture, edit, pin, react, room_effects, user_effects};
 
 const ANN: u64 = 2;
 const BOB: u64 = 3;
@@ -176,4 +176,17 @@ fn counts_and_lists_no_mention_for_a_blocked_person_in_a_group() {
 
     f.accept(ANN, hide(group, true));
     assert_eq!((seen(f).unread, seen(f).threads), (0, vec![]));
+}
+
+/// A block would reject a reminder after its first effects, which stops a replica.
+#[test]
+fn allows_no_block_between_a_user_and_the_reminder_bot() {
+    let mut team = crate::support::sign_in::Team::new();
+    let text = "Stand-up".to_owned();
+    team.applied(ANN, Body::AddReminder(AddReminder { at_ms: 1, text }));
+    let reminder = team.fixture.machine.applied().slot.0 << 16;
+    let sent = team.applied(0, Body::SendReminder(SendReminder { reminder }));
+    let bot = room_effects(&sent.effects).last().unwrap().author;
+    assert_eq!(team.send(ANN, block(bot, true)), Err(BadRequest));
+    assert_eq!(team.send(bot, block(ANN, true)), Err(BadRequest));
 }
