@@ -1,5 +1,5 @@
-// What was on the screen is read on every device, an answered mention stops counting, and a link does not
-// mark as read what it jumps over.
+// What was on the screen is read on every device, an answered mention stops counting, and the messages
+// that a link jumps over can be kept unread.
 
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
@@ -79,13 +79,19 @@ test("opens at the first of more new messages than the history shows at once", a
   await ann.page.keyboard.press("Escape");
 });
 
-test("keeps what a link jumps over unread, but not the mention that was answered", async () => {
+test("reads the mention that a link shows, and can keep the messages above it unread", async () => {
   const room = await roomWith(ben, "budget", ann);
   await sendAll(ben, "budget", lines("figure", 60));
   const seq = await post(ben, room, "@ann do you agree?");
   await expect(mentionRow("agree")).toHaveAttribute("data-unread", "true");
   await open(`rooms/${room}/${seq}`);
-  await expect(ann.id("skipped-show")).toHaveText("61 new messages");
+  await expect(mentionRow("agree")).toHaveAttribute("data-unread", "false");
+  await expect(laptop.room("budget")).toHaveAttribute("data-unread", "false");
+  await checkScreen(ann.page, "skipped-unread", SIZES);
+  await ann.id("skipped-keep").click();
+  await expect(ann.id("skipped-unread")).toHaveCount(0);
+  await expect(mentionRow("agree")).toHaveAttribute("data-unread", "true");
+
   await ann.act("do you agree?", "reply");
   await answer("I do");
   await expect(mentionRow("agree")).toHaveAttribute("data-unread", "false");
@@ -95,14 +101,12 @@ test("keeps what a link jumps over unread, but not the mention that was answered
     await expect(user.id("list-mentions").locator(".call-count")).toHaveCount(0);
   }
   await ann.id("close-panel").click();
-  await checkScreen(ann.page, "skipped-unread", SIZES);
+  await ann.enter("general");
+  await open(`rooms/${room}/${seq}`);
   await ann.id("skipped-show").press("Enter");
   await expect(ann.message("figure 1.")).toBeInViewport();
   await expect(ann.id("skipped-unread")).toHaveCount(0);
-  await expect.poll(() => unreadIn(laptop, "budget")).toBeLessThan(61);
-
-  await open(`rooms/${room}/${seq}`);
-  await ann.id("skipped-mark-read").click();
+  await expect(ann.page.locator(".new-line + article")).toContainText("figure 1.");
   await expect(laptop.room("budget")).toHaveAttribute("data-unread", "false");
 });
 
@@ -119,15 +123,19 @@ test("reads a mention that is seen in its thread beside a list", async () => {
   await ann.id("close-panel").click();
 });
 
-test("reads a thread as far as it was on the screen, and not past a link", async () => {
+test("reads a thread as far as it was on the screen", async () => {
   const room = await roomWith(ben, "trip", ann);
   const root = await post(ann, room, "Where to?");
   await replies(room, root, lines("idea", 80));
   await open(`rooms/${room}/threads/${root}/${root + 60}`);
-  await expect(ann.id("skipped-show")).toHaveText("80 new replies");
-  await ann.id("skipped-show").click();
-  await expect(inThread("idea 1.")).toBeInViewport();
   await laptop.id("list-threads").click();
+  await expect(inThread("idea 60.")).toBeInViewport();
+  await expect(laptop.id("thread-row").first()).toContainText(`${await belowScreen(ann.id("thread"))} new`);
+  await ann.id("skipped-keep").click();
+  await expect(laptop.id("thread-row").first()).toContainText("80 new");
+  await ann.id("close-panel").click();
+  await open(`rooms/${room}/threads/${root}`);
+  await expect(inThread("idea 1.")).toBeInViewport();
   for (const distance of [0, 400]) {
     await scrollBy(ann.id("thread"), distance);
     const rest = await belowScreen(ann.id("thread"));

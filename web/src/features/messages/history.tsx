@@ -385,22 +385,22 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
         {toDelete !== undefined && <DeleteMessage key={toDelete.seq} {...propsOf(toDelete)} />}
         {profile.value !== undefined && <ProfileCard {...profile.value} />}
       </Suspense>
-      {reading.hasSkipped && (
+      {reading.skipped !== undefined && (
         <Suspense fallback={null}>
           <SkippedUnread
-            label={jumpLabel(workspace, room)}
-            show={() => {
-              reading.line = workspace.readSeq(room);
-              loadNews(firstUnreadAfter(room.log, reading.line, workspace.user.id));
+            first={reading.skipped}
+            show={(first) => {
+              reading.line = first - 1;
+              loadNews(first);
             }}
-            markRead={reading.finish}
+            keepUnread={(first) => workspace.engine.reads.markUnread(room.id, first - 1)}
           />
         </Suspense>
       )}
       {(!showsLastRow || !isFollowing.current) && (
         <button type="button" class="jump-latest" data-testid="jump-latest" onClick={toLatest}>
           <DownIcon />
-          {reading.hasSkipped ? words.value.timeline.latest : jumpLabel(workspace, room)}
+          {jumpLabel(workspace, room)}
         </button>
       )}
     </div>

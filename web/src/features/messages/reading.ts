@@ -26,8 +26,8 @@ export interface Reading {
   line: Seq | undefined;
   /** Replies after this event are new. */
   since: Seq;
-  /** A link has led past unread messages, which stay unread. */
-  hasSkipped: boolean;
+  /** The first new message that a link has led past. */
+  skipped: Seq | undefined;
   /** The user has read everything, or does not want to. */
   finish(): void;
 }
@@ -43,9 +43,10 @@ export function useReading({ room, scroller, arrival, isAtEnd, returned }: Readi
   const reading = useRef<Reading>({
     line: isUnread ? read : undefined,
     since: read,
-    hasSkipped: false,
+    skipped: undefined,
     finish: () => {
       workspace.markRead(room);
+      skipped.value = undefined;
       highest.current = workspace.readSeq(room);
       reading.current.line = undefined;
       reading.current.since = highest.current;
@@ -65,7 +66,7 @@ export function useReading({ room, scroller, arrival, isAtEnd, returned }: Readi
   const firstUnread = () =>
     workspace.isUnread(room) ? firstUnreadAfter(room.log, workspace.readSeq(room), workspace.user.id) : undefined;
 
-  const { isWatched, hasSkipped } = useRowsSeen({
+  const { isWatched, skipped } = useRowsSeen({
     region: "room",
     scroller,
     arrival,
@@ -76,12 +77,12 @@ export function useReading({ room, scroller, arrival, isAtEnd, returned }: Readi
       // A join or a vote is never unread, and would make all readers of the room send a marker at once.
       if (!isHeld() && !hasOnlyMovements(room, workspace.readSeq(room))) workspace.markRead(room);
     },
-    rested: ({ last }, isSkipping) => {
+    rested: (rows) => {
       const first = firstUnread();
-      if (isSkipping || isHeld() || first === undefined || first > last) return;
+      if (isHeld() || first === undefined || first > rows.last) return;
       // The rows on the screen may surround messages that could not be loaded.
-      const gap = room.log.pieces.find(({ kind, to }) => kind === "gap" && to >= first);
-      workspace.engine.reads.markRead(room.id, Math.min(last, (gap?.from ?? Infinity) - 1));
+      const gap = room.log.pieces.find(({ kind, to }) => kind === "gap" && to >= Math.max(first, rows.first));
+      workspace.engine.reads.markRead(room.id, Math.min(rows.last, (gap?.from ?? Infinity) - 1));
     },
   });
 
@@ -93,6 +94,6 @@ export function useReading({ room, scroller, arrival, isAtEnd, returned }: Readi
   }
   if (isHeld()) reading.current.line = reading.current.since = read;
   else highest.current = read;
-  reading.current.hasSkipped = hasSkipped && isUnread;
+  reading.current.skipped = isHeld() ? undefined : skipped.value;
   return reading.current;
 }

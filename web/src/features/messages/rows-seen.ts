@@ -1,7 +1,8 @@
-// Decides which rows of a room or thread the user has read. A read marker is one position, so it must not
-// pass unread messages that a link has jumped over. Tests: tests/browser/messages/read-on-screen.test.mjs
+// Decides which rows of a room or thread the user has read. A read marker is one position, so it also passes
+// unread messages that a link has jumped over. The list then offers to show them or to keep them unread.
+// Tests: tests/browser/messages/read-on-screen.test.mjs
 
-import { useSignal } from "@preact/signals";
+import { type Signal, useSignal } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
@@ -31,22 +32,23 @@ interface RowsSeenOptions {
   returned(): void;
   /** The user has read everything. */
   reachedEnd(): void;
-  /** The list has stopped at these rows. `hasSkipped`: unread messages above them were never shown. */
-  rested(rows: SeenRows, hasSkipped: boolean): void;
+  /** The list has stopped at these rows. */
+  rested(rows: SeenRows): void;
 }
 
 interface RowsSeen {
   /** False while new messages would arrive unseen. */
   isWatched: boolean;
-  hasSkipped: boolean;
+  /** The first new message that a jump has passed, until the user scrolls back to it. */
+  skipped: Signal<Seq | undefined>;
 }
 
 export function useRowsSeen(options: RowsSeenOptions): RowsSeen {
   const latest = useRef(options);
   latest.current = options;
-  /** The last arrival after which the user has been at or above the first unread message. */
-  const readFrom = useRef<unknown>(undefined);
-  const hasSkipped = useSignal(false);
+  /** The last arrival that was checked for skipped messages. */
+  const checkedArrival = useRef<unknown>(undefined);
+  const skipped = useSignal<Seq | undefined>(undefined);
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
 
   const check = (hasRested: boolean) => {
@@ -54,14 +56,15 @@ export function useRowsSeen(options: RowsSeenOptions): RowsSeen {
     const list = scroller.current;
     const arrival = latest.current.arrival();
     if (list === null || arrival === undefined || !canSee(region)) return;
-    if (readFrom.current !== arrival) {
-      const unread = firstUnread();
-      if (unread === undefined || unread >= rowsOnScreen(list).first) readFrom.current = arrival;
+    const isNewPlace = checkedArrival.current !== arrival;
+    checkedArrival.current = arrival;
+    if (isNewPlace || hasRested) {
+      const rows = rowsOnScreen(list);
+      const first = skipped.peek() ?? (isNewPlace ? firstUnread() : undefined);
+      skipped.value = first !== undefined && first < rows.first ? first : undefined;
+      if (hasRested) rested(rows);
     }
-    const isSkipping = readFrom.current !== arrival;
-    if (hasRested || !isSkipping) hasSkipped.value = isSkipping;
-    if (hasRested) rested(rowsOnScreen(list), isSkipping);
-    if (!isSkipping && isAtEnd()) reachedEnd();
+    if (isAtEnd()) reachedEnd();
   };
   const awaitRest = () => {
     clearTimeout(timer.current);
@@ -91,13 +94,13 @@ export function useRowsSeen(options: RowsSeenOptions): RowsSeen {
     if (options.arrival() === undefined) return;
     if (hasReturned.current) {
       hasReturned.current = false;
-      readFrom.current = undefined;
+      checkedArrival.current = undefined;
       options.returned();
     }
     check(false);
     if (timer.current === undefined) awaitRest();
   });
-  return { isWatched: isVisible && !hasReturned.current, hasSkipped: hasSkipped.value };
+  return { isWatched: isVisible && !hasReturned.current, skipped };
 }
 
 function rowsOnScreen(list: HTMLElement): SeenRows {

@@ -33,8 +33,8 @@ interface ThreadReading {
   line: Seq | undefined;
   /** The last reply that was on the screen, also in a thread that the user does not follow. */
   seen: Seq;
-  /** A link has led past unread replies, which stay unread. */
-  hasSkipped: boolean;
+  /** The first new reply that a link has led past. */
+  skipped: Seq | undefined;
   /** The user has replied, or does not want to read the rest. */
   finish(): void;
 }
@@ -87,7 +87,7 @@ export function useThreadReading(options: ThreadReadingOptions): ThreadReading {
     const next = firstUnreadAfter(room.log, marker, ownId, wasSeen);
     if (next > firstUnreadAfter(room.log, marker, ownId)) workspace.engine.reads.markRead(room.id, next - 1);
   };
-  const { isWatched, hasSkipped } = useRowsSeen({
+  const { isWatched, skipped } = useRowsSeen({
     region: "panel",
     scroller,
     arrival: () => (threads === undefined || room.log.last < room.head ? undefined : arrival()),
@@ -95,12 +95,12 @@ export function useThreadReading(options: ThreadReadingOptions): ThreadReading {
     firstUnread,
     returned: () => unread > 0 && !isHeld() && returned(),
     reachedEnd: () => isHeld() || markRead(),
-    rested: (rows, isSkipping) => {
+    rested: (rows) => {
       seen.value = Math.max(seen.value, rows.last);
       // The open room moves its own marker, and knows whether the user has set it back.
       if (openRoom.value !== room.id && workspace.readSeq(room) >= highestInRoom.current)
         markReadInRoom(rows);
-      if (isSkipping || isHeld() || (firstUnread() ?? Infinity) > rows.last) return;
+      if (isHeld() || (firstUnread() ?? Infinity) > rows.last) return;
       threads?.markers.markRead(room.id, root, rows.last, replies);
     },
   });
@@ -114,9 +114,10 @@ export function useThreadReading(options: ThreadReadingOptions): ThreadReading {
   return {
     line: line.current,
     seen: seen.value,
-    hasSkipped: hasSkipped && unread > 0,
+    skipped: isHeld() ? undefined : skipped.value,
     finish: () => {
       line.current = undefined;
+      skipped.value = undefined;
       markRead();
       markReadInRoom({ first: root, last: last?.seq ?? root });
     },

@@ -17,6 +17,7 @@ import { DownIcon } from "../../ui/icons.tsx";
 import { MessageDialogs, openMenu } from "../messages/message-dialogs.tsx";
 import { useRowFocus } from "../messages/row-focus.ts";
 import { RowView } from "../messages/row-view.tsx";
+import { markUnread } from "../messages/mark-unread.ts";
 import { SkippedUnread } from "../messages/skipped-unread.tsx";
 import { JoinBar } from "../public-rooms/join-bar.tsx";
 import "./thread.css";
@@ -83,7 +84,7 @@ export function Thread({ room, shown }: ThreadProps) {
     ({ seq, author, imported }) =>
       seq > Math.max(caughtUp.current ?? seq, reading.seen) && author.id !== workspace.user.id && !imported,
   );
-  const newCount = Math.max(arrived.length, reading.hasSkipped ? 0 : (state?.unread ?? 0));
+  const newCount = Math.max(arrived.length, state?.unread ?? 0);
 
   const { focused, active, listeners } = useRowFocus((row) => openMenu(room, row));
   const rows_before = useRef<readonly Row[]>([]);
@@ -140,8 +141,15 @@ export function Thread({ room, shown }: ThreadProps) {
             {reply_rows.map(show)}
           </div>
         </div>
-        {reading.hasSkipped && (
-          <SkippedUnread label={text.newReplies(state?.unread ?? 0)} show={scroll.toLine} markRead={reading.finish} />
+        {reading.skipped !== undefined && (
+          <SkippedUnread
+            first={reading.skipped}
+            show={scroll.toLine}
+            keepUnread={(reply) => {
+              const event = known.get(reply);
+              if (event !== undefined) void markUnread(workspace, room.id, event);
+            }}
+          />
         )}
         {isLoaded && !isAtEnd && (
           <button
