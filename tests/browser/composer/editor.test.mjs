@@ -165,6 +165,17 @@ test("the editor waits for an input method, and loses no key while it takes over
   await expect(person.id("composer")).toHaveValue(`日本${text}`);
 });
 
+test("a dialog that was open while the editor loaded returns the focus to the field", async (t) => {
+  const { person, load } = await withoutEditor(t, "Finn");
+  await person.page.keyboard.press("Control+k");
+  await person.id("palette-field").waitFor();
+  await load();
+  await person.page.keyboard.press("Escape");
+  await hasEditor(person);
+  await expect(person.id("composer")).toBeFocused();
+  await expect(person.id("composer")).toHaveAttribute("aria-autocomplete", "list");
+});
+
 test("the plain field stays if the editor fails to load", async (t) => {
   const { person, release } = await withoutEditor(t, "Eve");
   const failed = person.page.waitForEvent("requestfailed", (request) => EDITOR_FILE.test(request.url()));

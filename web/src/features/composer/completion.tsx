@@ -289,7 +289,6 @@ export function useCompletion({ field, room, isEdit, commands }: CompletionOptio
   }, [count > 0]);
   useLayoutEffect(() => {
     const element = field.current;
-    element?.setAttribute("aria-autocomplete", "list");
     const set = (name: string, value: string | undefined) =>
       value === undefined ? element?.removeAttribute(name) : element?.setAttribute(name, value);
     set("aria-controls", current && list_id);
@@ -299,7 +298,7 @@ export function useCompletion({ field, room, isEdit, commands }: CompletionOptio
     );
     // The list of commands may be long.
     if (current) document.getElementById(optionId(list_id, current.selected))?.scrollIntoView({ block: "nearest" });
-  }, [current, field.current]);
+  }, [current]);
 
   return { shown, list_id, update, close, choose, onKeyDown, completeNames };
 }

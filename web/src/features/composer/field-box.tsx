@@ -53,7 +53,10 @@ export function FieldBox(props: FieldBoxProps) {
   // Replacing the text area would cancel the word that an input method is composing.
   const [isComposing, setComposing] = useState(false);
   const composed = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
-  const Editor = prefersPlainField.value || isComposing ? undefined : editorModule.value?.Editor;
+  // A dialog returns the focus to the element that had it.
+  const [awaitsDialog, setAwaitsDialog] = useState(false);
+  const Editor =
+    prefersPlainField.value || isComposing || awaitsDialog ? undefined : editorModule.value?.Editor;
   // The text area stays until the editor has taken the focus from it, or a phone would close its keyboard.
   const [hadEditor, setHadEditor] = useState(Editor !== undefined);
 
@@ -61,7 +64,7 @@ export function FieldBox(props: FieldBoxProps) {
     field.current = editor.current ?? textarea.current;
     if (hadEditor !== (Editor !== undefined)) {
       setHadEditor(!hadEditor);
-      typing.current?.onMove();
+      typing.current?.onReplace();
     }
     return () => {
       field.current = null;
@@ -92,6 +95,7 @@ export function FieldBox(props: FieldBoxProps) {
   const shared = {
     ...attributes,
     "data-markdown": true,
+    "aria-autocomplete": "list" as const,
     onClick: onMove,
     onBlur: () => typing.current?.onBlur(),
   };
@@ -112,6 +116,15 @@ export function FieldBox(props: FieldBoxProps) {
           onKeyDown={(event) => {
             const { value: text, selectionStart } = event.currentTarget;
             onKeyDown(event, endsInCodeBlock(text.slice(0, selectionStart)));
+          }}
+          onFocus={() => setAwaitsDialog(false)}
+          onBlur={({ relatedTarget }) => {
+            if (editor.current === null) typing.current?.onBlur();
+            setAwaitsDialog(
+              relatedTarget instanceof Element &&
+                relatedTarget.closest("dialog") !== null &&
+                field.current?.closest("dialog") === null,
+            );
           }}
           onCompositionStart={() => {
             clearTimeout(composed.current);

@@ -11,7 +11,7 @@ const TEXT_CHARS_MAX = 65_536;
 
 export interface Clipboard {
   text: string;
-  /** Browsers leave it out for Ctrl+Shift+V. */
+  /** In the editor, browsers leave it out for Ctrl+Shift+V. */
   html: string;
 }
 

@@ -41,6 +41,8 @@ export interface Typing {
   onMove(): void;
   /** The editor's selection or its formats have changed. */
   onSelect(): void;
+  /** The editor has replaced the plain field, or the reverse. */
+  onReplace(): void;
   onBlur(): void;
   /** Returns the text to send. */
   completeNames(text: string): string;
@@ -116,6 +118,10 @@ export function Tools({ room, field, value, typing, place, isEdit }: ToolsProps)
       onSelect: () => {
         showActive();
         selection.update();
+      },
+      onReplace: () => {
+        if (completion.shown.peek() !== undefined) completion.update();
+        showActive();
       },
       onBlur: completion.close,
       completeNames: completion.completeNames,

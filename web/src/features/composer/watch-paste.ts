@@ -7,10 +7,17 @@ import { clipboardOf, pastedText } from "./pasted-text.ts";
 import { plainInput } from "./plain-input.ts";
 
 export function watchPaste(): void {
+  // In a text area, Firefox offers the HTML for Ctrl+Shift+V too. Shift+Insert is an ordinary paste.
+  let wantsPlain = false;
+  const noteKey = ({ type, shiftKey, ctrlKey, metaKey }: KeyboardEvent) => {
+    wantsPlain = type === "keydown" && shiftKey && (ctrlKey || metaKey);
+  };
+  addEventListener("keydown", noteKey, true);
+  addEventListener("keyup", noteKey, true);
   addEventListener("paste", (event) => {
     const { target: field, clipboardData: data } = event;
     if (!(field instanceof HTMLTextAreaElement && field.hasAttribute("data-markdown"))) return;
-    if (data === null || filesIn(data).length > 0) return;
+    if (data === null || wantsPlain || filesIn(data).length > 0) return;
     const { value, selectionStart: start, selectionEnd: end } = field;
     const clipboard = clipboardOf(data);
     const { text } = clipboard;

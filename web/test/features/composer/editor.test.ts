@@ -161,8 +161,28 @@ test("copies words without the signs of their block", () => {
   assert.equal(copied("```\nab *c* de\n```", 5, 12), "b *c* d");
 });
 
+test("continues a draft after its last format, and in the list that it has begun", () => {
+  assert.equal(new Typist("a **b**").type(" c").markdown, "a **b** c");
+  assert.equal(new Typist("Steps:\n1. a").type("\nb").markdown, "Steps:\n1. a\n2. b");
+});
+
 test("takes over the caret of the plain field", () => {
-  for (const marked of ["a|b", "**a|b** c", "**ab** |c", "- a\n- b|c", "a |", "> a\n|", "```\na|", "a\n\n|b"])
+  for (const marked of [
+    "a|b",
+    "**a|b** c",
+    "**ab** |c",
+    "**ab**| c",
+    "`a` |",
+    "- |",
+    "- a\n- |",
+    "1. |",
+    "> |",
+    "- a\n- b|c",
+    "a |",
+    "> a\n|",
+    "```\na|",
+    "a\n\n|b",
+  ])
     assert.equal(
       new Typist(marked.replace("|", ""), marked.indexOf("|")).type("X").markdown.replace(/\n```$/, ""),
       marked.replace("|", "X"),

@@ -12,8 +12,9 @@ import { isCommand } from "./source.ts";
 
 const { paragraph, blockquote, bullet_list, ordered_list, code_block } = schema.nodes;
 
-/** Matches only while `applies` is true for the document. */
+/** The rule, for documents for which `applies` is true. */
 function only(applies: (doc: Node) => boolean, rule: InputRule): InputRule {
+  // ProseMirror's types leave out both fields.
   const { match, handler } = rule as InputRule & { match: RegExp; handler: Handler };
   return new InputRule(match, (state, ...rest) => (applies(state.doc) ? handler(state, ...rest) : null), {
     inCodeMark: false,

@@ -53,7 +53,11 @@ export function insertMarkdown(state: EditorState, text: string): Transaction {
   if (text === "") return tr;
   if (selectsAll(state) && (!selection.empty || (state.doc.childCount === 1 && isPlain(state.doc)))) {
     tr.replaceWith(0, state.doc.content.size, documentOf(text).content);
-    return tr.setSelection(Selection.atEnd(tr.doc)).setMeta(CONVERT, false).setMeta(SOURCE, text);
+    return tr
+      .setSelection(Selection.atEnd(tr.doc))
+      .setStoredMarks([])
+      .setMeta(CONVERT, false)
+      .setMeta(SOURCE, text);
   }
   if ($from.parent.type === code_block) return tr.insertText(text);
   if (
@@ -74,6 +78,7 @@ export function insertMarkdown(state: EditorState, text: string): Transaction {
   const openness = (edge: Node | null) => (edge?.type === paragraph ? 1 : 0);
   return tr
     .replaceSelection(new Slice(blocks, openness(blocks.firstChild), openness(blocks.lastChild)))
+    .setStoredMarks($from.marks())
     .setMeta(CONVERT, false);
 }
 

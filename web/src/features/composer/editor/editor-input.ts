@@ -37,7 +37,7 @@ export function editorInput(view: EditorView): TextInput {
       commit(tr.setSelection(TextSelection.near(tr.doc.resolve(start + caret), -1)));
     },
     format: (format) => toggleFormat(format)(view.state, commit),
-    focusEnd: () => commit(view.state.tr.setSelection(Selection.atEnd(view.state.doc))),
+    focusEnd: () => commit(view.state.tr.setSelection(Selection.atEnd(view.state.doc)).setStoredMarks([])),
     rich: {
       hasFormat: (format) => hasFormat(view.state, format),
       url: () => linkAt(view.state)?.url,

@@ -1,7 +1,7 @@
 // Converts between a draft and the editor's document, with what only typing needs.
 // Tests: test/features/composer/editor.test.ts
 
-import type { Node } from "prosemirror-model";
+import { type Node, Slice } from "prosemirror-model";
 import { Selection, TextSelection } from "prosemirror-state";
 
 import { withoutMarks } from "../../../core/markdown/marks.ts";
@@ -11,7 +11,7 @@ import { fromMarkdown } from "../document/from-markdown.ts";
 import { schema } from "../document/schema.ts";
 import { toMarkdown } from "../document/to-markdown.ts";
 
-const { doc: root, paragraph, code_block } = schema.nodes;
+const { doc: root, paragraph, code_block, ordered_list, list_item } = schema.nodes;
 /** A noncharacter that stands for the caret while a text is parsed. */
 const CARET = "\ufdd0";
 
@@ -26,10 +26,26 @@ export function plainLines(text: string): Node[] {
 
 export function documentOf(text: string): Node {
   if (COMMAND_START.test(text) || text.trim() === "") return root.create(null, plainLines(text));
-  const doc = fromMarkdown(text);
+  const doc = withOpenItem(text);
   // Enter sends only outside of a code block, so the caret needs a line after a closed one.
   const needsLine = doc.lastChild?.type === code_block && !endsInCodeBlock(text);
   return needsLine ? doc.copy(doc.content.addToEnd(paragraph.create())) : doc;
+}
+
+/** Readers get a last line of "- " or a single "1. a" as text, but its writer has begun a list there. */
+function withOpenItem(text: string): Node {
+  if (/(?:^|\n) *(?:[->]|\d\d?[.)]) $/.test(text)) {
+    const doc = withOpenItem(text + CARET);
+    const { to } = Selection.atEnd(doc);
+    return doc.replace(to - 1, to, Slice.empty);
+  }
+  const doc = fromMarkdown(text);
+  const [sign, dot] = /(?<=^|\n)1([.)]) (?=.*$)/.exec(text) ?? [];
+  const line = doc.lastChild;
+  if (sign === undefined || line?.type !== paragraph || !line.textContent.startsWith(sign)) return doc;
+  const item = list_item.create(null, line.cut(sign.length));
+  const list = ordered_list.create({ bracketed: dot === ")" }, item);
+  return doc.copy(doc.content.replaceChild(doc.childCount - 1, list));
 }
 
 export function markdownOf(doc: Node): string {

@@ -12,5 +12,12 @@ import { documentOf, selectionIn } from "./source.ts";
 export function stateOf(text: string, anchor = text.length, head = anchor): EditorState {
   const doc = documentOf(text);
   const selection = selectionIn(doc, text, anchor, head);
-  return EditorState.create({ doc, selection, plugins: [inlineRules, blockRules, history(), ...keys] });
+  // What follows a closing sign is not formatted.
+  const isAfterSign = selection.empty && /[*_~`]/.test(text[head - 1] ?? "") && !/\S/.test(text[head] ?? "");
+  return EditorState.create({
+    doc,
+    selection,
+    storedMarks: isAfterSign ? [] : null,
+    plugins: [inlineRules, blockRules, history(), ...keys],
+  });
 }
