@@ -25,7 +25,9 @@ test("signs up, talks, replies in a thread, edits, reacts, votes and searches", 
   await checkMessages(ada, bob, ["We launch on Thursday", "The notes are ready"]);
 
   await bob.act("We launch", "reply");
-  await bob.id("reply-field").fill("Friday suits me better");
+  await expect(bob.id("reply-field")).toHaveAttribute("contenteditable", "true");
+  await bob.id("reply-field").pressSequentially("**Friday** suits me better");
+  await expect(bob.id("reply-field").locator("strong")).toHaveText("Friday");
   await bob.id("reply-field").press("Enter");
   await ada.message("We launch").getByTestId("thread-link").click();
   await expect(ada.id("thread")).toContainText("Friday suits me better");
