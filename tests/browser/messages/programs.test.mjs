@@ -121,10 +121,7 @@ test("shows why an answer for everyone is private", async () => {
     const zoe = people.find(({ name }) => name === "Zoë").id;
     const send = (method, path, body) =>
       fetch(path, { method, headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
-    await send("PATCH", `api/v1/people/${zoe}`, {
-      cid: "019aaf3e-6b7c-7a00-8000-000000000009",
-      role: "guest",
-    });
+    await send("PATCH", `api/v1/people/${zoe}`, { cid: "019aaf3e-6b7c-7a00-8000-000000000009", role: "guest" });
   });
   await create("command", { command: "berth", url: program.url, name: "Harbour", secret: SECRET });
   await zoe.page.reload();
@@ -149,11 +146,7 @@ test("refuses commands of the page, and addresses inside of the network", async 
     ann.page.evaluate(async (body) => {
       const cid = "019aaf3e-6b7c-7a00-8000-0000000000" + String(Math.random()).slice(-2);
       const all = { cid, name: "x", secret: "a secret of the team", ...body };
-      const request = {
-        method: "POST",
-        headers: { "Content-Type": "application/json" },
-        body: JSON.stringify(all),
-      };
+      const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(all) };
       const response = await fetch("api/v1/outgoing-hooks", request);
       return [response.status, (await response.json()).error?.message ?? ""];
     }, body);
@@ -197,8 +190,7 @@ test("tries again if the program is busy, and keeps the order", async () => {
   await ann.send("build three");
   await ann.send("build four");
   await ann.send("build five");
-  for (const number of ["three", "four", "five"])
-    assert.equal((await program.next()).text, `build ${number}`);
+  for (const number of ["three", "four", "five"]) assert.equal((await program.next()).text, `build ${number}`);
 });
 
 test("a deleted webhook gets nothing more, not even what waits", async () => {

@@ -11,10 +11,11 @@ import { mayPost } from "../../core/store/room-controls.ts";
 import { newCid } from "../../core/store/session.ts";
 import type { NewPoll as NewPollRequest } from "../../generated/api.ts";
 import { reasonOf } from "../../ui/attempt.ts";
-import { SubmitButton } from "../../ui/buttons.tsx";
+import { IconButton, SubmitButton } from "../../ui/buttons.tsx";
 import { Failure } from "../../ui/failure.tsx";
 import { Field } from "../../ui/field.tsx";
 import { FormDialog } from "../../ui/form-dialog.tsx";
+import { CloseIcon } from "../../ui/icons.tsx";
 import { CheckField } from "../../ui/labelled-controls.tsx";
 import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
 import { useRequest } from "../../ui/use-request.ts";
@@ -206,17 +207,16 @@ function PollForm({ room: roomId, thread, close, toLatest, ...target }: NewPollP
               {text.setEnd}
             </button>
             {endsMs.value !== undefined && (
-              <button
-                type="button"
-                class="button button-small"
-                data-testid="poll-remove-end"
+              <IconButton
+                label={text.removeEnd}
+                testid="poll-remove-end"
                 onClick={({ currentTarget }) => {
                   (currentTarget.previousElementSibling as HTMLElement).focus();
                   setEnd(undefined);
                 }}
               >
-                {text.removeEnd}
-              </button>
+                <CloseIcon />
+              </IconButton>
             )}
           </div>
           {endProblem !== undefined && (
