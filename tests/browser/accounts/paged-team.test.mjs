@@ -9,6 +9,7 @@ import { expect } from "../../support/expect.mjs";
 import { Command } from "../../support/command.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
 import { openPeople } from "../src/administration.mjs";
+import { api } from "../src/http.mjs";
 import { Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -27,6 +28,8 @@ async function restart() {
 }
 
 before(async () => {
+  // Each restart must load the rooms from the server.
+  await api(olga, "PATCH", "/team", { device_history: false });
   const slack = new SlackExport();
   const people = Array.from({ length: 260 }, (_, index) => slack.user(`Ann${100 + index}`));
   const hall = slack.channel("hall", people.slice(0, 250));
@@ -128,7 +131,7 @@ test("keeps a room unread until its messages are loaded", async () => {
   await restart();
   await olga.context.setOffline(true);
   await olga.enter("general");
-  await olga.id("gap").waitFor();
+  await olga.id("not-stored").waitFor();
   await olga.enter("hall");
   await expect(olga.room("general")).toHaveAttribute("data-mentions", "1");
   await olga.enter("general");

@@ -2,9 +2,13 @@
 
 import assert from "node:assert/strict";
 import { rm } from "node:fs/promises";
+import path from "node:path";
 import { test } from "node:test";
 
+import { CHATTERBOX } from "../../support/cluster.mjs";
+import { Command } from "../../support/command.mjs";
 import { expect } from "../../support/expect.mjs";
+import { SlackExport } from "../../support/exports/slack.mjs";
 import { startProxy } from "../../support/servers/proxy.mjs";
 import { findings } from "../src/axe.mjs";
 import { meet } from "../src/conversation.mjs";
@@ -13,6 +17,8 @@ import { PASSWORD, Person } from "../src/page.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 import { leftIn, storedIn, untilGone, untilStored } from "../src/storage.mjs";
+
+const ICON = path.resolve(import.meta.dirname, "../../../web/public/icon-192.png");
 
 const { browser, cluster, users, signUp } = await setUp({ users: ["Olga"] });
 const [olga] = users;
@@ -234,7 +240,29 @@ test("works on with a corrupt record, a full disk or no IndexedDB", async (t) =>
   await hana.sees("without a database");
 });
 
-test("installations below different paths of a host keep their histories apart", async (t) => {
+test("removes the history of an account that another one has replaced without signing out", async (t) => {
+  const kim = await reader(t, "replaced", ["only for the first account"]);
+  const next = await signUp(t, "Next");
+  await kim.page.goto("about:blank");
+  await kim.context.addCookies(await next.context.cookies());
+  await kim.page.goto(cluster.url);
+  await expect(kim.id("open-account-menu")).toContainText("Next");
+  await untilGone(kim, /only for the first|"replaced/);
+});
+
+test("shows an image that was a card while offline once the device is back", async (t) => {
+  const lea = await reader(t, "photos", ["one moment"]);
+  await olga.page.locator('main input[type="file"]').last().setInputFiles(ICON);
+  await olga.id("attachment").waitFor();
+  await olga.send("the photo", { button: true });
+  await untilStored(lea, "the photo");
+  await reloadOffline(lea);
+  await expect(lea.id("file")).toContainText("icon-192.png");
+  await lea.context.setOffline(false);
+  await expect(lea.id("file-image").locator("img")).toHaveJSProperty("naturalWidth", 192);
+});
+
+test("puts the path of an installation into the name of its database", async (t) => {
   const proxy = await startProxy(cluster, { folder: "/a/" });
   t.after(() => proxy.stop());
   const ida = await Person.open(browser, { ...cluster, url: proxy.url }, "Ida");
@@ -268,4 +296,26 @@ test("drops what a restored backup lacks, although a new message takes its numbe
   await jon.enter("restored");
   await expect.poll(() => textsOf(jon)).toEqual(["in the backup", "after the restore"]);
   await untilGone(jon, /after the backup/);
+});
+
+test("in a large team, replaces the name of an erased author whom the page does not show", async (t) => {
+  const slack = new SlackExport();
+  const people = Array.from({ length: 210 }, (_, index) => slack.user(`Imported${100 + index}`));
+  slack.post(slack.channel("hall", people.slice(-1)), people.at(-1), "from the last of many");
+  const file = await slack.writeZip(path.join(cluster.data, "slack.zip"));
+  await new Command(CHATTERBOX, ["import", "slack", file, "--json", "--data", cluster.data]).report();
+  const mia = await signUp(t, "Mia");
+  await request(mia, [{ t: "join", room: (await api(mia, "GET", "/rooms?q=hall")).rooms[0].id }]);
+  await mia.enter("hall");
+  await untilStored(mia, "Imported309");
+  await mia.enter("general");
+  await mia.opened("general");
+  await mia.page.goto("about:blank");
+
+  const [author] = (await api(olga, "GET", "/people?q=Imported309")).people;
+  await api(olga, "POST", `/people/${author.id}/erase`, {});
+  await mia.page.goto(cluster.url);
+  // The clients of a large team spread this check over 20 seconds.
+  await untilGone(mia, /Imported309/, 60_000);
+  await untilStored(mia, "from the last of many");
 });

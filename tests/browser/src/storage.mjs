@@ -44,8 +44,10 @@ export async function untilStored({ page }, text) {
 }
 
 /** Waits until no entry of any storage matches. */
-export async function untilGone({ page }, pattern) {
-  await expect.poll(async () => (await storedIn(page)).filter((line) => pattern.test(line))).toEqual([]);
+export async function untilGone({ page }, pattern, timeout) {
+  await expect
+    .poll(async () => (await storedIn(page)).filter((line) => pattern.test(line)), { timeout })
+    .toEqual([]);
 }
 
 /** What the sign-in screen stores by itself: the team's public name and logo, and empty placeholders. */

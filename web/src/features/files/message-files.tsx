@@ -1,7 +1,7 @@
 // The files of a message: a row of pictures, then videos, cards and sounds. Heights are known before the
 // content arrives, so that nothing moves.
 
-import { useSignal } from "@preact/signals";
+import { useSignal, useSignalEffect } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { drawBlur } from "./blur.ts";
@@ -9,6 +9,7 @@ import { hasPreview } from "./kind.ts";
 import type { File, FileId } from "../../generated/api.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { shown_image } from "../../ui/navigation/view-state.ts";
+import { useWorkspace } from "../../ui/use-workspace.ts";
 import { fileAddress } from "./address.ts";
 import { FileCard, Sound } from "./file-card.tsx";
 import { isStacked, isWide, LONE_HEIGHT, pictureBox, type Size, tileBox, videoBox } from "./image-box.ts";
@@ -22,9 +23,17 @@ export function MessageFiles({ files }: { files: readonly File[] }) {
   /** Pictures and videos that this browser cannot show. They become cards. */
   const failed = useSignal<readonly FileId[]>([]);
   const previewed = useSignal<FileId | undefined>(undefined);
+  const { status } = useWorkspace();
+  const hasFailedOffline = useSignal(false);
   const fail = ({ id }: File) => {
     failed.value = [...failed.value, id];
+    if (status.peek().kind !== "ready") hasFailedOffline.value = true;
   };
+  useSignalEffect(() => {
+    if (!hasFailedOffline.value || status.value.kind !== "ready") return;
+    hasFailedOffline.value = false;
+    failed.value = [];
+  });
   const shownAs = (kind: string) =>
     files.filter(({ id, type }) => type.startsWith(kind) && !failed.value.includes(id));
   const pictures = shownAs("image/").filter(hasPreview);
