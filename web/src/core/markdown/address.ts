@@ -1,6 +1,8 @@
 // Finds addresses in a text, and decides which links can be clicked.
 // Tests: test/core/markdown/address.test.ts
 
+import { UNSPACED } from "../text/separators.ts";
+
 const SCHEMES = new Set(["http:", "https:", "mailto:"]);
 
 /** The normalized URL, or nothing if it is invalid or has another scheme. */
@@ -24,6 +26,14 @@ export function safeAddress(text: string): string | undefined {
  */
 const ADDRESS =
   /[^\s<>"`\\„“”‚‘’«»‹›…،؛؟۔\u200b\u200e\u200f\u202a-\u202e\u2066-\u206b\u3000-\u3004\u3008-\u303f\uff00-\uff0f\uff1a-\uff20\uff3b-\uff40\uff5b-\uff65]+/uy;
+/**
+ * The part of a URL before a sentence continues without a space: after the host name, as in `a.example에서`, or after a
+ * formatting sign. A path may contain any script.
+ */
+const BEFORE_SENTENCE = new RegExp(
+  `^(?:https?://)?[a-z\\d.-]+(?:\\.[a-z]{2,}|:\\d+)(?=${UNSPACED}(?![^./]*\\.[a-z]))|^.*?(?=(?:\\*{1,3}|~~)${UNSPACED})`,
+  "iu",
+);
 /** At the end they belong to the sentence. */
 const PUNCTUATION = ".,;:!?'*_~|([{";
 const PAIRS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
@@ -31,7 +41,8 @@ const PAIRS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" }
 /** The address that begins there with `https://`, `http://` or `www.`, undefined if it is unsafe. */
 export function addressAt(text: string, index: number): { typed: string; address: string | undefined } {
   ADDRESS.lastIndex = index;
-  const [found = ""] = ADDRESS.exec(text) ?? [];
+  const [word = ""] = ADDRESS.exec(text) ?? [];
+  const found = BEFORE_SENTENCE.exec(word)?.[0] ?? word;
   let end = balanced(found);
   while (PUNCTUATION.includes(found[end - 1] ?? " ")) end -= 1;
   const typed = found.slice(0, end);

@@ -2,11 +2,15 @@
 //
 // A sign that can be read in two ways stays as typed: `5*4`, `Kolleg*innen`, `snake_case`, `~20`,
 // `\\server\_new`. So a sign formats only around whole words, and a backslash is only a backslash.
+// Chinese, Japanese and Korean have no spaces around words, and Arabic and Hebrew attach "and" or "the" to
+// them, so there a sign may touch the text around it.
 // A sign without its counterpart is text. The time is linear in the length of the text.
 //
-// Tests: test/core/markdown/grammar.test.ts
+// Tests: test/core/markdown/grammar.test.ts, test/core/markdown/scripts.test.ts
 
+import { UNSPACED } from "../text/separators.ts";
 import { addressAt, emailAround, safeAddress, URL_START } from "./address.ts";
+import { RIGHT_TO_LEFT } from "./direction.ts";
 import { BOUNDARY, FORCED_SIGN, LITERAL, withoutMarks } from "./marks.ts";
 
 export type Inline =
@@ -15,19 +19,26 @@ export type Inline =
   | { kind: "emphasis" | "strong" | "strike"; children: readonly Inline[] }
   | { kind: "link"; address: string; children: readonly Inline[] };
 
-/** Letters of scripts that put no spaces between words, or add endings to a formatted word. */
-const SPACELESS =
-  /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}]/u;
+/**
+ * A UTF-16 unit of a script without spaces, or of its punctuation. U+D840 to U+D8BF start rare Han characters. Before a
+ * sign, their second half counts as an emoji.
+ */
+const SPACELESS = new RegExp(`${UNSPACED}|[\u3001-\u3004\ufe00-\ufe0e\ufe30-\ufe4f\uff01-\uff65\\ud840-\\ud8bf]`, "u");
+const OPENING = /[\p{Ps}\p{Pi}]/u;
+/** Punctuation that never starts formatted text. */
+const CLOSING = /[\p{Pe}\p{Pf},.;:!?、。，．；：！？،؛؟]/u;
 /** Before a sign that opens: brackets, quotation marks, other signs, CJK punctuation, emoji. */
-const BEFORE = /[([{"'„“”‚‘«»‹›¿¡*_~–—\-\u2600-\u27bf\u3000-\u303f\ufe0f\uff00-\uff0f\uff1a-\uff20\ud800-\udfff]/u;
+const BEFORE = /[([{"'„“”‚‘«»‹›¿¡…،؛؟־\u200e\u200f*_~–—\-\u2600-\u27bf\u3000-\u303f\ufe0f\uff00-\uff0f\uff1a-\uff20\ud800-\udfff]/u;
 /** After a sign that follows one of them, so that `"*.ts"` and `-_-` stay as typed. */
-const BEGINS = /[\p{L}\p{M}\p{N}\p{Sc}\p{So}@#*_~`[\ud800-\udfff]/u;
+const BEGINS = /[\p{L}\p{M}\p{N}\p{Sc}\p{So}@#＠＃*_~`[「『（【《〈〔［“\ud800-\udfff]/u;
 /** After a sign that closes. In `__init__.py` and `*.png,*.jpg` the point belongs to a name. */
 const AFTER =
-  /$|\.(?![\p{L}\p{N}_])|[\s)\]}"'„“”‚‘’«»‹›,;:!?…|*_~–—\-\u2600-\u27bf\u3000-\u303f\uff00-\uff0f\uff1a-\uff20]|\p{Extended_Pictographic}/uy;
+  /$|\.(?![\p{L}\p{N}_])|[\s)\]}"'„“”‚‘’«»‹›,;:!?…،؛؟۔।॥־\u200e\u200f|*_~–—\-\u2600-\u27bf\u3000-\u303f\uff00-\uff0f\uff1a-\uff20]|\p{Extended_Pictographic}/uy;
 const AFTER_SLASH = /\/(?=[\p{L}*])/uy;
 /** What a sign formats has more than signs: `*.*` and `(*_*)` do not. */
 const HAS_CONTENT = /[\p{L}\p{N}\p{Extended_Pictographic}]/u;
+/** Within a word only bold, and only letters: `**A**ge`, `**new**er`, but not `2**n**2`. */
+const BOLD_LETTERS = /(?:(?<![\p{L}\p{N}_*])\*\*[\p{L}\p{M}]+|(?<=\p{L})\*\*[\p{L}\p{M}]{2,})\*\*(?!\*)/uy;
 const BLANK_LINE = /(\n[^\S\n]*\n)/;
 
 const TOKEN = new RegExp(
@@ -35,9 +46,6 @@ const TOKEN = new RegExp(
     `${LITERAL}[*_~\`[\\]]`,
     FORCED_SIGN.source,
     "`+",
-    // Within a word only bold, and only letters: `**A**ge`, `**new**er`, but not `2**n**2`.
-    "(?<![\\p{L}\\p{N}_*])\\*\\*[\\p{L}\\p{M}]+\\*\\*(?!\\*)",
-    "(?<=\\p{L})\\*\\*[\\p{L}\\p{M}]{2,}\\*\\*(?!\\*)",
     "\\*+|_+|~+",
     "(?<!\\S)!\\[|\\[|\\]",
     URL_START,
@@ -80,6 +88,7 @@ class Line {
   private brackets: Opener[] = [];
   /** Lengths of backticks that do not occur again. */
   private readonly unpaired = new Set<number>();
+  private hasOddTildes: boolean | undefined;
 
   constructor(private readonly text: string) {}
 
@@ -91,8 +100,6 @@ class Line {
       if (first === LITERAL) continue;
       if (first === BOUNDARY) this.forced(token, index);
       else if (first === "`") this.code(token, index);
-      else if (token.length > 4 && first === "*" && token[2] !== "*")
-        this.push({ kind: "strong", children: [textOf(token.slice(2, -2))] }, index, token.length);
       else if ("*_~".includes(first)) this.sign(token, index);
       else if (token.endsWith("[")) this.brackets.push(this.open(token, index));
       else if (first === "]") this.link(index);
@@ -131,9 +138,7 @@ class Line {
 
   private code(ticks: string, index: number): void {
     const { length } = ticks;
-    const before = this.text[index - 1] ?? "";
-    // An accent that is typed as an apostrophe: "How`s it going, what`s up?"
-    if (length === 1 && /\p{L}/u.test(before) && !SPACELESS.test(before)) return;
+    if (length === 1 && isApostrophe(this.text[index - 1] ?? "", this.text[index + 1] ?? "")) return;
     if (this.unpaired.has(length)) return;
     const runs = /`+/g;
     runs.lastIndex = index + length;
@@ -163,6 +168,7 @@ class Line {
   private sign(run: string, index: number): void {
     const char = run[0] ?? "";
     if (run.length > (char === "~" ? 2 : 3)) return;
+    if (run === "**" && this.boldLetters(index)) return;
     const signs = run.length === 3 ? [char + char, char] : [run];
     // In `**a *b***`, the sign that was opened last closes first.
     const of = (sign: string) => this.openers.get(sign)?.end ?? 0;
@@ -181,6 +187,16 @@ class Line {
     }
   }
 
+  /** Not if the sign ends bold text: in `**1章**と**2章**`, "と" is not bold. */
+  private boldLetters(index: number): boolean {
+    if (this.isOpen(this.openers.get("**")) && this.canClose("**", index)) return false;
+    BOLD_LETTERS.lastIndex = index;
+    const [found] = BOLD_LETTERS.exec(this.text) ?? [];
+    if (found === undefined) return false;
+    this.push({ kind: "strong", children: [textOf(found.slice(2, -2))] }, index, found.length);
+    return true;
+  }
+
   private canOpen(run: string, index: number): boolean {
     const before = this.text[index - 1] ?? " ";
     const next = this.text[index + run.length] ?? " ";
@@ -188,11 +204,11 @@ class Line {
     // `*.txt`, `~/bin`
     if (run.length === 1 && /[./]/.test(next)) return false;
     if (/[\s*_~]/.test(before)) return true;
-    const is_star = run.startsWith("*");
-    return (
-      BEGINS.test(next) &&
-      (BEFORE.test(before) || (is_star && (before === "/" || SPACELESS.test(before))))
-    );
+    const touchesWord = SPACELESS.test(before) || (run.length > 1 && RIGHT_TO_LEFT.test(before));
+    if (run === "**" && (touchesWord || SPACELESS.test(next))) return !CLOSING.test(next);
+    if (!BEGINS.test(next)) return false;
+    if (BEFORE.test(before)) return true;
+    return run.startsWith("*") ? touchesWord || before === "/" : run === "~~" && touchesWord;
   }
 
   private canClose(run: string, index: number): boolean {
@@ -203,6 +219,7 @@ class Line {
     // `~~5~~6`, `**Name:**Ann`
     if (run === "~~" || (run === "**" && /[:.!?]/.test(last) && /\p{L}/u.test(this.text[end] ?? "")))
       return true;
+    if (run === "**" && SPACELESS.test(last) && !OPENING.test(last)) return true;
     if (matchesAt(AFTER, this.text, end)) return true;
     return (
       run.startsWith("*") &&
@@ -220,10 +237,19 @@ class Line {
     const content = this.text.slice(opener.end, index);
     // `__init__` is a name.
     if (!HAS_CONTENT.test(content) || (sign === "__" && /^\w+$/.test(content))) return false;
+    if (sign === "~~" && this.isDrawl(opener, index)) return false;
     this.flush(from);
     this.nodes.push({ kind, children: this.take(opener) });
     this.start = from + sign.length;
     return true;
+  }
+
+  /** Tildes after a word also lengthen it, as in `好的~~谢谢~~`. Then the last ones end the phrase, or have no partner. */
+  private isDrawl(opener: Opener, index: number): boolean {
+    const isLetter = (char = "") => /\p{L}/u.test(char) && SPACELESS.test(char);
+    if (!isLetter(this.text[opener.end - 3]) || !isLetter(this.text[index - 1])) return false;
+    this.hasOddTildes ??= this.text.split(/~{2,}/).length % 2 === 0;
+    return this.hasOddTildes || !/[\p{L}\p{N}\p{Ps}、。，]/u.test(this.text[index + 2] ?? "");
   }
 
   /** In `***a** b*`, the first of the three signs is the single one. */
@@ -271,6 +297,12 @@ class Line {
 
 /** An address in parentheses, which may contain pairs of them. Imports link to a room or message without a host. */
 const LINK = /\(((?:https?:|mailto:)[^\s()<>]*(?:\([^\s()<>]*\)[^\s()<>]*)*)\)|\((#\/rooms\/\d+(?:\/\d+)?)\)/iy;
+
+/** A backtick that is typed as an apostrophe or a Hebrew geresh: "How`s it going, what`s up?" */
+function isApostrophe(before: string, next: string): boolean {
+  if (!/\p{L}/u.test(before) || SPACELESS.test(before)) return false;
+  return !RIGHT_TO_LEFT.test(before) || !/[!-~]/.test(next) || CLOSING.test(next);
+}
 
 function matchesAt(pattern: RegExp, text: string, at: number): boolean {
   pattern.lastIndex = at;

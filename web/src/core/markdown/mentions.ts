@@ -1,5 +1,6 @@
 // Finds mentions in a text: `@name`, `@group`, `@room` and its likes, and `#room`.
 //
+// The full-width `＠` and `＃` of Japanese and Chinese keyboards count too. A name may contain `＠`.
 // A name ends where readers see its end: at the end of a word, or anywhere in scripts without
 // spaces. The longest matching name wins, and `@Renee` means Renée if no other user has that name
 // without accents. Addresses contain no mentions. The state machine finds the people to notify by
@@ -39,7 +40,7 @@ const NAME_CHARS_MAX = 64;
  * not within a path, but `@Ann/@Bob` are two.
  */
 export const START =
-  /(?::\/\/|\bwww\.)[!-~]*|(?<![\p{Lower}\p{Upper}\p{N}_\u0300-\u036f]|(?:^|\s)[^\s@]{0,99}\/)[@#](?!\s)/gu;
+  /(?::\/\/|\bwww\.)[!-~]*|(?<![\p{Lower}\p{Upper}\p{N}_\u0300-\u036f]|(?:^|\s)[^\s@＠]{0,99}\/)[@＠#＃](?!\s)/gu;
 
 /** Where a name may end: not before a mark, in the name of a package or of an account elsewhere. */
 const END = new RegExp(
@@ -95,7 +96,7 @@ export function mentions(text: string, names: Names): Part[] {
 }
 
 function nameAt(text: string, at: number, names: Names): Part | undefined {
-  const is_person = text[at] === "@";
+  const is_person = /[@＠]/.test(text.charAt(at));
   const next = text.slice(at + 1, at + 1 + NAME_CHARS_MAX * 2);
   const stop = next.search(STOP[is_person ? "@" : "#"]);
   const rest = stop < 0 ? next : next.slice(0, stop);
@@ -114,7 +115,7 @@ function nameAt(text: string, at: number, names: Names): Part | undefined {
       if (group !== undefined) return { ...several, group };
     }
     const isRoomId = !is_person && next[end] === "\u2063";
-    const id = isRoomId ? index.get(shown) : (exact ?? index.get(searchKey(name)));
+    const id = isRoomId ? index.get(`#${name}`) : (exact ?? index.get(searchKey(name)));
     if (id !== undefined)
       return is_person
         ? { kind: "person", text: shown, user: id }

@@ -175,19 +175,19 @@ function fenceEnd(
 
 function ruleOrHeading(text: string, at: number, line: string): Found | undefined {
   const end = at + line.length + 1;
-  if (/^ {0,3}-(?: ?-){2,}[ \t]*$/.test(line)) return { block: { kind: "rule", source: line }, end };
+  if (/^ {0,3}-(?: ?-){2,}\s*$/.test(line)) return { block: { kind: "rule", source: line }, end };
   const [, signs, title] = /^(#{1,6})[ \t]+(\S.*)$/.exec(line) ?? [];
   if (signs === undefined || title === undefined) return undefined;
   if (signs === "#") {
     // A comment in a script: around it are commands, which rarely begin like a sentence.
-    const is_below_text = at > 0 && text[at - 2] !== "\n";
-    if (is_below_text || /^\s*(?:\p{Ll}|\p{Lu}{2}|# )/u.test(lineAt(text, end))) return undefined;
+    const is_below_text = text.slice(text.lastIndexOf("\n", at - 2) + 1, at).trim() !== "";
+    if (is_below_text || /^\s*(?:\p{Ll}|\p{Lu}{2}|#(?:\s|$))/u.test(lineAt(text, end))) return undefined;
   }
   return { block: { kind: "heading", source: line, children: inlines(title.trimEnd()) }, end };
 }
 
 /** Not `>_<`, `>5` and the prompt `>>> `. */
-const QUOTE = /^ {0,3}>(?!>> )(?=>*(?:\s|[\p{L}"„“«@`]|$)) ?/u;
+const QUOTE = /^ {0,3}>(?!>> )(?=>*(?:\s|[\p{L}"„“«「『（【@＠`]|$)) ?/u;
 
 /**
  * Only the lines with the sign: the next one is the answer. If nothing but signs is there, returns
@@ -307,7 +307,8 @@ function table(text: string, at: number, line: string): Found | undefined {
   return { block: { kind: "table", source, align, head: head.map(inlines), rows }, end };
 }
 
-function columns(line: string): string[] {
+/** The cells of a table row. */
+export function columns(line: string): string[] {
   return line
     .trim()
     .replace(/^\|/, "")

@@ -1,17 +1,21 @@
 // The snippet of a search hit without its notation. Tests: test/core/markdown/snippet.test.ts
 
 import type { SnippetPiece } from "../../generated/api.ts";
+import { UNSPACED } from "../text/separators.ts";
 import { BOUNDARY, FORCED_SIGN, withoutMarks } from "./marks.ts";
 import { plainText } from "./plain-text.ts";
 
 /** Signs whose counterpart is outside of the snippet. */
 const CUT_BEGIN = /^(…[^*~`]*?\S)(?:\*\*|~~|`)(?=\s|\p{P}|$)/u;
 const CUT_END = /(^|\s)(?:\*\*|~~|`)(?=\S[^*~`]*…$)/u;
+/** Without spaces, an opening sign looks like a closing one, so these are removed after parsing. */
+const CUT_UNSPACED = new RegExp(`(?<=${UNSPACED})\\*\\*|\\*\\*(?=${UNSPACED})`, "gu");
 
 export function plainSnippet(pieces: readonly SnippetPiece[]): SnippetPiece[] {
   const source = pieces.map((piece) => piece.text).join("");
   const unforced = source.replace(FORCED_SIGN, BOUNDARY);
-  const text = plainText(unforced.replace(CUT_BEGIN, "$1").replace(CUT_END, "$1"), Infinity);
+  const plain = plainText(unforced.replace(CUT_BEGIN, "$1").replace(CUT_END, "$1"), Infinity);
+  const text = /^…|…$/.test(source) ? plain.replace(CUT_UNSPACED, "") : plain;
   const result: SnippetPiece[] = [];
   let end = 0;
   let from = 0;

@@ -13,10 +13,10 @@ const WORD = /^[@＠]\p{L}[\p{L}\p{M}\p{N}]*(?:[-._][\p{L}\p{M}\p{N}]+)*/u;
 const NOT_PROSE = new RegExp(`${CODE.source}|^\`\`\`.*|^>[^\\n]*`, "gmsu");
 const UNSPACED_START = new RegExp(`^${UNSPACED}{2}`, "u");
 
-/** `text` includes the `@`. After a full-width `＠`, even a full name notifies nobody. */
+/** `text` includes the `@` or `＠`. */
 export function unknownNames(body: string, names: Names): { text: string; index: number }[] {
   const skipped = [...body.matchAll(NOT_PROSE)];
-  return [...body.replaceAll("＠", "@").matchAll(START)].flatMap(({ index }) => {
+  return [...body.matchAll(START)].flatMap(({ index }) => {
     const rest = body.slice(index, index + 130);
     const text = WORD.exec(rest)?.[0];
     if (text === undefined || mentions(rest, names)[0]?.kind === "person") return [];
@@ -46,7 +46,6 @@ export function completeFirstNames(
   let text = body;
   const completed = new Set<string>();
   for (const { text: typed, index } of unknownNames(body, names).reverse()) {
-    if (typed.startsWith("＠")) continue;
     const start = `${foldForSearch(typed.slice(1))} `;
     const [person, other] = members.filter(({ name }) => foldForSearch(name).startsWith(start));
     if (person === undefined || other !== undefined || person.id === writer || person.active === false)

@@ -8,6 +8,7 @@ import { customEmoji, emojiPieces } from "../../core/store/custom-emoji.ts";
 import { isOnlyEmoji } from "../emoji/only-emoji.ts";
 import { words } from "../../core/i18n/language.ts";
 import { type Inline, inlines as parseInlines } from "../../core/markdown/inline.ts";
+import { type Direction, directionOf, proseOf, RIGHT_TO_LEFT, splitByDirection } from "../../core/markdown/direction.ts";
 import { mentions } from "../../core/markdown/mentions.ts";
 import { type Block, parse } from "../../core/markdown/parse.ts";
 import { names } from "../../core/store/names.ts";
@@ -24,7 +25,7 @@ export function Body({ text, isOpen = false }: { text: string; isOpen?: boolean 
   // Memoized, so that a new render of the history does not compare unchanged messages.
   return useMemo(() => {
     const blocks = parse(text);
-    const shown = <Blocks blocks={blocks} dir="auto" />;
+    const shown = <Blocks blocks={blocks} isOuter />;
     if (isLong(blocks)) return <Folded isOpen={isOpen}>{shown}</Folded>;
     // A custom emoji counts like any standard one.
     const plain = emojiPieces(text).map((piece) => (typeof piece === "string" ? piece : "🎉"));
@@ -63,37 +64,38 @@ function Folded({ isOpen, children }: { isOpen: boolean; children: ComponentChil
   );
 }
 
-/** `dir`: only outer blocks have a direction of their own, so that a list is on one side. */
-function Blocks({ blocks, dir }: { blocks: readonly Block[]; dir?: "auto" }) {
+/** Only outer lists and quotes have a direction of their own, so that all their bullets and bars are on one side. */
+function Blocks({ blocks, isOuter = false }: { blocks: readonly Block[]; isOuter?: boolean }) {
   return (
     <>
       {blocks.map((block) => (
-        <BlockView block={block} dir={dir} />
+        <BlockView block={block} isOuter={isOuter} />
       ))}
     </>
   );
 }
 
-function BlockView({ block, dir }: { block: Block; dir: "auto" | undefined }) {
+function blockDirection(block: Block): Direction | undefined {
+  const prose = proseOf(block);
+  // Reading the names renders the block again when they change, which most blocks do not need.
+  return directionOf(prose, RIGHT_TO_LEFT.test(prose) ? names.value : undefined);
+}
+
+function BlockView({ block, isOuter }: { block: Block; isOuter: boolean }) {
   switch (block.kind) {
     case "paragraph":
     case "heading":
-      // Not h1 to h6, which would add it to the outline of the page.
-      return (
-        <p dir={dir} class={block.kind === "heading" ? "message-heading" : undefined}>
-          {inlines(block.children)}
-        </p>
-      );
+      return <Paragraph block={block} />;
     case "code":
       return <CodeBlock text={block.text} language={block.language} />;
     case "quote":
       return (
-        <blockquote dir={dir}>
+        <blockquote dir={isOuter ? blockDirection(block) : undefined}>
           <Blocks blocks={block.children} />
         </blockquote>
       );
     case "list":
-      return <List block={block} dir={dir} />;
+      return <List block={block} dir={isOuter ? blockDirection(block) : undefined} />;
     case "table":
       return <Table block={block} />;
     case "rule":
@@ -103,7 +105,24 @@ function BlockView({ block, dir }: { block: Block; dir: "auto" | undefined }) {
   }
 }
 
-function List({ block, dir }: { block: BlockOf<"list">; dir: "auto" | undefined }) {
+/** Each line has the direction of its own text. A heading is not h1 to h6, which would add it to the outline of the page. */
+function Paragraph({ block }: { block: BlockOf<"paragraph" | "heading"> }) {
+  const prose = proseOf(block);
+  const runs = RIGHT_TO_LEFT.test(prose) ? splitByDirection(block.children, names.value) : [];
+  return (
+    <p dir={runs[0]?.direction ?? directionOf(prose)} class={block.kind === "heading" ? "message-heading" : undefined}>
+      {runs.length < 2
+        ? inlines(block.children)
+        : runs.map(({ direction, children }) => (
+            <span class="message-lines" dir={direction}>
+              {inlines(children)}
+            </span>
+          ))}
+    </p>
+  );
+}
+
+function List({ block, dir }: { block: BlockOf<"list">; dir: Direction | undefined }) {
   const text = words.value.body;
   const items = block.items.map((item, index) => (
     <li
@@ -135,6 +154,7 @@ function Table({ block }: { block: BlockOf<"table"> }) {
         const side = block.align[column];
         return (
           <Cell
+            dir={blockDirection({ kind: "paragraph", children: cell }) ?? "ltr"}
             scope={Cell === "th" ? "col" : undefined}
             class={side === undefined ? undefined : `align-${side}`}
           >
@@ -147,7 +167,7 @@ function Table({ block }: { block: BlockOf<"table"> }) {
   return (
     // `tabIndex` allows scrolling a wide table by keyboard.
     <div class="message-table" role="group" aria-label={words.value.body.table} tabIndex={0}>
-      <table dir="auto">
+      <table dir={blockDirection(block)}>
         {block.head !== undefined && <thead>{row(block.head, "th")}</thead>}
         <tbody>{block.rows.map((cells) => row(cells, "td"))}</tbody>
       </table>
@@ -209,7 +229,7 @@ export function Link({ address, children }: { address: string; children: Compone
 
 /** Text with highlighted mentions. */
 function Text({ text }: { text: string }) {
-  if (!/[@#]/.test(text)) return <>{text}</>;
+  if (!/[@＠#＃]/.test(text)) return <>{text}</>;
   return (
     <>
       {mentions(text, names.value).map((part) => {

@@ -4,7 +4,7 @@
 
 import { dateOf, timeOfDay } from "../../ui/dates.ts";
 
-const KEPT = new Set(["border", "dir", "href", "start", "value"]);
+const KEPT = new Set(["border", "data-language", "dir", "href", "start", "value"]);
 /** Their parts mean nothing without them. */
 const CONTAINERS = new Set(["ol", "ul", "table", "thead", "tbody", "tr"]);
 
@@ -83,6 +83,8 @@ function part(range: Range, body: Element): DocumentFragment {
     content.append(copy);
   }
   for (const control of content.querySelectorAll("button, select")) control.remove();
+  for (const code of content.querySelectorAll<HTMLElement>(".code-block[data-language]"))
+    code.querySelector("pre")?.setAttribute("data-language", code.dataset["language"] ?? "");
   for (const emoji of content.querySelectorAll("img")) emoji.replaceWith(emoji.alt);
   for (const link of content.querySelectorAll("a")) link.setAttribute("href", link.href);
   for (const table of content.querySelectorAll("table")) table.setAttribute("border", "1");

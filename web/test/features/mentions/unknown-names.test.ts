@@ -37,6 +37,7 @@ test("completes a first name that exactly one member has", () => {
     text: "@Maya Chen I like @Zoë Park's plan.",
     completed: ["@Maya Chen", "@Zoë Park"],
   });
+  assert.equal(complete("＠Maya お願いします").text, "@Maya Chen お願いします");
 });
 
 test("leaves a name as typed if there is any doubt", () => {
@@ -75,7 +76,7 @@ test("reports every other unknown name, and prefers members as suggestions", () 
     ["@Maya", [2], false],
     ["@maya.chen", [2], false],
     ["@田中さん", [6], false],
-    ["＠田中太郎", [6], false],
+    ["＠田中さん", [6], false],
     ["@outside", [9], true],
     ["@nobody", [], true],
     ["@all-hands", [], true],

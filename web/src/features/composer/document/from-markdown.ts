@@ -56,10 +56,9 @@ function listItem({ checked, children }: ListItem, hasEscapes: boolean): Node {
   const blocks = blockNodes(children, hasEscapes);
   const first = (blocks[0]?.type === nodes.paragraph ? blocks.shift() : undefined) ?? paragraph([]);
   const box = checked === undefined ? "" : checked ? "[x] " : "[ ] ";
-  return nodes.list_item.create(null, [
-    first.copy(Fragment.from(plain(box)).append(first.content)),
-    ...blocks,
-  ]);
+  // A box without text is no checkbox, but would become one with the space after it.
+  const content = /^\[[ xX]\]\s+$/.test(first.textContent) ? first.content.cut(0, 3) : first.content;
+  return nodes.list_item.create(null, [first.copy(Fragment.from(plain(box)).append(content)), ...blocks]);
 }
 
 /** Formatting never spans two cells. */

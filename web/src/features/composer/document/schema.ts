@@ -10,7 +10,7 @@
 //   and a URL.
 // - A list of one line that could be a date or a negative number ("24. December", "- 5 °C") is stored as that text.
 
-import { Schema } from "prosemirror-model";
+import { type Node, Schema } from "prosemirror-model";
 
 import { safeAddress } from "../../../core/markdown/address.ts";
 
@@ -112,3 +112,7 @@ export const schema = new Schema({
     code: { code: true, parseDOM: [{ tag: "code" }], toDOM: () => ["code", 0] },
   },
 });
+
+export function isList(node: Node | undefined): boolean {
+  return node?.type === schema.nodes.bullet_list || node?.type === schema.nodes.ordered_list;
+}

@@ -4,7 +4,7 @@ import { Fragment, type Node } from "prosemirror-model";
 
 import { LITERAL } from "../../../core/markdown/marks.ts";
 import { LIST_START_MAX } from "../../../core/markdown/parse.ts";
-import { schema } from "./schema.ts";
+import { isList, schema } from "./schema.ts";
 import { writeParagraphs } from "./write-paragraphs.ts";
 
 const { paragraph, blockquote, bullet_list, ordered_list, list_item, code_block } = schema.nodes;
@@ -20,16 +20,11 @@ export function toMarkdown(doc: Node): string {
 }
 
 function writeBlocks(parent: Node, hasBullets: boolean): string[] {
-  const lines: string[] = [];
+  const chunks: string[][] = [];
   let paragraphs: Node[] = [];
-  let previous: Node | undefined;
-  const flush = (next?: Node) => {
-    const around = {
-      isAfterList: isList(previous),
-      isBeforeList: isList(next),
-      isInItem: parent.type === list_item,
-    };
-    lines.push(...writeParagraphs(paragraphs, { ...around, hasBullets }));
+  let above: Node | undefined;
+  const flush = (below?: Node) => {
+    chunks.push(writeParagraphs(paragraphs, { above, below, isInItem: parent.type === list_item, hasBullets }));
     paragraphs = [];
   };
   for (const block of parent.content.content.flatMap(storableBlocks)) {
@@ -37,18 +32,18 @@ function writeBlocks(parent: Node, hasBullets: boolean): string[] {
       paragraphs.push(block);
       continue;
     }
-    const followsText = paragraphs.length > 0;
     flush(block);
+    const lastLine = chunks.at(-1)?.at(-1);
     const written = writeBlock(block, hasBullets);
     // Without a blank line, two quotes would merge, and a table would take the next line for a row.
-    const wouldJoin = followsText
-      ? ["|", "\t"].some((border) => lines.at(-1)?.includes(border) && written[0]?.includes(border))
-      : block.type === blockquote && previous?.type === blockquote;
-    lines.push(...(wouldJoin ? [""] : []), ...written);
-    previous = block;
+    const wouldJoin = lastLine !== undefined
+      ? ["|", "\t"].some((border) => lastLine.includes(border) && written[0]?.includes(border))
+      : block.type === blockquote && above?.type === blockquote;
+    chunks.push(wouldJoin ? [""] : [], written);
+    above = block;
   }
   flush();
-  return lines;
+  return chunks.flat();
 }
 
 function writeBlock(block: Node, hasBullets: boolean): string[] {
@@ -57,11 +52,17 @@ function writeBlock(block: Node, hasBullets: boolean): string[] {
     return writeBlocks(block, hasBullets).map((line) => (line === "" ? ">" : `> ${line}`));
   return block.content.content.flatMap((item, index) => {
     const sign = itemSign(block, index);
-    const lines = writeBlocks(item, hasBullets);
+    // The parser reads an item's text after its checkbox.
+    const box = (block.type === bullet_list && /^\[[ xX]\] (?=[ \t]*(?:\S|$))/.exec(item.firstChild?.textContent ?? "")?.[0]) || "";
+    const lines = writeBlocks(box === "" ? item : item.cut(box.length + 1), hasBullets);
     const start = lines.findIndex((line) => line.trim() !== "");
-    // A sign without text is no item.
-    const [first = LITERAL, ...rest] = start < 0 ? [] : lines.slice(start);
-    return [sign + first, ...rest.map((line) => (line === "" ? "" : " ".repeat(sign.length) + line))];
+    const content = start < 0 ? [] : lines.slice(start);
+    // A sign needs text after it, and the parser takes an item's indentation from its second line.
+    if (content.length === 0 || /^[ \t]/.test(content.slice(1).find((line) => line !== "") ?? "")) content.unshift(LITERAL);
+    const [first = "", ...rest] = content;
+    // "- --" would be a rule.
+    const space = /^[ -]+$/.test(box + first) ? " " : "";
+    return [sign + space + box + first, ...rest.map((line) => (line === "" ? "" : " ".repeat(sign.length) + line))];
   });
 }
 
@@ -104,10 +105,6 @@ function lineCount(node: Node): number {
   if (node.type === code_block) return 2;
   if (node.type === paragraph) return isBlank(node) ? 0 : 1;
   return node.content.content.reduce((count, child) => count + lineCount(child), 0);
-}
-
-function isList(node: Node | undefined): boolean {
-  return node?.type === bullet_list || node?.type === ordered_list;
 }
 
 function isBlank(node: Node): boolean {

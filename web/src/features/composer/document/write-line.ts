@@ -45,7 +45,7 @@ function write(nodes: readonly Node[], open: readonly Mark[], pieces: Piece[]): 
       .map((mark) => ({ mark, end: endOf(mark, nodes, at) }))
       .sort((a, b) => b.end - a.end);
     if (longest === undefined) {
-      if (code.isInSet(node.marks)) pieces.push(boundary(), codeSpan(node.textContent));
+      if (code.isInSet(node.marks)) writeCode(node.textContent, pieces);
       else writeText(node.textContent, link.isInSet(open) !== undefined, pieces);
       continue;
     }
@@ -93,19 +93,21 @@ function writeText(text: string, isLabel: boolean, pieces: Piece[]): void {
   pieces.push(text.slice(end));
 }
 
-function codeSpan(text: string): string {
+function writeCode(text: string, pieces: Piece[]): void {
   const runs = new Set(text.match(/`+/g));
   let ticks = /^`|`$/.test(text) ? "``" : "`";
   while (runs.has(ticks)) ticks += "`";
   const space = ticks.length > 1 ? " " : "";
-  return ticks + space + text + space + ticks;
+  const span = ticks + space + text + space + ticks;
+  // A line with an escape starts no code block.
+  pieces.push(span.includes("```") ? LITERAL + BOUNDARY : boundary(), span);
 }
 
 /** Percent-encodes a URL only if the notation of a link cannot contain it. */
 function target(href: string): string {
   const parsed = inlines(`[a](${href})`);
-  const fits = parsed.length === 1 && parsed[0]?.kind === "link" && parsed[0].address === href;
+  const fits = parsed.length === 1 && parsed[0]?.kind === "link" && parsed[0].address === href && !href.includes("`");
   return fits
     ? href
-    : href.replace(/[\s()<>]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
+    : href.replace(/[ ()<>`]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
 }

@@ -8,9 +8,10 @@ import type { Node } from "prosemirror-model";
 
 import { autoLinks } from "../../../core/markdown/address.ts";
 import { LITERAL, withoutMarks } from "../../../core/markdown/marks.ts";
+import { columns } from "../../../core/markdown/parse.ts";
 import { fromMarkdown } from "./from-markdown.ts";
 import { splitLines, withoutAutoLinks } from "./lines.ts";
-import { linkTarget, schema } from "./schema.ts";
+import { isList, linkTarget, schema } from "./schema.ts";
 import { type Escapable, type Piece, writeLine } from "./write-line.ts";
 
 const { code, link } = schema.marks;
@@ -24,8 +25,8 @@ const TABLE_RULE = /^(?=.*\|)(?=.*-)[ \t|:-]+$/;
 
 /** The blocks around the paragraphs, which change how a line is read. */
 export interface Surroundings {
-  isAfterList: boolean;
-  isBeforeList: boolean;
+  above: Node | undefined;
+  below: Node | undefined;
   isInItem: boolean;
   /** A line that starts with "+" would turn the message's bullets into minus signs. */
   hasBullets: boolean;
@@ -47,13 +48,16 @@ export function writeParagraphs(paragraphs: readonly Node[], around: Surrounding
   );
   const filled = lines.filter(({ text }) => text.trim() !== "");
   for (const line of filled) {
-    const isIndented = /^[ \t]/.test(line.text);
+    const isIndented = /^\s/.test(line.text);
+    const joins = (block: Node | undefined) =>
+      isList(block) ? ITEM.test(line.text) : block?.type === schema.nodes.blockquote && QUOTE.test(line.text);
     line.isLiteral ||=
-      (around.isAfterList && line === filled[0] && (isIndented || ITEM.test(line.text))) ||
-      (around.isBeforeList && line === filled.at(-1) && ITEM.test(line.text)) ||
+      (line === filled[0] && (joins(around.above) || (isIndented && isList(around.above)))) ||
+      (line === filled.at(-1) && joins(around.below) && !/^ {0,3}-(?: ?-){2,}\s*$/.test(line.text)) ||
       (around.isInItem && isIndented) ||
       (around.hasBullets && /^[ \t]*\+ /.test(line.text));
   }
+  for (const line of lines) line.isLiteral ||= around.isInItem && line.text.trim() === "";
   separateCells(lines);
   return sections(lines).flatMap((section) => writeSection(section).split("\n"));
 }
@@ -74,19 +78,22 @@ function storable(node: Node): Node[] {
 function separateCells(lines: Line[]): void {
   let isTable = false;
   for (const [index, line] of lines.entries()) {
-    isTable = line.text.includes("|") && (isTable || TABLE_RULE.test(lines[index + 1]?.text ?? ""));
-    const hasPipes = isTable && !line.isLiteral;
+    const next = lines[index + 1];
+    const isHead =
+      next?.isLiteral === false && TABLE_RULE.test(next.text) && columns(next.text).length === columns(line.text).length;
+    isTable = line.text.includes("|") && (isTable || isHead);
     line.nodes = line.nodes.flatMap((node) => {
       const keepsTabs = code.isInSet(node.marks) || link.isInSet(node.marks);
-      if (node.marks.length === 0 || (keepsTabs && !hasPipes)) return node;
+      if (node.marks.length === 0 || (keepsTabs && !isTable)) return node;
       return node.textContent
-        .split(hasPipes ? /((?<!\\)\|)/ : /(\t)/)
+        .split(isTable ? /((?<!\\)\|)/ : /(\t)/)
         .flatMap((part, at) =>
           part === "" ? [] : storable(schema.text(part, at % 2 === 0 ? node.marks : [])),
         );
     });
-    line.isLiteral ||=
-      !hasPipes && line.nodes.some((node) => node.marks.length > 0 && node.text?.includes("\t"));
+    const hasInnerTab = line.nodes.some((node) => node.marks.length > 0 && node.text?.includes("\t"));
+    const isNextToTabs = [lines[index - 1], lines[index + 1]].some((other) => other?.text.includes("\t"));
+    line.isLiteral ||= hasInnerTab && isNextToTabs && !isTable && !/^#+ /.test(line.text);
   }
 }
 
@@ -130,9 +137,9 @@ function writeSection(lines: readonly Line[]): string {
 }
 
 function linePieces({ nodes, text, isLiteral }: Line): Piece[] {
+  if (text.trim() === "") return isLiteral ? [] : [text];
   const pieces = writeLine(nodes);
-  const hasFence = pieces.some((piece) => typeof piece === "string" && piece.includes("```"));
-  if (hasFence || (isLiteral && text.trim() !== "")) return [LITERAL, ...pieces];
+  if (isLiteral) return [LITERAL, ...pieces];
   return ITEM.test(text) || QUOTE.test(text) ? [{ plain: "", escaped: LITERAL }, ...pieces] : pieces;
 }
 
