@@ -12,6 +12,7 @@ use crate::markup::signs::{self, first, last};
 use crate::markup::unescaped;
 use crate::markup::writer::fenced;
 use crate::mrkdwn::Replacement;
+use crate::scripts::is_unspaced;
 
 const SIGNS: [char; 3] = ['*', '_', '~'];
 
@@ -108,6 +109,60 @@ pub fn masked(text: &str) -> String {
     with_literals(text, |_| [LITERAL, '%'])
 }
 
+/// Like [`masked`], and also makes a CommonMark parser pair the signs in `これは**「重要」**な点`, as the web app does.
+///
+/// CommonMark rejects a sign between a letter and punctuation, so the Chinese, Japanese or Korean one of the two is
+/// replaced by a character of the other kind. Callers must read text from the original. Code and URLs are not changed.
+pub fn masked_for_display(text: &str) -> String {
+    let source = masked(text);
+    let mut out = source.clone();
+    let mut is_verbatim = false;
+    for (event, range) in Parser::new(&source).into_offset_iter() {
+        match event {
+            Event::Start(tag) => {
+                is_verbatim = matches!(
+                    tag,
+                    Tag::CodeBlock(_)
+                        | Tag::Link {
+                            link_type: LinkType::Autolink,
+                            ..
+                        }
+                );
+            }
+            Event::End(_) => is_verbatim = false,
+            Event::Text(_) if !is_verbatim => {
+                for (at, found) in source[range.clone()].match_indices(is_unspaced) {
+                    let (start, end) = (range.start + at, range.start + at + found.len());
+                    if let Some(other) = stand_in(&source[..start], first(found), &source[end..])
+                        && other.len() == found.len()
+                    {
+                        out.replace_range(start..end, other);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    out
+}
+
+/// What replaces `c` if a sign next to it has a character of the other kind on its far side.
+fn stand_in(before: &str, c: char, after: &str) -> Option<&'static str> {
+    const FORMATTING: [char; 2] = ['*', '~'];
+    let left = before
+        .ends_with(FORMATTING)
+        .then(|| last(before.trim_end_matches(FORMATTING)));
+    let right = after
+        .starts_with(FORMATTING)
+        .then(|| first(after.trim_start_matches(FORMATTING)));
+    let mut beyond = left.into_iter().chain(right);
+    let is_other_punctuation = |c: char| c.is_ascii_punctuation() || "“”‘’…".contains(c);
+    match c.is_alphanumeric() {
+        true => beyond.any(is_other_punctuation).then_some("。"),
+        false => beyond.any(char::is_alphanumeric).then_some("あ"),
+    }
+}
+
 fn with_literals(text: &str, replacement: impl Fn(char) -> [char; 2]) -> String {
     let mut parts = text.split(LITERAL);
     let mut out = parts.next().unwrap_or_default().to_owned();
@@ -133,8 +188,20 @@ pub fn is_formatting(text: &str, range: Range<usize>) -> bool {
         1
     });
     let is_word = |c: char| c.is_lowercase() || c.is_uppercase() || c.is_numeric();
-    !is_word(last(before))
-        && !is_word(first(after.strip_prefix('.').unwrap_or(after)))
+    let (end, next) = (last(content.trim_end_matches(SIGNS)), first(after));
+    let follows_unspaced = is_unspaced(last(before));
+    // Tildes also lengthen a word, as in `好的~~谢谢~~`.
+    let is_drawl = sign == "~~"
+        && [last(before), end]
+            .iter()
+            .all(|c| is_unspaced(*c) && c.is_alphabetic())
+        && !next.is_alphanumeric()
+        && !"、。，「（(".contains(next);
+    let may_touch_start = sign == "**" && is_unspaced(first(content));
+    let may_touch_end = sign == "**" && is_unspaced(end) || sign == "~~" && follows_unspaced;
+    !is_drawl
+        && (may_touch_start || !is_word(last(before)))
+        && (may_touch_end || !is_word(first(after.strip_prefix('.').unwrap_or(after))))
         && signs::may_open(before, sign, content)
         && signs::may_close(source, sign, after)
 }

@@ -16,6 +16,7 @@ pub mod parts;
 pub mod payload;
 pub mod picture_size;
 pub mod references;
+pub mod scripts;
 pub mod tones;
 
 use serde_json::Value;

@@ -3,6 +3,8 @@
 use percent_encoding::percent_encode_byte;
 use url::Url;
 
+use crate::scripts::without_sentence;
+
 /// Whether the text may start with the target of `[text](…)`.
 pub(crate) fn starts_target(text: &str) -> bool {
     ["http:", "https:", "mailto:", "#/rooms/"]
@@ -31,6 +33,7 @@ pub(crate) fn can_be_bare(url: &str) -> bool {
     };
     rest.is_some_and(|rest| rest.starts_with(char::is_alphanumeric) && rest.chars().all(is_safe))
         && !url.ends_with(|c| ".,;:!?'_~|".contains(c))
+        && without_sentence(url) == url
         && address_end(&format!("{url})")) == Some(url.len())
 }
 

@@ -10,8 +10,9 @@ use proto::marks;
 use proto::names::SEPARATOR;
 use pulldown_cmark::{CodeBlockKind, Event, LinkType, Options, Parser, Tag};
 
-use crate::commonmark::{is_formatting, local_link_notation, masked};
+use crate::commonmark::{is_formatting, local_link_notation, masked_for_display};
 use crate::emoji::name_of;
+use crate::scripts::without_sentence;
 use crate::tones::slack_name;
 
 /// The longest emoji, a couple with two skin tones.
@@ -23,7 +24,7 @@ pub type Replacement = (Range<usize>, String);
 /// `mentions`: where the text has them, and what they become.
 pub fn from_markdown(text: &str, mentions: Vec<Replacement>) -> String {
     let mut found = Found::default();
-    let masked = masked(text);
+    let masked = masked_for_display(text);
     for (event, range) in Parser::new_ext(&masked, Options::ENABLE_STRIKETHROUGH).into_offset_iter()
     {
         found.add(text, &event, range);
@@ -174,6 +175,7 @@ fn addresses(text: &str, verbatim: &[Range<usize>]) -> Vec<Replacement> {
             .find(|c: char| c.is_whitespace() || marks::ALL.contains(&c) || "<>`|\"".contains(c));
         let word = rest.get(..end.unwrap_or(rest.len())).unwrap_or_default();
         let word = word.split_once("](#").map_or(word, |(label, _)| label);
+        let word = without_sentence(word);
         let is_closing = |c: char| ".,;:!?'*_~".contains(c) || c == ')' && !word.contains('(');
         let address = word.trim_end_matches(is_closing);
         done = start + word.len();
@@ -228,6 +230,13 @@ mod tests {
             let stored = to_markdown(text, Dialect::StrictMrkdwn);
             assert_eq!(from_markdown(&stored, Vec::new()), text);
         }
+    }
+
+    #[test]
+    fn converts_text_without_spaces() {
+        let text = "これは**「重要」**な点です。**注意：**https://a.exampleを見て";
+        let converted = "これは*「重要」*な点です。*注意：*<https://a.example>を見て";
+        assert_eq!(from_markdown(text, Vec::new()), converted);
     }
 
     #[test]

@@ -9,8 +9,8 @@ pub(crate) fn may_open(before: &str, run: &str, after: &str) -> bool {
     if next.is_whitespace() || run.len() > 3 || run.len() == 1 && "./".contains(next) {
         return false;
     }
-    // After a Chinese, Japanese or Korean letter, only stars format.
-    if !run.starts_with('*') && ('ぁ'..='힣').contains(&last) {
+    // After a Chinese, Japanese or Korean letter, only stars and `~~` format.
+    if !run.starts_with('*') && run != "~~" && ('ぁ'..='힣').contains(&last) {
         return false;
     }
     let is_border = "([{\"'-/".contains(last) || is_unknown(last);

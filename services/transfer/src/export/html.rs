@@ -16,6 +16,7 @@ use crate::cluster::record;
 use crate::limits::EMBEDDED_PICTURE_BYTES_MAX;
 use crate::{Cluster, Error};
 use content::media_type::OF_BROWSERS;
+use content::scripts::is_right_to_left;
 use proto::v1::record_transfer::Kind;
 
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
@@ -164,9 +165,14 @@ impl Page<'_> {
             .filter(|(has, _)| *has)
             .flat_map(|(_, mark)| [" · ", mark])
             .collect();
+        // `auto` goes by the first letter, which is Latin in an Arabic sentence that starts with "API".
+        let direction = match is_right_to_left(&message.body) {
+            true => "rtl",
+            false => "auto",
+        };
         write!(
             self.out,
-            "<article><header><b><bdi>{author}</bdi></b> <small>{}{marks}</small></header><div dir=\"auto\">{}</div>",
+            "<article><header><b><bdi>{author}</bdi></b> <small>{}{marks}</small></header><div dir=\"{direction}\">{}</div>",
             shown_time(message.at_ms),
             rendered(&message.body)
         )?;

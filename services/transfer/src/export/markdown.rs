@@ -4,7 +4,8 @@
 
 use std::ops::Range;
 
-use content::commonmark::{is_formatting, masked};
+use content::commonmark::{is_formatting, masked_for_display};
+use content::scripts::without_sentence;
 use linkify::{LinkFinder, LinkKind};
 use proto::marks;
 use pulldown_cmark::{Event, LinkType, Options, Parser, Tag, TagEnd, html};
@@ -17,7 +18,7 @@ pub(super) fn rendered(markdown: &str) -> String {
     // What was typed up to here is among the events, or is formatting.
     let mut shown_to = 0;
     let (mut open, mut is_code) = (Vec::new(), false);
-    let masked = masked(markdown);
+    let masked = masked_for_display(markdown);
     for (event, range) in Parser::new_ext(&masked, options).into_offset_iter() {
         let typed = |from: usize, to: usize| markdown.get(from..to).unwrap_or_default();
         match event {
@@ -119,21 +120,27 @@ fn with_addresses(events: Vec<Event<'_>>) -> Vec<Event<'_>> {
             Event::End(TagEnd::Link | TagEnd::CodeBlock) => depth -= 1,
             Event::Text(text) if depth == 0 => {
                 for span in text.split(marks::ALL).flat_map(|part| finder.spans(part)) {
-                    let shown = Event::Text(span.as_str().to_owned().into());
+                    let (whole, plain) = (span.as_str(), |text: &str| {
+                        Event::Text(text.to_owned().into())
+                    });
                     if span.kind().is_some()
-                        && SCHEMES
-                            .iter()
-                            .any(|scheme| span.as_str().starts_with(scheme))
+                        && SCHEMES.iter().any(|scheme| whole.starts_with(scheme))
                     {
+                        let (url, sentence) = whole.split_at(without_sentence(whole).len());
                         let link = Tag::Link {
                             link_type: LinkType::Autolink,
-                            dest_url: span.as_str().to_owned().into(),
+                            dest_url: url.to_owned().into(),
                             title: "".into(),
                             id: "".into(),
                         };
-                        all.extend([Event::Start(link), shown, Event::End(TagEnd::Link)]);
+                        all.extend([
+                            Event::Start(link),
+                            plain(url),
+                            Event::End(TagEnd::Link),
+                            plain(sentence),
+                        ]);
                     } else {
-                        all.push(shown);
+                        all.push(plain(whole));
                     }
                 }
                 continue;
@@ -157,6 +164,20 @@ mod tests {
             (
                 "a\u{206b}**\u{206b}b,\u{206b}**\u{206b}c",
                 "a<strong>b,</strong>c",
+            ),
+            (
+                "これは**「重要」**な点です。**注意：**API `「*a`",
+                "これは<strong>「重要」</strong>な点です。<strong>注意：</strong>API <code>「*a</code>",
+            ),
+            (
+                "이것은**(중요)**입니다",
+                "이것은<strong>(중요)</strong>입니다",
+            ),
+            ("価格は~~50~~40", "価格は<del>50</del>40"),
+            ("好的~~谢谢~~", "好的~~谢谢~~"),
+            (
+                "https://a.exampleを見て",
+                "<a href=\"https://a.example\">https://a.example</a>を見て",
             ),
             ("[a](#/rooms/1/2)", "<em>a</em>"),
             ("<script>x</script>", "&lt;script&gt;x&lt;/script&gt;"),

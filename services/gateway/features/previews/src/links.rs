@@ -3,6 +3,7 @@
 use linkify::{LinkFinder, LinkKind};
 use reqwest::Url;
 
+use content::scripts::without_sentence;
 use frames::limits::{LINK_BYTES_MAX, LINK_PREVIEWS_MAX};
 use gateway_shared::fetch::is_plain_web_address;
 
@@ -15,7 +16,7 @@ pub(super) fn find(text: &str, own: &[Url], call_url: &str) -> Vec<(String, Url)
     let prose = outside_of_code(text).into_iter();
     for part in prose.flat_map(|part| part.split(ends_link)) {
         for link in finder.links(part) {
-            let written = link.as_str();
+            let written = without_sentence(link.as_str());
             let Ok(mut url) = Url::parse(written) else {
                 continue;
             };
@@ -107,6 +108,7 @@ mod tests {
             "**https://a.example/x**",
             "„https://a.example/x“",
             "これ、https://a.example/x。どう",
+            "詳細は**https://a.example/x**を見て",
             "`code` https://a.example/x `more`",
             "it`s https://a.example/x",
             "https://a.example/x and https://a.example/x#part",
