@@ -144,11 +144,13 @@ test("formats selected text on a phone", async (t) => {
   await expect(bold).toBeHidden();
 });
 
-test("completes a name after a full-width ＠, and reports one that was sent", async () => {
+test("completes a name after a full-width ＠, and a first name that was sent", async () => {
   await ann.enter("general");
   await ann.id("composer").fill("お願いします＠May");
   await ann.id("completion").getByText("Maya Chen").click();
   await expect(ann.id("composer")).toHaveValue("お願いします@Maya Chen ");
   await ann.send("＠Maya お願いします");
-  await expect(ann.id("mention-notice").last()).toContainText("＠Maya");
+  await expect(ann.message("お願いします").last().locator('[data-testid="mention"]')).toHaveText(
+    "@Maya Chen",
+  );
 });

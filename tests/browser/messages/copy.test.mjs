@@ -61,7 +61,7 @@ test("copies several messages with days, authors and times", async () => {
 test("copies a part of one message alone, as it is read", async () => {
   for (const [first, last, text, html] of [
     ["llo", "Be", "llo Be", "llo <strong>Be</strong>"],
-    ["um 9", "um 10", "- um 9\n- ☐ um 10", "<ul dir=\"auto\"><li>um 9</li><li><span>☐ </span>um 10</li></ul>"],
+    ["um 9", "um 10", "- um 9\n- ☐ um 10", "<ul dir=\"ltr\"><li>um 9</li><li><span>☐ </span>um 10</li></ul>"],
     ["x  y", "x  y", "x  y", "x &nbsp;y"],
     ["Zeit", "Hof", "Zeit\nHof", undefined],
     ["Hof", "9 Uhr", "Hof\t9 Uhr", undefined],
@@ -71,6 +71,14 @@ test("copies a part of one message alone, as it is read", async () => {
     if (html !== undefined) assert.equal(got.html, html);
     else assert.match(got.html, /^<table.*<\/table>$/);
   }
+});
+
+test("copies code as code, with its language", async () => {
+  await ben.send("Run this:\n```sh\nmake all\nmake test\n```\nThanks");
+  await ann.sees("Thanks");
+  await ann.page.locator('[data-highlighted="true"]').waitFor();
+  assert.match((await copied("Run this", "Thanks")).html, /<pre dir="ltr" data-language="sh">/);
+  assert.match((await copied("all", "test")).html, /^<pre>all\nmake .*test.*<\/pre>$/);
 });
 
 test("leaves the copy of other texts to the browser", async () => {

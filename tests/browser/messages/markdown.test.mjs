@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { expect } from "../../support/expect.mjs";
 import { PASSWORD } from "../src/page.mjs";
 import { sendAll } from "../src/requests.mjs";
+import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const payloads = JSON.parse(
@@ -83,20 +84,44 @@ test("shows what is typed and pasted as it is", async () => {
   for (const [index, [, left]] of cells.entries()) assert.equal(left, cells[index % 3][1]);
 });
 
-test("gives each line the direction of its text", async () => {
-  await alice.send("Hello\nשלום, מה שלומך?");
-  await alice.sees("Hello");
-  const [end, begin] = await inLastMessage(alice, "p").evaluate((paragraph) => {
-    const [text] = paragraph.childNodes;
-    const leftOf = (at) => {
+/** Whether each of these words lies to the left of the next one on the screen, in the last message. */
+async function assertLeftToRight(...words) {
+  const lefts = await inLastMessage(alice, ".message-body").evaluate((body, wanted) => {
+    const walker = document.createTreeWalker(body, NodeFilter.SHOW_TEXT);
+    const texts = [];
+    while (walker.nextNode()) texts.push(walker.currentNode);
+    return wanted.map((word) => {
+      const text = texts.find(({ data }) => data.includes(word));
       const range = document.createRange();
-      range.setStart(text, at);
-      range.setEnd(text, at + 1);
+      range.setStart(text, text.data.indexOf(word));
+      range.setEnd(text, text.data.indexOf(word) + word.length);
       return range.getBoundingClientRect().left;
-    };
-    return [leftOf(text.length - 1), leftOf(text.data.indexOf("\n") + 1)];
-  });
-  assert.ok(end < begin, `the question mark is at ${end}, the first letter at ${begin}`);
+    });
+  }, words);
+  assert.deepEqual(lefts, lefts.toSorted((a, b) => a - b), words.join(" "));
+}
+
+test("gives each line, list, quote and table the direction of most of its letters", async () => {
+  await alice.send("Hello, Bob.\nAPI الجديد جاهز للاختبار، أرجو المراجعة!\n\nשלום means hello in Hebrew?");
+  await alice.sees("Hello, Bob");
+  await assertLeftToRight("Hello", "Bob", ".");
+  await assertLeftToRight("!", "الجديد", "API");
+  await assertLeftToRight("שלום", "means", "?");
+  await alice.send("- `git pull` ואז בדיקה\n- OK\n\n> CI נכשל שוב\n\n| ID | שם הלקוח |\n|---|---|\n| -7 | דנה |");
+  await alice.sees("דנה");
+  for (const block of ["ul", "blockquote", "table"]) await expect(inLastMessage(alice, block)).toHaveAttribute("dir", "rtl");
+  await assertLeftToRight("בדיקה", "git pull");
+  await assertLeftToRight("בדיקה", "OK");
+  await assertLeftToRight("דנה", "-", "7");
+});
+
+test("formats Japanese next to its punctuation, and highlights a full-width mention", async () => {
+  await bob.send("これは**「重要」**な点です。**注意：**＠aliceさん、https://a.exampleを見て");
+  await alice.sees("な点です");
+  await expect(inLastMessage(alice, "strong")).toHaveText(["「重要」", "注意："]);
+  await expect(inLastMessage(alice, '[data-testid="mention"][data-own="true"]')).toHaveText("＠alice");
+  await expect(inLastMessage(alice, ".message-body a")).toHaveAttribute("href", "https://a.example/");
+  await checkScreen(alice.page, "scripts", { phone: [390, 844], desktop: [1280, 800] });
 });
 
 test("opens a link to a message of this chat in this tab, each time", async () => {

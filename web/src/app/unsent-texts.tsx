@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 
 import { words } from "../core/i18n/language.ts";
 import { panelWords } from "../core/i18n/panels/words.ts";
+import { directionOf } from "../core/markdown/direction.ts";
 import { editing } from "../ui/navigation/view-state.ts";
 import type { RoomId } from "../core/protocol/event.ts";
 import { copy } from "../ui/clipboard.ts";
@@ -26,7 +27,7 @@ export function UnsentTexts({ room }: { room: RoomId }) {
     .map(({ key, text }) => (
       <figure key={key} class="unsent-text">
         <figcaption>{panelWords.value.lostRoom.draft}</figcaption>
-        <blockquote dir="auto" data-testid="unsent-text">
+        <blockquote dir={directionOf(text.value ?? "")} data-testid="unsent-text">
           {text.value}
         </blockquote>
         <button

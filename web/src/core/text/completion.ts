@@ -64,8 +64,8 @@ export function partialNameAt(text: string, caret: number): PartialName | undefi
   const invited = INVITED_NAME.exec(before)?.[1];
   if (invited !== undefined) return { trigger: "@", typed: invited, start: caret - invited.length };
   const line_start = text.lastIndexOf("\n", caret - 1) + 1;
-  // Japanese input methods type the full-width sign.
-  const found = PARTIAL_NAME.exec(text.slice(line_start, caret).replaceAll("＠", "@"));
+  // Japanese input methods type the full-width signs.
+  const found = PARTIAL_NAME.exec(text.slice(line_start, caret).replaceAll("＠", "@").replaceAll("＃", "#"));
   if (found === null) return undefined;
   const [, trigger, typed] = found as unknown as [string, Trigger, string];
   if (trigger === ":" && !EMOJI_NAME.test(typed)) return undefined;

@@ -4,6 +4,7 @@ import { type Signal, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 
+import { directionOf } from "../../core/markdown/direction.ts";
 import type { Origin, ViewOrigin } from "./actions.ts";
 import type { Block, BlockElement } from "../../generated/api.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
@@ -70,7 +71,7 @@ function blockView(block: Block, form: Form, isOpen: boolean): ComponentChildren
     case "header":
       // Not h1 to h6, which would add it to the outline of the page.
       return (
-        <p class="message-heading block-header" dir="auto">
+        <p class="message-heading block-header" dir={directionOf(block.text)}>
           {withEmojiPictures(block.text)}
         </p>
       );
@@ -93,7 +94,9 @@ function blockView(block: Block, form: Form, isOpen: boolean): ComponentChildren
     case "image":
       return (
         <figure class="block-figure">
-          {block.title && <figcaption dir="auto">{withEmojiPictures(block.title)}</figcaption>}
+          {block.title && (
+            <figcaption dir={directionOf(block.title)}>{withEmojiPictures(block.title)}</figcaption>
+          )}
           <BlockPicture key={block.image.id} image={block.image} origin={form.origin} size="large" />
         </figure>
       );

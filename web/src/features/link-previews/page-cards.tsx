@@ -3,6 +3,7 @@
 
 import { untracked } from "@preact/signals";
 
+import { directionOf } from "../../core/markdown/direction.ts";
 import type { LinkPreview } from "../../generated/api.ts";
 import { previews, removePreview } from "../../core/http/images.ts";
 import { linkWords } from "./texts/words.ts";
@@ -75,12 +76,12 @@ function PageCard({ preview: { url, site, title, description, picture }, remove 
             )}
           </span>
           {title && (
-            <b class="link-title" dir="auto">
+            <b class="link-title" dir={directionOf(title)}>
               {title}
             </b>
           )}
           {description && (
-            <span class="link-text" dir="auto">
+            <span class="link-text" dir={directionOf(description)}>
               {description}
             </span>
           )}

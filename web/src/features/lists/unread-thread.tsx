@@ -3,6 +3,7 @@
 import { useSignal } from "@preact/signals";
 
 import { panelWords } from "../../core/i18n/panels/words.ts";
+import { directionOf } from "../../core/markdown/direction.ts";
 import type { UnreadThread } from "../../core/store/threads.ts";
 import { excerptOf } from "./unread-messages.ts";
 import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
@@ -46,8 +47,8 @@ export function UnreadThreadCard({ thread }: { thread: UnreadThread }) {
       retry={retry}
     >
       {first?.kind === "message" && (
-        <p class="unread-root" dir="auto">
-          <b>{workspace.authorOf(first).name}</b> {withEmojiPictures(gistOf(first, room))}
+        <p class="unread-root" dir={directionOf(gistOf(first, room))}>
+          <b dir="auto">{workspace.authorOf(first).name}</b> {withEmojiPictures(gistOf(first, room))}
         </p>
       )}
       <MessageDialogs

@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 
 import { words } from "../../core/i18n/language.ts";
+import { directionOf } from "../../core/markdown/direction.ts";
 import type { MessageEvent, RoomId } from "../../core/protocol/event.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
@@ -118,7 +119,7 @@ export function MessageView(props: MessageViewProps) {
               {current.removed_by_moderator ? actions.removed : actions.deleted}
             </p>
           ) : props.isBrief ? (
-            <p class="message-body" dir="auto">
+            <p class="message-body" dir={directionOf(contentOf(current, LABEL_CHARS_MAX))}>
               {withEmojiPictures(contentOf(current, LABEL_CHARS_MAX))}
             </p>
           ) : (

@@ -82,6 +82,13 @@ function part(range: Range, body: Element): DocumentFragment {
     copy.append(content);
     content.append(copy);
   }
+  // A part of a code block stays code.
+  const { commonAncestorContainer: common } = marked;
+  if ((common instanceof Element ? common : common.parentElement)?.closest("pre")) {
+    const code = document.createElement("pre");
+    code.append(content);
+    content.append(code);
+  }
   for (const control of content.querySelectorAll("button, select")) control.remove();
   for (const code of content.querySelectorAll<HTMLElement>(".code-block[data-language]"))
     code.querySelector("pre")?.setAttribute("data-language", code.dataset["language"] ?? "");

@@ -1,6 +1,7 @@
 // Replies to a message far above, at their own place in the room.
 
 import { words } from "../../core/i18n/language.ts";
+import { directionOf } from "../../core/markdown/direction.ts";
 import type { Row } from "./timeline.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { Seq } from "../../core/protocol/event.ts";
@@ -49,10 +50,11 @@ function Quote({ room, of }: { room: RoomSync; of: Seq }) {
   const text = words.value.actions;
   const original = room.log.find(of);
   if (original?.kind !== "message") return <span class="message-quote">{text.answers}</span>;
+  const gist = gistOf(original, room);
   return (
     <span class="message-quote" data-testid="quote" dir="auto">
       {text.repliesTo(workspace.authorOf(original).name)}{" "}
-      {withEmojiPictures(gistOf(original, room))}
+      <bdi dir={directionOf(gist)}>{withEmojiPictures(gist)}</bdi>
     </span>
   );
 }

@@ -2,6 +2,7 @@
 // it says that the room has the reply too.
 
 import { threadWords } from "../../core/i18n/threads/words.ts";
+import { directionOf } from "../../core/markdown/direction.ts";
 import { panel } from "../../ui/navigation/view-state.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
@@ -43,7 +44,7 @@ export function ReplyOrigin({ room, root, reply, isInThread }: ReplyOriginProps)
       <span>
         {text.repliedTo}
         {gist !== "" && ": "}
-        <bdi>{withEmojiPictures(gist)}</bdi>
+        <bdi dir={directionOf(gist)}>{withEmojiPictures(gist)}</bdi>
       </span>
     </button>
   );

@@ -2,6 +2,7 @@
 
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 
+import { directionOf } from "../../core/markdown/direction.ts";
 import { parse } from "../../core/markdown/parse.ts";
 import { plainSnippet } from "../../core/markdown/snippet.ts";
 import type { SearchHit } from "../../generated/api.ts";
@@ -17,6 +18,7 @@ export function Hit({ hit }: { hit: SearchHit }) {
   const { body } = withChanges(useWorkspace(), hit.room, event).current;
   // A long message is collapsed, which may hide the match.
   const hasExcerpt = body === event.body && hit.snippet[0]?.text === "…" && isLong(parse(body));
+  const excerpt = hasExcerpt ? plainSnippet(hit.snippet).map(({ text }) => text) : [];
   useLayoutEffect(() => {
     const content = element.current?.querySelector(".message-view-content");
     const pattern = patternOf(hit.snippet);
@@ -26,8 +28,8 @@ export function Hit({ hit }: { hit: SearchHit }) {
     <div ref={element} class="search-hit">
       <MessageView room={hit.room} roomName={hit.room_name} event={event} testid="search-hit">
         {hasExcerpt && (
-          <p class="search-excerpt" dir="auto">
-            {plainSnippet(hit.snippet).map(({ text }) => text)}
+          <p class="search-excerpt" dir={directionOf(excerpt.join(""))}>
+            {excerpt}
           </p>
         )}
       </MessageView>

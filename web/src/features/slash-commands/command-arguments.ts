@@ -5,14 +5,14 @@ import { indexNames, mentions } from "../../core/markdown/mentions.ts";
 
 const NO_ROOMS = new Map<string, undefined>();
 /** Between two names. */
-const SEPARATOR = /^(?:[\s,;、，；&+]|\b(?:and|und)\b)*$/i;
+const SEPARATOR = /^(?:[\s,;、，；،&+]|\b(?:and|und)\b)*$/i;
 
 /** The people of `@Ann @Bob`, `@Ann, @Bob` or `Ann, Bob`; or the first part that is no name. */
 export function peopleIn(
   text: string,
   known: Iterable<{ id: UserId; name: string }>,
 ): { people: UserId[] } | { unknown: string } {
-  const marked = text.includes("@") ? text : text.replace(/(^|[,;、，；])\s*(?=[^\s,;、，；])/g, "$1 @");
+  const marked = /[@＠]/.test(text) ? text : text.replace(/(^|[,;、，；])\s*(?=[^\s,;、，；])/g, "$1 @");
   const found = mentions(marked.trim(), { people: indexNames(known), rooms: NO_ROOMS });
   const people = new Set<UserId>();
   for (const part of found) {
@@ -30,13 +30,13 @@ export function addresseeIn(
   typed: string,
   known: Iterable<{ id: UserId; name: string }>,
 ): { user: UserId; text: string } | { unknown: string } | { ambiguous: [string, string] } {
-  const marked = typed.startsWith("@") ? typed : `@${typed}`;
+  const marked = /^[@＠]/.test(typed) ? typed : `@${typed}`;
   const names = { people: indexNames(known), rooms: NO_ROOMS };
   const [first] = mentions(marked, names);
   const rest = marked.slice(first?.text.length);
   // `@Ann-Marie` is not Ann, although a mention would end there.
   if (first?.kind !== "person" || first.user === undefined || /^[-.'’]\S/.test(rest))
-    return { unknown: /^@(\S*)/.exec(marked)?.[1] ?? "" };
+    return { unknown: /^[@＠](\S*)/.exec(marked)?.[1] ?? "" };
   if (!/^([,:](\s|$)|\s*$)/.test(rest)) {
     for (const { index } of first.text.matchAll(/[\s,:]/g)) {
       const start = first.text.slice(0, index);

@@ -19,7 +19,7 @@ export type NoReminder = NoTime | "no_text" | "for_others";
 
 /** `me to`, `mich an`. */
 const WHOM = /^(?:me|mich)(?![^\s,:])\s*/i;
-const OTHERS = /^(?:[@#][^\s\d]|(?:us|everyone|everybody|uns)\s)/i;
+const OTHERS = /^(?:[@＠#＃][^\s\d]|(?:us|everyone|everybody|uns)\s)/i;
 const TO = /^[,:]?\s*to\s+/i;
 const ABOUT = /^[,:]?\s*(?:to|that|about|an|daran,?|dass)\s+/i;
 /** The day belongs to the text as well: `finish the slides for Monday`. */

@@ -83,10 +83,10 @@ async function invite(run: Run, command: Command): Promise<void> {
   const active = () => workspace.people.value.filter((person) => person.active);
   // Someone may have signed up since the list was loaded.
   if ("unknown" in peopleIn(command.text, active())) await workspace.loadPeople();
-  await findNames(workspace.userCache, command.text.split(command.text.includes("@") ? "@" : /[,;、，；]/));
+  await findNames(workspace.userCache, command.text.split(/[@＠]/.test(command.text) ? /[@＠]/ : /[,;、，；]/));
   const everyone = active();
   const found = peopleIn(command.text, everyone);
-  if ("unknown" in found) throw new Refused(text.unknownPerson(found.unknown.replace(/^@/, "")));
+  if ("unknown" in found) throw new Refused(text.unknownPerson(found.unknown.replace(/^[@＠]/, "")));
   if (found.people.length === 0) return incomplete(run, command);
   const members = await membersWith(workspace, room, found.people).catch(() => new Set());
   const nameOf = (id: number) => everyone.find((person) => person.id === id)?.name ?? "";

@@ -21,7 +21,7 @@ export async function messagePerson({ workspace, draft, field }: Run, typed: str
   // With an old list, the message for a new Ann Lee would go to Ann.
   if (workspace.status.value.kind === "ready") await inTime(workspace.loadPeople());
   const isSearched = await inTime(
-    findNames(workspace.userCache, [typed.replace(/^@/, "")]).then(
+    findNames(workspace.userCache, [typed.replace(/^[@＠]/, "")]).then(
       () => true,
       () => false,
     ),

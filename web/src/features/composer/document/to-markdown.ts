@@ -24,7 +24,9 @@ function writeBlocks(parent: Node, hasBullets: boolean): string[] {
   let paragraphs: Node[] = [];
   let above: Node | undefined;
   const flush = (below?: Node) => {
-    chunks.push(writeParagraphs(paragraphs, { above, below, isInItem: parent.type === list_item, hasBullets }));
+    chunks.push(
+      writeParagraphs(paragraphs, { above, below, isInItem: parent.type === list_item, hasBullets }),
+    );
     paragraphs = [];
   };
   for (const block of parent.content.content.flatMap(storableBlocks)) {
@@ -36,9 +38,10 @@ function writeBlocks(parent: Node, hasBullets: boolean): string[] {
     const lastLine = chunks.at(-1)?.at(-1);
     const written = writeBlock(block, hasBullets);
     // Without a blank line, two quotes would merge, and a table would take the next line for a row.
-    const wouldJoin = lastLine !== undefined
-      ? ["|", "\t"].some((border) => lastLine.includes(border) && written[0]?.includes(border))
-      : block.type === blockquote && above?.type === blockquote;
+    const wouldJoin =
+      lastLine !== undefined
+        ? ["|", "\t"].some((border) => lastLine.includes(border) && written[0]?.includes(border))
+        : block.type === blockquote && above?.type === blockquote;
     chunks.push(wouldJoin ? [""] : [], written);
     above = block;
   }
@@ -53,16 +56,23 @@ function writeBlock(block: Node, hasBullets: boolean): string[] {
   return block.content.content.flatMap((item, index) => {
     const sign = itemSign(block, index);
     // The parser reads an item's text after its checkbox.
-    const box = (block.type === bullet_list && /^\[[ xX]\] (?=[ \t]*(?:\S|$))/.exec(item.firstChild?.textContent ?? "")?.[0]) || "";
+    const box =
+      (block.type === bullet_list &&
+        /^\[[ xX]\] (?=[ \t]*(?:\S|$))/.exec(item.firstChild?.textContent ?? "")?.[0]) ||
+      "";
     const lines = writeBlocks(box === "" ? item : item.cut(box.length + 1), hasBullets);
     const start = lines.findIndex((line) => line.trim() !== "");
     const content = start < 0 ? [] : lines.slice(start);
     // A sign needs text after it, and the parser takes an item's indentation from its second line.
-    if (content.length === 0 || /^[ \t]/.test(content.slice(1).find((line) => line !== "") ?? "")) content.unshift(LITERAL);
+    if (content.length === 0 || /^[ \t]/.test(content.slice(1).find((line) => line !== "") ?? ""))
+      content.unshift(LITERAL);
     const [first = "", ...rest] = content;
     // "- --" would be a rule.
     const space = /^[ -]+$/.test(box + first) ? " " : "";
-    return [sign + space + box + first, ...rest.map((line) => (line === "" ? "" : " ".repeat(sign.length) + line))];
+    return [
+      sign + space + box + first,
+      ...rest.map((line) => (line === "" ? "" : " ".repeat(sign.length) + line)),
+    ];
   });
 }
 

@@ -106,7 +106,8 @@ function writeCode(text: string, pieces: Piece[]): void {
 /** Percent-encodes a URL only if the notation of a link cannot contain it. */
 function target(href: string): string {
   const parsed = inlines(`[a](${href})`);
-  const fits = parsed.length === 1 && parsed[0]?.kind === "link" && parsed[0].address === href && !href.includes("`");
+  const fits =
+    parsed.length === 1 && parsed[0]?.kind === "link" && parsed[0].address === href && !href.includes("`");
   return fits
     ? href
     : href.replace(/[ ()<>`]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);

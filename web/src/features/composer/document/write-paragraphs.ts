@@ -80,7 +80,9 @@ function separateCells(lines: Line[]): void {
   for (const [index, line] of lines.entries()) {
     const next = lines[index + 1];
     const isHead =
-      next?.isLiteral === false && TABLE_RULE.test(next.text) && columns(next.text).length === columns(line.text).length;
+      next?.isLiteral === false &&
+      TABLE_RULE.test(next.text) &&
+      columns(next.text).length === columns(line.text).length;
     isTable = line.text.includes("|") && (isTable || isHead);
     line.nodes = line.nodes.flatMap((node) => {
       const keepsTabs = code.isInSet(node.marks) || link.isInSet(node.marks);

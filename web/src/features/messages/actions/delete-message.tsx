@@ -3,6 +3,7 @@
 import { useEffect } from "preact/hooks";
 
 import { words } from "../../../core/i18n/language.ts";
+import { directionOf } from "../../../core/markdown/direction.ts";
 import { contentOf } from "../../message-view/summary.ts";
 import { deleting } from "../../../ui/navigation/view-state.ts";
 import { Confirm } from "../../../ui/confirm.tsx";
@@ -36,8 +37,8 @@ export function DeleteMessage({ room, event, current }: MessageProps) {
       run={() => void remove()}
       close={close}
     >
-      <blockquote class="delete-message" data-testid="delete-message" dir="auto">
-        <b>{event.author.name}</b> {contentOf(current)}
+      <blockquote class="delete-message" data-testid="delete-message" dir={directionOf(contentOf(current))}>
+        <b dir="auto">{event.author.name}</b> {contentOf(current)}
       </blockquote>
     </Confirm>
   );

@@ -6,6 +6,7 @@ import { Suspense } from "preact/compat";
 import { useEffect, useRef, useState } from "preact/hooks";
 
 import { words } from "../../../core/i18n/language.ts";
+import { directionOf } from "../../../core/markdown/direction.ts";
 import { useApps } from "../../apps/app-list.ts";
 import { ShortcutIcon, shortcutsOf } from "../../apps/shortcuts.ts";
 import { laterWords } from "../../later/texts/words.ts";
@@ -106,8 +107,8 @@ export function MessageMenu(props: MessageProps) {
           <Reactors reactions={current.reactions} />
         ) : (
           <>
-            <p class="message-menu-of" dir="auto">
-              <b>{workspace.authorOf(event).name}</b>{" "}
+            <p class="message-menu-of" dir={directionOf(contentOf(current))}>
+              <b dir="auto">{workspace.authorOf(event).name}</b>{" "}
               {current.deleted ? text.deleted : contentOf(current)}
             </p>
             {!current.deleted && workspace.room(props.room) && shown.value === "actions" && (

@@ -170,7 +170,8 @@ function inlineLook(parts: readonly Inline[], styles: readonly string[] = []): s
       if (part.kind === "text") return styled(part.text, styles);
       if (part.kind === "code") return styled(part.text, [...styles, "code"]);
       // Whether an email address becomes a link depends on the signs before it, and `_` is saved as `*`.
-      if (part.kind === "link" && part.address.startsWith("mailto:")) return inlineLook(part.children, styles);
+      if (part.kind === "link" && part.address.startsWith("mailto:"))
+        return inlineLook(part.children, styles);
       return inlineLook(part.children, [
         ...new Set([...styles, part.kind === "link" ? part.address : part.kind]),
       ]);
