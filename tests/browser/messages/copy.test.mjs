@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { expect } from "../../support/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { users } = await setUp({ users: ["Ann", "Ben"] });
@@ -78,12 +79,29 @@ test("copies code as code, with its language", async () => {
   await ann.sees("Thanks");
   await ann.page.locator('[data-highlighted="true"]').waitFor();
   assert.match((await copied("Run this", "Thanks")).html, /<pre dir="ltr" data-language="sh">/);
-  assert.match((await copied("all", "test")).html, /^<pre>all\nmake .*test.*<\/pre>$/);
+  assert.match((await copied("ke all", "test")).html, /^<pre>ke all\nmake .*test.*<\/pre>$/);
+});
+
+test("keeps the structure of a message that is copied and pasted into the field", async () => {
+  const source = "Price: ~~50~~ **40**, @Ben in #general\n1. [Order](https://a.example/)\n2. `pay`\n```js\ngo();\n```\n> Deal";
+  await ben.send(source);
+  await ann.sees("Deal");
+  await copied("Price", "Deal");
+  await ann.id("composer").press("ControlOrMeta+V");
+  await expect(ann.id("composer").locator("del")).toHaveText("50");
+  await ann.page.keyboard.press("ControlOrMeta+Enter");
+  const bodies = ben.message("Deal").locator(".message-body");
+  await expect(bodies).toHaveCount(2);
+  await expect(bodies.locator('[data-highlighted="true"]')).toHaveCount(2);
+  // Only the second one mentions Ben in another person's message.
+  const [original, pasted] = await bodies.evaluateAll((nodes) =>
+    nodes.map((node) => node.innerHTML.replace(/ mention-own| data-own="\w+"/g, "")),
+  );
+  assert.equal(pasted, original);
 });
 
 test("leaves the copy of other texts to the browser", async () => {
-  await ann.id("composer").fill("nur das");
-  await ann.id("composer").selectText();
+  await ann.page.locator("main h1").selectText();
   const is_own = await ann.page.evaluate(() => {
     let result;
     addEventListener("copy", (event) => (result = event.defaultPrevented), { once: true });

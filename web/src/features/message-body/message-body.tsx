@@ -148,6 +148,7 @@ function List({ block, dir }: { block: BlockOf<"list">; dir: Direction | undefin
 }
 
 function Table({ block }: { block: BlockOf<"table"> }) {
+  const dir = blockDirection(block);
   const row = (cells: readonly (readonly Inline[])[], Cell: "th" | "td") => (
     <tr>
       {cells.map((cell, column) => {
@@ -166,8 +167,8 @@ function Table({ block }: { block: BlockOf<"table"> }) {
   );
   return (
     // `tabIndex` allows scrolling a wide table by keyboard.
-    <div class="message-table" role="group" aria-label={words.value.body.table} tabIndex={0}>
-      <table dir={blockDirection(block)}>
+    <div class="message-table" dir={dir} role="group" aria-label={words.value.body.table} tabIndex={0}>
+      <table dir={dir}>
         {block.head !== undefined && <thead>{row(block.head, "th")}</thead>}
         <tbody>{block.rows.map((cells) => row(cells, "td"))}</tbody>
       </table>
