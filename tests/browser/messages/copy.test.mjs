@@ -86,8 +86,11 @@ test("keeps the structure of a message that is copied and pasted into the field"
   const source = "Price: ~~50~~ **40**, @Ben in #general\n1. [Order](https://a.example/)\n2. `pay`\n```js\ngo();\n```\n> Deal";
   await ben.send(source);
   await ann.sees("Deal");
-  await copied("Price", "Deal");
-  await ann.id("composer").press("ControlOrMeta+V");
+  await ann.message("Deal").locator(".message-body").click({ position: { x: 2, y: 2 } });
+  await ann.message("Deal").locator(".message-body").selectText();
+  await ann.page.keyboard.press("ControlOrMeta+c");
+  await ann.id("composer").click();
+  await ann.page.keyboard.press("ControlOrMeta+v");
   await expect(ann.id("composer").locator("del")).toHaveText("50");
   await ann.page.keyboard.press("ControlOrMeta+Enter");
   const bodies = ben.message("Deal").locator(".message-body");
