@@ -128,6 +128,16 @@ export const EDITOR_STEPS = {
     await ada.sends("**Hi** @Bob 🎉");
   },
 
+  async "types over and after deleted mentions and code, without a policy violation"(ada) {
+    await ada.type("@Bob and");
+    await ada.texts(".editor-mention").toEqual(["@Bob"]);
+    await ada.press("Shift+Home");
+    await ada.type("a `b` ");
+    await ada.press("Backspace", "Backspace");
+    await ada.type("c");
+    await ada.value().toMatch(/^a `?c`?$/);
+  },
+
   async "keeps the caret while the focus is elsewhere"(ada) {
     await ada.type("abd");
     await ada.press("ArrowLeft", "c", "Escape");

@@ -8,10 +8,8 @@ const KEYS = {
   Enter: Key.RETURN,
   Backspace: Key.BACK_SPACE,
   Escape: Key.ESCAPE,
-  Tab: Key.TAB,
   Home: Key.HOME,
   ArrowUp: Key.ARROW_UP,
-  ArrowDown: Key.ARROW_DOWN,
   ArrowLeft: Key.ARROW_LEFT,
 };
 

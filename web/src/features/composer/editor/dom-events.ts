@@ -17,6 +17,7 @@ const AFTER_COMPOSITION_MS = 30;
 export function domEvents(
   onEscape: (event: KeyboardEvent) => void,
 ): NonNullable<EditorProps["handleDOMEvents"]> {
+  let hasDeletedStyled = false;
   return {
     keydown(_, event) {
       // ProseMirror would prevent the default of Esc, which closes dialogs and panels.
@@ -48,17 +49,23 @@ export function domEvents(
       // The browser would insert HTML or an image that nothing above has taken.
       if (/^insertFrom(?:Paste|Drop)/.test(event.inputType)) event.preventDefault();
       const text = event.inputType === "insertText" && !view.composing ? (event.data ?? "") : "";
-      if (text.length < 2) return false;
+      const inheritsStyle = hasDeletedStyled || (isInStyledText() && !getSelection()?.isCollapsed);
+      hasDeletedStyled = event.inputType.startsWith("delete") && (hasDeletedStyled || isInStyledText());
+      if (text.length < 2) return text !== "" && inheritsStyle && type(view, event, text);
       // Dictation and text expanders insert whole lines. Plain words are left to the browser, which may revise them.
       readSelection(view);
       const { doc, selection } = view.state;
       const replacesFormats =
         !selection.empty && selectsAll(view.state) && (doc.childCount > 1 || !isPlain(doc));
       const hasFormats = text.includes("\n") || !isPlain(documentOf(text));
-      return (
-        (replacesFormats || hasFormats) &&
-        insert(view, event, insertMarkdown(view.state, text.replace(/\r\n?/g, "\n")))
-      );
+      if (!replacesFormats && !hasFormats) return inheritsStyle && type(view, event, text);
+      return insert(view, event, insertMarkdown(view.state, text.replace(/\r\n?/g, "\n")));
+    },
+    compositionstart(view) {
+      if (!isInStyledText() || view.composing) return false;
+      readSelection(view);
+      if (!view.state.selection.empty) view.dispatch(view.state.tr.deleteSelection());
+      return false;
     },
     // Changing the text during a composition would cancel it.
     compositionend(view, { data }) {
@@ -70,6 +77,30 @@ export function domEvents(
       return false;
     },
   };
+}
+
+/**
+ * Chromium gives text the look of the text that it replaces, with a `style` attribute that the content security
+ * policy rejects. So the editor replaces mentions, links and code itself.
+ */
+function isInStyledText(): boolean {
+  const { anchorNode, focusNode } = getSelection() ?? {};
+  const styled = "a, code, span";
+  return [anchorNode, focusNode].some((node) =>
+    node instanceof Element
+      ? (node.closest(styled) ?? node.querySelector(styled))
+      : node?.parentElement?.closest(styled),
+  );
+}
+
+function type(view: EditorView, event: Event, text: string): true {
+  event.preventDefault();
+  readSelection(view);
+  const { from, to } = view.state.selection;
+  const usual = () => view.state.tr.insertText(text).scrollIntoView();
+  if (!view.someProp("handleTextInput", (handle) => handle(view, from, to, text, usual)))
+    view.dispatch(usual());
+  return true;
 }
 
 function insert(view: EditorView, event: Event, tr: Transaction): true {
