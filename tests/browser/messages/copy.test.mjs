@@ -86,14 +86,18 @@ test("keeps the structure of a message that is copied and pasted into the field"
   const source = "Price: ~~50~~ **40**, @Ben in #general\n1. [Order](https://a.example/)\n2. `pay`\n```js\ngo();\n```\n> Deal";
   await ben.send(source);
   await ann.sees("Deal");
-  await ann.message("Deal").locator(".message-body").click({ position: { x: 2, y: 2 } });
-  await ann.message("Deal").locator(".message-body").selectText();
+  const body = ann.message("Deal").locator(".message-body");
+  await body.hover({ position: { x: 1, y: 8 } });
+  await ann.page.mouse.down();
+  const { x, y, width, height } = await body.boundingBox();
+  await ann.page.mouse.move(x + width - 1, y + height - 8, { steps: 3 });
+  await ann.page.mouse.up();
   await ann.page.keyboard.press("ControlOrMeta+c");
   await ann.id("composer").click();
   await ann.page.keyboard.press("ControlOrMeta+v");
   await expect(ann.id("composer").locator("del")).toHaveText("50");
   await ann.page.keyboard.press("ControlOrMeta+Enter");
-  const bodies = ben.message("Deal").locator(".message-body");
+  const bodies = ben.page.locator(".message-body", { hasText: "Deal" });
   await expect(bodies).toHaveCount(2);
   await expect(bodies.locator('[data-highlighted="true"]')).toHaveCount(2);
   // Only the second one mentions Ben in another person's message.

@@ -33,7 +33,7 @@ function blockNodes(blocks: readonly Block[], hasEscapes: boolean): Node[] {
         );
       case "heading":
       case "rule":
-        return paragraph(textNodes(inlines(block.source), []));
+        return paragraph(textNodes(inlines(block.source.trimStart()), []));
       case "table":
         return block.source.split("\n").map((row) => tableRow(row, block.head !== undefined));
       case "gap":

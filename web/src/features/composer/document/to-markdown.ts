@@ -68,7 +68,7 @@ function writeBlock(block: Node, hasBullets: boolean): string[] {
       content.unshift(LITERAL);
     const [first = "", ...rest] = content;
     // "- --" would be a rule.
-    const space = /^[ -]+$/.test(box + first) ? " " : "";
+    const space = /^[\s-]+$/.test(box + first) ? " " : "";
     return [
       sign + space + box + first,
       ...rest.map((line) => (line === "" ? "" : " ".repeat(sign.length) + line)),

@@ -75,6 +75,10 @@ test("stores no empty blocks, and a date as text", () => {
   assert.equal(stored(list("ordered_list", line("Mai"))), "1. Mai");
 });
 
+test("keeps a list whose item looks like a rule", () => {
+  assert.equal(stored(list("bullet_list", line("--\u3000"), line("a"))), "-  --\u3000\n- a");
+});
+
 test("editing a message leaves its Markdown as it was", () => {
   for (const source of [
     "a **b *c*** ~~d~~ `e` ``  `f`  `` [g](https://a.example/h_(i)) [j](#/rooms/1/2)",
