@@ -173,9 +173,11 @@ function fenceEnd(
   return undefined;
 }
 
+export const RULE = /^ {0,3}-(?: ?-){2,}\s*$/;
+
 function ruleOrHeading(text: string, at: number, line: string): Found | undefined {
   const end = at + line.length + 1;
-  if (/^ {0,3}-(?: ?-){2,}\s*$/.test(line)) return { block: { kind: "rule", source: line }, end };
+  if (RULE.test(line)) return { block: { kind: "rule", source: line }, end };
   const [, signs, title] = /^(#{1,6})[ \t]+(\S.*)$/.exec(line) ?? [];
   if (signs === undefined || title === undefined) return undefined;
   if (signs === "#") {

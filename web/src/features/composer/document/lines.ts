@@ -20,7 +20,7 @@ export function splitLines(nodes: readonly Node[]): Node[][] {
 
 /** Whether readers might get a heading, a rule or a table instead of this line. */
 export function looksLikeSource(text: string): boolean {
-  return /^#{1,6}[ \t]|\t/.test(text) || (/^[ |:-]{2,}$/.test(text) && text.includes("-"));
+  return /^#{1,6}[ \t]|\t/.test(text) || (/^[\s|:-]{2,}$/.test(text) && text.includes("-"));
 }
 
 /** Removes the link mark from a URL that becomes a link anyway, so that editing the URL also changes its target. */

@@ -56,10 +56,7 @@ function writeBlock(block: Node, hasBullets: boolean): string[] {
   return block.content.content.flatMap((item, index) => {
     const sign = itemSign(block, index);
     // The parser reads an item's text after its checkbox.
-    const box =
-      (block.type === bullet_list &&
-        /^\[[ xX]\] (?=[ \t]*(?:\S|$))/.exec(item.firstChild?.textContent ?? "")?.[0]) ||
-      "";
+    const box = block.type === bullet_list ? checkboxOf(item) : "";
     const lines = writeBlocks(box === "" ? item : item.cut(box.length + 1), hasBullets);
     const start = lines.findIndex((line) => line.trim() !== "");
     const content = start < 0 ? [] : lines.slice(start);
@@ -74,6 +71,15 @@ function writeBlock(block: Node, hasBullets: boolean): string[] {
       ...rest.map((line) => (line === "" ? "" : " ".repeat(sign.length) + line)),
     ];
   });
+}
+
+/** The `[ ] ` or `[x] ` at the start of an item, unless it is part of code or a link. */
+function checkboxOf(item: Node): string {
+  const box = /^\[[ xX]\] (?=[ \t]*(?:\S|$))/.exec(item.firstChild?.textContent ?? "")?.[0] ?? "";
+  const isText = [schema.marks.code, schema.marks.link].every(
+    (mark) => !item.rangeHasMark(1, box.length + 1, mark),
+  );
+  return isText ? box : "";
 }
 
 function fenced({ textContent: code, attrs }: Node): string[] {

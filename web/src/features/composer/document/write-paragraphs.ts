@@ -8,7 +8,7 @@ import type { Node } from "prosemirror-model";
 
 import { autoLinks } from "../../../core/markdown/address.ts";
 import { LITERAL, withoutMarks } from "../../../core/markdown/marks.ts";
-import { columns } from "../../../core/markdown/parse.ts";
+import { columns, RULE } from "../../../core/markdown/parse.ts";
 import { fromMarkdown } from "./from-markdown.ts";
 import { splitLines, withoutAutoLinks } from "./lines.ts";
 import { isList, linkTarget, schema } from "./schema.ts";
@@ -53,7 +53,7 @@ export function writeParagraphs(paragraphs: readonly Node[], around: Surrounding
       isList(block) ? ITEM.test(line.text) : block?.type === schema.nodes.blockquote && QUOTE.test(line.text);
     line.isLiteral ||=
       (line === filled[0] && (joins(around.above) || (isIndented && isList(around.above)))) ||
-      (line === filled.at(-1) && joins(around.below) && !/^ {0,3}-(?: ?-){2,}\s*$/.test(line.text)) ||
+      (line === filled.at(-1) && joins(around.below) && !RULE.test(line.text)) ||
       (around.isInItem && isIndented) ||
       (around.hasBullets && /^[ \t]*\+ /.test(line.text));
   }
