@@ -25,6 +25,7 @@ use data_encoding::HEXLOWER;
 use local_cluster::state::State;
 use prost::Message;
 use proto::v1::admin_client::AdminClient;
+use proto::v1::command::Body;
 use proto::v1::{Batch, Command, Entry, ReadLogRequest};
 use serde_json::{Value, json};
 use terminal::Output;
@@ -200,7 +201,7 @@ fn to_json(entry: &Entry, commands: &[Command], decode: bool) -> Value {
             .map(|command| {
                 let body = body(command);
                 json!({
-                    "cid": HEXLOWER.encode(&command.cid), "author": command.author,
+                    "cid": HEXLOWER.encode(&command.cid), "author": author(command),
                     "command": body.0, "fields": body.1,
                 })
             })
@@ -229,15 +230,20 @@ fn body(command: &Command) -> (&'static str, Value) {
     known.unwrap_or(("unknown", Value::Null))
 }
 
+/// `None` for a vote, because the poll may be anonymous. Each member of its room can tell which count changed in a slot.
+fn author(command: &Command) -> Option<u64> {
+    (!matches!(command.body, Some(Body::VoteInPoll(_)))).then_some(command.author)
+}
+
 fn describe(command: &Command) -> String {
     let (name, fields) = body(command);
-    format!("author {} {name} {fields}", command.author)
+    let author = author(command).map_or_else(|| "hidden".to_owned(), |id| id.to_string());
+    format!("author {author} {name} {fields}")
 }
 
 #[cfg(test)]
 mod tests {
-    use proto::v1::command::Body;
-    use proto::v1::{Ballot, PostMessage};
+    use proto::v1::{Ballot, PostMessage, VoteInPoll};
 
     use super::*;
 
@@ -291,6 +297,24 @@ mod tests {
             "{line:?}"
         );
         assert!(line.ends_with("cdcdcdcdcdcd"), "{line:?}");
+    }
+
+    #[test]
+    fn prints_neither_the_voter_nor_the_choices_of_a_vote() {
+        let printed = |author, choices| {
+            let vote = VoteInPoll {
+                room: 1,
+                seq: 2,
+                choices,
+            };
+            let command = Command {
+                author,
+                body: Some(Body::VoteInPoll(vote)),
+                ..Command::default()
+            };
+            (describe(&command), to_json(&entry(), &[command], true))
+        };
+        assert_eq!(printed(7, vec![0]), printed(8, vec![1]));
     }
 
     /// A field of Protobuf with a length.

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use axum::Json;
 use axum::extract::{Path, State};
 use proto::limits::POLL_VOTERS_LISTED_MAX;
+use proto::marks;
 use proto::v1::{self, GetPollRequest, command};
 use serde::Deserialize;
 
@@ -83,7 +84,7 @@ async fn create(
 fn as_text(poll: &v1::Poll) -> String {
     let mut text = format!("📊 {}\n", poll.question);
     for (number, option) in (1..).zip(&poll.options) {
-        let _ = write!(text, "\n{number}. {option}");
+        let _ = write!(text, "\n{number}. {}", marks::inline_only(option));
     }
     text
 }

@@ -41,6 +41,20 @@ test("posts a poll that is also readable as text, counts votes and closes it", a
   assertFields(await team.lastAudit("poll_closed"), { user: { id: ann.id, name: ann.name } });
 });
 
+test("keeps options and voters' names as text in an export", async () => {
+  const voter = await team.signUp(team.newName("*a* [b](http://c.test) "));
+  const { admin, room } = await adminWithRoom(voter);
+  const options = ["> 5 years", "1. Mai", "# of guests", "**Bold**"];
+  const { seq } = await admin.ok("POST", `/rooms/${room.id}/polls`, { ...LUNCH, options });
+  await voter.ok("PUT", `/rooms/${room.id}/messages/${seq}/poll/vote`, { choices: [0] });
+
+  const [{ body }] = await admin.messages(room);
+  assert.match(body, /^1\. \u206a> 5 years$/m);
+  const html = String(await admin.bytes(`/rooms/${room.id}/export`));
+  const items = [...html.matchAll(/<li>(.*?)<\/li>/gs)].map(([, item]) => item.replace(/<.*?>/g, ""));
+  assert.deepEqual(items, [`&gt; 5 years: 1 · ${voter.name}`, "1. Mai: 0", "# of guests: 0", "Bold: 0"]);
+});
+
 test("names no anonymous voter to an admin, a bot or an export", async (t) => {
   const [voter, bot] = [
     await team.signUp(),

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use proto::marks;
 use proto::v1::{GetPollRequest, GetPollResponse, Poll, PollVoters};
 use rusqlite::Connection;
 
@@ -59,10 +60,11 @@ pub(crate) fn result_text(
     let mut text = format!("📊 {}\n", poll.question);
     let line_bytes_max = (limits::MESSAGE_BYTES_MAX - text.len()) / poll.options.len().max(1);
     for (index, (option, count)) in poll.options.iter().zip(&tally.counts).enumerate() {
+        let option = marks::inline_only(option);
         let mut line = format!("\n{}. {option}: **{count}**", index + 1);
         let mut unlisted = *count;
         for voter in voters.get(index).into_iter().flatten() {
-            let entry = format!(" · {}", voter.name);
+            let entry = format!(" · {}", marks::literal(&voter.name));
             if line.len() + entry.len() + " · +4294967295".len() > line_bytes_max {
                 break;
             }
