@@ -2,6 +2,7 @@
 
 import { before, test } from "node:test";
 
+import { Client } from "../../support/client.mjs";
 import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
@@ -79,4 +80,21 @@ test("tells a guest why there are no rooms to join", async (t) => {
   await guest.id("sign-up-submit").click();
   await expect(guest.id("member-welcome")).toContainText("You're a guest here");
   await expect(guest.id("member-welcome").getByRole("button", { name: /Join|Browse/ })).toHaveCount(0);
+});
+
+test("suggests the largest room of a team with hundreds of rooms", async (t) => {
+  await request(
+    olga,
+    [...numbered("archive", 200).map((name) => name.replace(" ", "-")), "zoo"].map((name) => ({
+      t: "create",
+      name,
+    })),
+    8,
+  );
+  for (const name of ["Kim", "Lee", "Max"]) {
+    const member = await new Client(cluster.url).signUp(name);
+    await member.room("zoo");
+  }
+  const noor = await signUp(t, "Noor", { keepsWelcome: true });
+  await expect(noor.id("suggested-room").first()).toContainText("#zoo");
 });

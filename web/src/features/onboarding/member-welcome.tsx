@@ -4,7 +4,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useId } from "preact/hooks";
 
-import { findRooms, LIST_PAGE } from "../../core/http/api.ts";
+import { findRooms } from "../../core/http/api.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { settings } from "../../core/store/session.ts";
 import { FIRST_ROOM } from "../../core/sync/first-room.ts";
@@ -82,7 +82,8 @@ function SuggestedRooms() {
   const rooms = useSignal<RoomSummary[] | undefined>(undefined);
   useEffect(() => {
     if (!isConnected || rooms.value !== undefined) return;
-    findRooms({ limit: LIST_PAGE }).then(
+    // The whole list, because a page is sorted by name and may lack the largest rooms.
+    findRooms({}).then(
       ({ items }) => {
         rooms.value = suggestedRooms(items);
       },
