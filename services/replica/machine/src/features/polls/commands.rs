@@ -1,7 +1,7 @@
 //! Validates a new poll, counts votes and closes polls.
 //!
 //! An event says only that the result has changed, and clients then read the poll again. It names neither the voter
-//! nor the choice, so the room's history keeps no timeline from which anonymous votes could be guessed later.
+//! nor the choice, so the room's history shows only when the result changed, and not how.
 
 use std::collections::BTreeSet;
 
