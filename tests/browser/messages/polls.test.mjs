@@ -11,13 +11,13 @@ import { roomWith } from "../src/lists.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { expectCounts, fillOptions, optionOf, pollCard } from "../src/polls.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";
-import { checkScreen, DESKTOP } from "../src/screens.mjs";
+import { checkScreen, DESKTOP, saveForReview } from "../src/screens.mjs";
 import { finds } from "../src/search.mjs";
 import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const SIZES = { phone: [390, 844], desktop: [DESKTOP.width, DESKTOP.height] };
-const { browser, cluster, users } = await setUp({ cluster: { replicas: 3 }, users: ["Ann", "Ben"] });
+const { browser, cluster, users, signUp } = await setUp({ cluster: { replicas: 3 }, users: ["Ann", "Ben"] });
 const [ann, ben] = users;
 
 /** Posts over HTTP, and returns the path of the poll. */
@@ -113,8 +113,7 @@ test("moves between options with the arrow keys without voting", async (t) => {
 test("counts several choices in an anonymous poll in a thread, and names nobody", async () => {
   await ann.send("Offsite planning");
   for (const user of [ann, ben]) await user.act("Offsite planning", "reply");
-  await ben.id("reply-field").fill("/poll");
-  await ben.id("reply-field").press("Enter");
+  await ben.page.locator(".side-panel").getByTestId("composer-poll").click();
   await ben.id("poll-submit").click();
   await expect(ben.id("poll-question-hint")).toHaveText("Enter a question.");
   await ben.id("poll-question").fill("Which days?");
@@ -155,6 +154,31 @@ test("lets the author or a moderator end a poll, and nobody edit it", async () =
   await ben.id("menu-delete").waitFor();
   await expect(ben.id("menu-edit")).toHaveCount(0);
   await ben.page.keyboard.press("Escape");
+  await ben.id("composer").press("ArrowUp");
+  await expect(ben.message("Before the poll").getByTestId("edit-field")).toBeFocused();
+  await ben.page.keyboard.press("Escape");
+});
+
+test("creates a poll and votes on a phone", async (t) => {
+  const cleo = await signUp(t, "Cleo", {
+    viewport: { width: 390, height: 844 },
+    hasTouch: true,
+    isMobile: true,
+  });
+  await cleo.id("composer-format").tap();
+  await saveForReview(cleo.page, "poll-button-phone");
+  await cleo.id("composer-poll").tap();
+  await cleo.id("poll-question").fill("On the train?");
+  await fillOptions(cleo, ["Window", "Aisle"]);
+  await cleo.id("poll-submit").tap();
+  const card = pollCard(cleo, "On the train?");
+  await expect(card).toBeInViewport();
+  await optionOf(card, "Aisle").tap();
+  await expectCounts(card, [0, 1]);
+  await card.getByTestId("poll-end").tap();
+  await cleo.id("confirm").tap();
+  await expect(card).toHaveAttribute("data-ended", "true");
+  await saveForReview(cleo.page, "poll-ended-phone");
 });
 
 test("ends a poll at its end time", async (t) => {

@@ -17,6 +17,7 @@ import { IconButton } from "../../ui/buttons.tsx";
 import { SmileIcon } from "../../ui/icons.tsx";
 import { AttachIcon, LinkIcon, ListIcon } from "../../ui/on-demand-icons.ts";
 import { QuoteIcon } from "../later/icons.tsx";
+import { PollButton } from "../polls/poll-button.tsx";
 import { useLayer } from "../../ui/use-layer.ts";
 import { fieldFor } from "../files/drop.ts";
 import { isPhone, panelCoversRoom } from "../../ui/widths.ts";
@@ -220,6 +221,7 @@ export function Tools({ room, field, value, typing, place, isEdit }: ToolsProps)
         <IconButton label={text.composer.mention} testid="composer-mention" onClick={() => insert("@")}>
           @
         </IconButton>
+        {place !== undefined && room !== undefined && <PollButton room={room.id} thread={threadAt(place)} />}
       </div>
       {(open.value === "formats" || selection.isShown) && (
         <div class="composer-formats" role="toolbar" aria-label={text.help.writing} onPointerDown={keepFocus}>
@@ -307,4 +309,9 @@ async function replaceEmojiName(field: HTMLElement | null): Promise<void> {
   const start = typed.search(/:[a-z0-9_+-]+:$/);
   const emoji = await withEmoji(typed.slice(start));
   if (start >= 0 && replaced.endsWith(emoji) && emoji !== typed.slice(start)) input.replace(start, before.from, emoji);
+}
+
+/** The place of a thread's field is `ROOM.THREAD.reply`. */
+function threadAt(place: string): number | undefined {
+  return Number(place.split(".")[1]) || undefined;
 }
