@@ -22,6 +22,17 @@ export function DialogField({ room, text, label, testid, describedBy }: DialogFi
   const typing = useRef<Typing | undefined>(undefined);
   const focus = () => inputOf(field.current)?.focusEnd();
   useLayoutEffect(focus, []);
+  // Suggestions take up space in the dialog. If a press on a button closed them, the button would move away
+  // before the click ends.
+  useLayoutEffect(() => {
+    const dialog = field.current?.closest("dialog");
+    const keepFocus = (press: MouseEvent) => {
+      const isControl = press.target instanceof Element && press.target.closest("button, .check") !== null;
+      if (isControl && field.current?.hasAttribute("aria-activedescendant")) press.preventDefault();
+    };
+    dialog?.addEventListener("mousedown", keepFocus);
+    return () => dialog?.removeEventListener("mousedown", keepFocus);
+  }, []);
   const write = (typed: string) => {
     text.value = typed;
   };
