@@ -61,9 +61,8 @@ impl Session {
             return Err(Some(self.behind(&Error::behind())));
         }
         self.app.replicas.router.markers.settle(self.user.id).await;
-        let turn = self
-            .wait_for_turn(incoming, lazy, rooms.0.is_empty())
-            .await?;
+        let is_first = is_first_start(&rooms, changes_since);
+        let turn = self.wait_for_turn(incoming, lazy, is_first).await?;
         // Subscribe to team changes before reading anything, so that no change is missed in
         // between.
         let updates = changes.then(|| self.app.team.subscribe());
@@ -257,6 +256,12 @@ impl Session {
     }
 }
 
+/// Whether the client has just been opened. A web app with history on the device lists rooms from its
+/// first `start` on, but has not received any team changes yet.
+fn is_first_start(rooms: &RoomSeqs, changes_since: Option<Slot>) -> bool {
+    rooms.0.is_empty() || changes_since == Some(Slot(0))
+}
+
 /// Takes the next message if it is a ping or a close. Never returns if another frame comes first, which
 /// leaves that frame to be handled after `ready`.
 async fn next_ping_or_close(incoming: &mut Incoming) -> Option<Result<Message, axum::Error>> {
@@ -325,4 +330,18 @@ fn is_ahead(rooms: &[Joined], last: &RoomSeqs) -> bool {
     rooms
         .iter()
         .any(|room| last.0.get(&room.id).is_some_and(|seq| *seq > room.head))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_start_from_the_history_on_the_device_is_no_reconnect() {
+        let rooms = RoomSeqs([(RoomId(1), Seq(40))].into());
+        assert!(is_first_start(&RoomSeqs::default(), None));
+        assert!(is_first_start(&rooms, Some(Slot(0))));
+        assert!(!is_first_start(&rooms, Some(Slot(7))));
+        assert!(!is_first_start(&rooms, None));
+    }
 }
