@@ -15,6 +15,10 @@ pub(crate) const WRITER_TASKS_PER_WORKER: usize = 32;
 pub(crate) const STAGE_SOCKETS_MAX: usize = 32;
 /// The most sockets of one user in each stage of `Admission`.
 pub(crate) const STAGE_SOCKETS_PER_USER_MAX: usize = 8;
+/// The most background replays that read at once. A web app that starts from its history on the
+/// device has up to 30 of them, which must leave most permits of the stage to other sockets.
+pub(crate) const BACKGROUND_READS_MAX: usize = 4;
+pub(crate) const BACKGROUND_READS_PER_USER_MAX: usize = 2;
 /// How long a new socket may queue for its session lookup.
 pub(crate) const LOOKUP_WAIT: Duration = Duration::from_secs(8);
 /// How long a socket may queue from its upgrade request until admission. Older web apps give up after 15 s.

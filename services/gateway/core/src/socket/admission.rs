@@ -4,7 +4,10 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::errors::Error;
-use crate::limits::overload::{LOOKUP_WAIT, STAGE_SOCKETS_MAX, STAGE_SOCKETS_PER_USER_MAX};
+use crate::limits::overload::{
+    BACKGROUND_READS_MAX, BACKGROUND_READS_PER_USER_MAX, LOOKUP_WAIT, STAGE_SOCKETS_MAX,
+    STAGE_SOCKETS_PER_USER_MAX,
+};
 use crate::limits::shares::{Permit, Shares};
 use crate::telemetry::overload::Queue;
 use frames::ids::UserId;
@@ -15,6 +18,7 @@ pub struct Admission {
     lookups: Semaphore,
     starts: Shares,
     reads: Shares,
+    background: Shares,
 }
 
 impl Default for Admission {
@@ -24,6 +28,7 @@ impl Default for Admission {
             lookups: Semaphore::new(STAGE_SOCKETS_MAX),
             starts: stage(),
             reads: stage(),
+            background: Shares::new(BACKGROUND_READS_MAX, BACKGROUND_READS_PER_USER_MAX),
         }
     }
 }
@@ -51,6 +56,11 @@ impl Admission {
     /// Waits for a permit for one read of an admitted socket.
     pub async fn read(&self, user: UserId) -> Permit {
         self.reads.acquire(user).await
+    }
+
+    /// Waits for the permit that a background replay needs before it queues for a read.
+    pub(crate) async fn background(&self, user: UserId) -> Permit {
+        self.background.acquire(user).await
     }
 }
 

@@ -29,10 +29,18 @@ const RETRY_DELAY: Duration = Duration::from_millis(200);
 pub(super) enum ReplayFrom {
     /// After this event, the last that the client has.
     After(Seq),
+    /// Like `After`, but nobody is waiting for the room, so other replays and new sockets go first.
+    Background(Seq),
     /// The client has no events of the room, and gets the newest ones.
     Nothing,
     /// The client has no events of the room and wants no history: it gets a `gap` up to this event.
     Head(Seq),
+}
+
+impl ReplayFrom {
+    pub(super) fn is_background(self) -> bool {
+        matches!(self, Self::Background(_))
+    }
 }
 
 /// Replays a room until the connection is live in it, lags, or has left the room.
@@ -43,7 +51,9 @@ pub(super) async fn replay(
     from: ReplayFrom,
 ) {
     let mut last = match from {
-        ReplayFrom::After(seq) | ReplayFrom::Head(seq @ Seq(0)) => seq,
+        ReplayFrom::After(seq) | ReplayFrom::Background(seq) | ReplayFrom::Head(seq @ Seq(0)) => {
+            seq
+        }
         ReplayFrom::Head(to) => {
             connection.outbox.wait_until_half_empty().await;
             connection.push_event(&ServerFrame::Gap {
@@ -63,10 +73,16 @@ pub(super) async fn replay(
         if connection.outbox.is_lagging() || app.hub.go_live(&connection, room, last) {
             return;
         }
+        let turn = match from.is_background() {
+            true => Some(app.admission.background(connection.user).await),
+            false => None,
+        };
         let Some(page) = read_page(&app, &connection, room, Page::After(last), REPLAY_PAGE).await
         else {
             return;
         };
+        // A client that reads slowly must not keep the permit.
+        drop(turn);
         let missing = page.head.0.saturating_sub(last.0);
         if missing > REPLAY_EVENTS_MAX {
             let to = Seq(page.head.0 - REPLAY_NEWEST);

@@ -94,7 +94,7 @@ pub(super) struct Session {
     malformed: u32,
     /// Limits all frames from the client, including pings.
     frame_limit: (Rate, TokenBucket),
-    /// Rooms that wait for their replay.
+    /// Rooms that wait for their replay. Background replays come last.
     pending_replays: VecDeque<(RoomId, ReplayFrom)>,
     /// The running replays, at most [`REPLAYS_MAX`]. They run within this task, so that one replay cannot
     /// take the outbox space that another has just found free.
@@ -384,7 +384,7 @@ impl Session {
         match frame {
             ClientFrame::Ping { n } => self.pong(n),
             ClientFrame::Resume { rooms } => self.resume(&rooms),
-            ClientFrame::Focus { room } => self.connection.set_focus(room),
+            ClientFrame::Focus { room } => self.on_focus(room),
             ClientFrame::Slots { on } => self.on_slots(on),
             ClientFrame::Start { .. } => {
                 self.malformed(None, "start: already received".to_owned())?;
@@ -587,14 +587,30 @@ impl Session {
             return;
         }
         // After a reconnect, most rooms can go live without a read.
-        if let ReplayFrom::After(last) = from
+        if let ReplayFrom::After(last) | ReplayFrom::Background(last) = from
             && self.connection.outbox.is_half_empty()
             && self.app.hub.go_live(&self.connection, room, last)
         {
             return;
         }
-        self.pending_replays.push_back((room, from));
+        let goes_first = |other: ReplayFrom| from.is_background() || !other.is_background();
+        let place = self
+            .pending_replays
+            .partition_point(|(_, other)| goes_first(*other));
+        self.pending_replays.insert(place, (room, from));
         self.start_replays();
+    }
+
+    /// A room that the user opens no longer waits in the background.
+    fn on_focus(&mut self, focus: Option<RoomId>) {
+        self.connection.set_focus(focus);
+        let pending = &mut self.pending_replays;
+        if let Some(place) = pending.iter().position(|(room, _)| Some(*room) == focus)
+            && let (room, ReplayFrom::Background(last)) = pending[place]
+        {
+            pending.remove(place);
+            self.queue_replay(room, ReplayFrom::After(last));
+        }
     }
 
     pub(super) fn cancel_replays(&mut self, is_cancelled: impl Fn(RoomId) -> bool) {

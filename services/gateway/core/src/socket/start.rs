@@ -118,7 +118,7 @@ impl Session {
             let forward = team_updates::forward(app, connection, missed, updates, self.user.role);
             self.team_updates = Box::pin(forward);
         }
-        for (room, from) in first_replays(&heads, &rooms, focus, lazy) {
+        for (room, from) in first_replays(&heads, &rooms, focus, lazy, is_first) {
             self.queue_replay(room, from);
         }
         Ok(())
@@ -305,18 +305,26 @@ fn heads(state: &UserState, last: &RoomSeqs) -> Vec<(RoomId, Seq)> {
 }
 
 /// Orders the first replays: the room on the screen, then the rooms that the client knows, then the others.
+/// A newly opened web app lists rooms only to update its history on the device, so these come last.
 fn first_replays(
     heads: &[(RoomId, Seq)],
     last: &RoomSeqs,
     focus: Option<RoomId>,
     lazy: bool,
+    is_first: bool,
 ) -> Vec<(RoomId, ReplayFrom)> {
     let replay = |&(room, head): &(RoomId, Seq)| match replay_from(room, last) {
         ReplayFrom::Nothing if lazy && Some(room) != focus => (room, ReplayFrom::Head(head)),
+        ReplayFrom::After(seq) if lazy && is_first && Some(room) != focus => {
+            (room, ReplayFrom::Background(seq))
+        }
         from => (room, from),
     };
     let mut replays: Vec<_> = heads.iter().map(replay).collect();
-    replays.sort_by_key(|(room, _)| (Some(*room) != focus, !last.0.contains_key(room)));
+    replays.sort_by_key(|(room, from)| {
+        let is_known = last.0.contains_key(room);
+        (Some(*room) != focus, from.is_background(), !is_known)
+    });
     replays
 }
 
@@ -343,5 +351,19 @@ mod tests {
         assert!(is_first_start(&rooms, Some(Slot(0))));
         assert!(!is_first_start(&rooms, Some(Slot(7))));
         assert!(!is_first_start(&rooms, None));
+    }
+
+    #[test]
+    fn replays_the_history_on_the_device_in_the_background_except_for_the_open_room() {
+        let [stored, open, other] = [1, 2, 3].map(RoomId);
+        let heads = [stored, open, other].map(|room| (room, Seq(9)));
+        let last = RoomSeqs([(stored, Seq(4)), (open, Seq(5))].into());
+        let replays = |is_first| first_replays(&heads, &last, Some(open), true, is_first);
+        let open = (open, ReplayFrom::After(Seq(5)));
+        let other = (other, ReplayFrom::Head(Seq(9)));
+        let background = (stored, ReplayFrom::Background(Seq(4)));
+        assert_eq!(replays(true), [open, other, background]);
+        let reconnected = (stored, ReplayFrom::After(Seq(4)));
+        assert_eq!(replays(false), [open, reconnected, other]);
     }
 }
