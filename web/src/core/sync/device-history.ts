@@ -1,8 +1,8 @@
 // The recent history that a device keeps between visits: its format, and reading it at startup.
 // history-writer.ts writes it. Tests: test/core/sync/device-history.test.ts
 
-import type { PersonEntry, UserId } from "../../generated/api.ts";
-import type { MessageEvent, RoomEvent, RoomId } from "../protocol/event.ts";
+import type { PersonEntry, PollResult, UserId } from "../../generated/api.ts";
+import type { MessageEvent, RoomEvent, RoomId, Seq } from "../protocol/event.ts";
 import { isRun } from "./room-log.ts";
 
 /** History in any other format is discarded, because the server has all of it. */
@@ -39,6 +39,9 @@ export interface HistoryIndex extends ClusterIdentity {
 /** The first message of a thread, followed by its newest replies. */
 export type ThreadCopy = readonly [MessageEvent, ...MessageEvent[]];
 
+/** A poll's result without anyone's choices, so that a device reveals no anonymous vote. */
+export type PollTally = Pick<PollResult, "counts" | "voters" | "closed_ms" | "head">;
+
 export interface RoomCopy {
   /** The room's newest events, without a gap. A replay continues after the last one. */
   events: readonly RoomEvent[];
@@ -46,6 +49,8 @@ export interface RoomCopy {
   threads: readonly ThreadCopy[];
   /** The people in `events` and `threads`, for their names and avatars. */
   people: readonly PersonEntry[];
+  /** The last results that were shown, by message. The events of a poll do not contain its votes. */
+  tallies?: Readonly<Record<Seq, PollTally>>;
 }
 
 export interface DeviceHistory extends ClusterIdentity {

@@ -94,6 +94,7 @@ export class HistoryWriter {
     const sourceOf = (people: readonly UserId[]) => [
       room.log.pieces.at(-1),
       room.threadCopies,
+      room.tallies,
       ...people.map(personOf),
     ];
     const known = this.saved.get(id);

@@ -11,7 +11,7 @@ import {
   isChange,
   isExpired,
 } from "./current-message.ts";
-import type { RoomCopy, ThreadCopy } from "./device-history.ts";
+import type { PollTally, RoomCopy, ThreadCopy } from "./device-history.ts";
 import type { RoomSync } from "./room-sync.ts";
 
 /** About two screens, as after a replay. Replies that appear only in their thread do not count. */
@@ -32,6 +32,15 @@ export function rememberThread(room: RoomSync, root: Seq, loaded: readonly RoomE
   const replies = loaded.filter((event) => event.kind === "message");
   const thread = currentThread([first, ...replies], changesOf(room.log.pieces));
   room.threadCopies = newestThreads([thread, ...room.threadCopies]);
+}
+
+/** Lets the device keep the result of a poll that was just loaded. */
+export function rememberTally(
+  room: RoomSync,
+  poll: Seq,
+  { counts, voters, closed_ms, head }: PollTally,
+): void {
+  room.tallies = { ...room.tallies, [poll]: { counts, voters, head, ...(closed_ms && { closed_ms }) } };
 }
 
 /**
@@ -66,7 +75,8 @@ export function updatedCopy(
     currentThread(thread, changes),
   );
   while (events.length > 0) {
-    const copy = withPeople(events, threads, current);
+    const tallies = newestTallies([...events, ...threads.flat()], room.tallies, stored?.tallies);
+    const copy = { ...withPeople(events, threads, current), tallies };
     if (bytesOf(copy) <= COPY_BYTES_MAX) return copy;
     if (bytesOf(threads) > bytesOf(events)) threads = threads.slice(0, -1);
     else events = events.slice(Math.ceil(events.length / 4));
@@ -88,6 +98,22 @@ function newestThreads(threads: readonly ThreadCopy[]): ThreadCopy[] {
   return threads
     .filter(([root], index) => threads.findIndex(([other]) => other.seq === root.seq) === index)
     .slice(0, COPY_THREADS_MAX);
+}
+
+/** Leaves out the polls that are deleted or no longer stored. */
+function newestTallies(
+  events: readonly RoomEvent[],
+  own: RoomSync["tallies"],
+  stored: RoomSync["tallies"] = {},
+) {
+  const tallies: Record<Seq, PollTally> = {};
+  for (const event of events) {
+    if (event.kind !== "message" || event.poll === undefined) continue;
+    const [ownTally, storedTally] = [own[event.seq], stored[event.seq]];
+    const newest = (storedTally?.head ?? 0) > (ownTally?.head ?? 0) ? storedTally : ownTally;
+    if (newest !== undefined) tallies[event.seq] = newest;
+  }
+  return tallies;
 }
 
 /** Includes the reactions and pins too, because their events leave the copy before the thread does. */

@@ -19,7 +19,7 @@ import {
   ROOM_EVENTS_MAX,
   SCROLL_PAGE_EVENTS,
 } from "../protocol/limits.ts";
-import type { RoomCopy, ThreadCopy } from "./device-history.ts";
+import type { PollTally, RoomCopy, ThreadCopy } from "./device-history.ts";
 import { isRun, RoomLog } from "./room-log.ts";
 
 export interface RoomSyncOptions {
@@ -67,6 +67,8 @@ export class RoomSync {
   isStale = false;
   /** Threads to show until their replies are loaded. The log has all later changes of their messages. */
   threadCopies: readonly ThreadCopy[] = [];
+  /** Poll results to show until the current ones are loaded. */
+  tallies: Readonly<Record<Seq, PollTally>> = {};
 
   private readonly options: RoomSyncOptions;
   /** `members`, `name`, `topic`, `kind`, `controls` and `archived` include all events up to this one. */
@@ -95,10 +97,11 @@ export class RoomSync {
   }
 
   /** Starts the empty log with the events of an earlier visit. */
-  restore({ events, threads }: RoomCopy): void {
+  restore({ events, threads, tallies = {} }: RoomCopy): void {
     this.head = this.details_seq = events.at(-1)?.seq ?? 0;
     this.log.appendGap(this.head);
     this.threadCopies = threads;
+    this.tallies = tallies;
     for (const event of this.log.fill(events)) this.added(event, true);
   }
 

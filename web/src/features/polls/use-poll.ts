@@ -9,6 +9,7 @@ import { RequestFailed } from "../../core/protocol/history.ts";
 import { newCid } from "../../core/store/session.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf } from "../../core/sync/current-message.ts";
+import { rememberTally } from "../../core/sync/room-copy.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import type { Poll } from "../../generated/api.ts";
 import { reasonOf } from "../../ui/attempt.ts";
@@ -58,7 +59,14 @@ export function usePoll(id: RoomId, event: MessageEvent, poll: Poll, card: RefOb
   }, [live, isBeforeEnd]);
 
   const result = live.result.value;
-  const tally = result !== undefined && result.head >= rev ? result : poll;
+  useEffect(() => {
+    if (room === undefined || result === undefined) return;
+    rememberTally(room, event.seq, result);
+    // Makes the device save its history.
+    workspace.changes.value += 1;
+  }, [result]);
+  const known = result ?? room?.tallies[event.seq];
+  const tally = known !== undefined && known.head >= rev ? known : poll;
   const endedMs = tally.closed_ms ?? (isBeforeEnd ? undefined : poll.ends_ms);
   return { ballot, counts: tally.counts, voters: tally.voters, people: result?.people, endedMs };
 }

@@ -77,7 +77,7 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
       failures.value = 0;
       if (after === 0) {
         rememberThread(room, root, found);
-        // Has the copy saved.
+        // Makes the device save its history.
         workspace.changes.value += 1;
       }
       return found;

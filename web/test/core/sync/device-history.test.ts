@@ -15,6 +15,7 @@ import {
   COPY_MESSAGES_MAX,
   COPY_REPLIES_MAX,
   COPY_THREADS_MAX,
+  rememberTally,
   rememberThread,
 } from "../../../src/core/sync/room-copy.ts";
 import type { RoomSync } from "../../../src/core/sync/room-sync.ts";
@@ -232,6 +233,25 @@ test("keeps an opened thread, and applies its changes after it has left the newe
   );
   assert.equal(thread?.[0].reactions?.[0]?.emoji, "👍");
   assert.doesNotMatch(device.history.text, /secret|old answer/);
+});
+
+test("keeps the newest result of a poll without any choices, until the poll is deleted", async () => {
+  const device = await connected();
+  const poll = { question: "Lunch?", options: ["Pizza", "Soup"], counts: [0, 0], voters: 0 };
+  const { seq } = post(device, "Lunch?", { poll });
+  await save(device);
+  const tally = { counts: [2, 1], voters: 3, head: 4, closed_ms: 9 };
+  const result = { ...tally, choices: [1] };
+  rememberTally(roomOf(device), seq, result);
+  await save(device);
+  rememberTally(roomOf(device), seq, { counts: [1, 0], voters: 1, head: 2 });
+  await save(device);
+  await nextContact(device);
+  assert.deepEqual(roomOf(device).tallies, { [seq]: tally });
+
+  device.cluster.change(1, seq);
+  await save(device);
+  assert.deepEqual(copyOf(device).tallies, {});
 });
 
 test("stays within its limits", async () => {
