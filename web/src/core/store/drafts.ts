@@ -118,9 +118,10 @@ export class Drafts {
     this.options.storage.setItem(key, SENT);
   }
 
-  /** Shown again after a reload of this tab. */
+  /** Shown again after a reload of this tab. Without a text nothing stays, because `base` names the room. */
   remember(base: string, key: string): void {
-    this.options.tab_storage.setItem(base, key);
+    if (this.read(key) === "") this.options.tab_storage.removeItem(base);
+    else this.options.tab_storage.setItem(base, key);
   }
 
   private storedKeys(): string[] {

@@ -19,6 +19,7 @@ import * as uploads from "../http/uploads.ts";
 import { isBulk } from "../sync/current-message.ts";
 import type { DeviceHistory } from "../sync/device-history.ts";
 import { Engine } from "../sync/engine.ts";
+import { FIRST_ROOM } from "../sync/first-room.ts";
 import { isPollUpdate, type MessageEvent, type RoomEvent, type RoomId, type Seq } from "../protocol/event.ts";
 import type { RequestFrame } from "../sync/requests.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
@@ -516,11 +517,15 @@ export class Workspace {
     this.latest.set(room, Math.max(ms, this.latest.get(room) ?? 0));
   }
 
-  /** For the next start without a network. Until the first connection, the list is that of the cache. */
-  private cacheRooms(): void {
+  /** Stores the rooms and sections for the next start, without the rooms that the user has lost. */
+  cacheRooms(): void {
     if (!this.was_ready || !this.mayCache) return;
     untracked(() => {
-      const lost = [...this.latest.keys()].filter((id) => this.room(id) === undefined);
+      const isJoined = (id: RoomId) => this.room(id) !== undefined;
+      const { storage } = this;
+      if (!isJoined(storage.lastRoom ?? FIRST_ROOM)) storage.lastRoom = FIRST_ROOM;
+      storage.sections = this.sections.value.map(({ name, rooms }) => ({ name, rooms: rooms.filter(isJoined) }));
+      const lost = [...this.latest.keys()].filter((id) => !isJoined(id));
       for (const id of lost) this.latest.delete(id);
       if (lost.length > 0) cacheActivity(this.user, this.latest);
       cacheRooms(this.user, this.rooms.value, this.latest, (room) => this.nameOf(room, false));

@@ -18,7 +18,7 @@ function update(workspace: Workspace, run: () => Promise<SidebarSection[]>): Pro
     const sections = await run();
     if (workspace.stopped.aborted) return;
     workspace.sections.value = sections;
-    workspace.storage.sections = sections;
+    workspace.cacheRooms();
   });
   queue = done.catch(() => {});
   return done;
