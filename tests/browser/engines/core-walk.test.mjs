@@ -12,6 +12,7 @@ import { Cluster } from "../../support/cluster.mjs";
 import { testWith } from "../../support/not-run.mjs";
 import { PASSWORD } from "../src/page.mjs";
 import { ScriptedUser } from "../src/scripted-user.mjs";
+import { leftIn, untilStored } from "../src/storage.mjs";
 import { Browser } from "../src/webdriver/browser.mjs";
 import { ENGINES } from "../src/webdriver/engines.mjs";
 import { eventually, id, User } from "../src/webdriver/user.mjs";
@@ -20,6 +21,9 @@ import { startWatch } from "../src/webdriver/watch.mjs";
 const COMMITTED = `${id("message")}[data-seq]`;
 const LAUNCH = "We launch on Thursday";
 const NOTES = "The notes are ready";
+
+/** The part of a Playwright page that storage.mjs uses. */
+const pageOf = ({ driver }) => ({ evaluate: (run) => driver.executeScript(`return (${run})()`) });
 
 const STEPS = {
   async "opens the first screen"({ ada, watch }) {
@@ -52,6 +56,21 @@ const STEPS = {
     for (const socket of watch.sockets) socket.destroy();
     await bob.send("Are you still there?");
     await ada.sees(COMMITTED, "Are you still there?");
+  },
+
+  async "reads the history on the device while the gateway hangs"({ ada, bob, cluster, watch }) {
+    await untilStored({ page: pageOf(ada) }, "Are you still there?");
+    await ada.driver.get("about:blank");
+    await cluster.pause("gateway-1");
+    try {
+      await ada.driver.get(watch.url);
+      await ada.sees(COMMITTED, "Are you still there?");
+      await ada.sees(id("banner"), "These messages may be out of date");
+    } finally {
+      await cluster.resume("gateway-1");
+    }
+    await bob.send("The gateway is back");
+    await ada.sees(COMMITTED, "The gateway is back");
   },
 
   async "delivers a message once while the leader is killed"({ ada, bob, cluster }) {
@@ -163,6 +182,7 @@ const STEPS = {
     await ada.choose("sign-out-confirm");
     await ada.sees(id("sign-in-name"));
     await ada.sees(id("message"), "", 0);
+    await eventually(async () => assert.deepEqual(await leftIn(pageOf(ada)), []));
     await ada.type("sign-in-name", "Ada");
     await ada.submit("sign-in-password", PASSWORD);
     await ada.sees(COMMITTED, "Here is my screen");

@@ -76,6 +76,7 @@ test("opens at the first of more new messages than the history shows at once", a
   await ann.enter("busy");
   await expect(ann.message("item 1.")).toBeInViewport();
   await expect(ann.message("item 140.")).toHaveCount(0);
+  await expect(ann.id("jump-latest")).toHaveText("Jump to latest");
   await ann.page.keyboard.press("Escape");
 });
 

@@ -14,6 +14,7 @@ import { findings } from "../src/axe.mjs";
 import { meet } from "../src/conversation.mjs";
 import { api } from "../src/http.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
+import { expectCounts, pollCard } from "../src/polls.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 import { leftIn, storedIn, untilGone, untilStored } from "../src/storage.mjs";
@@ -24,6 +25,7 @@ const { browser, cluster, users, signUp } = await setUp({ users: ["Olga"] });
 const [olga] = users;
 
 const idOf = async (person) => (await api(person, "GET", "/me")).user.id;
+const roomIdOf = (person) => Number(/rooms\/(\d+)/.exec(person.page.url())[1]);
 const seqOf = async (person, text) => Number(await person.message(text).getAttribute("data-seq"));
 const textsOf = async (person) => (await person.messages()).map(({ text }) => text.trim());
 
@@ -84,6 +86,42 @@ test("shows rooms and threads offline, and then catches up with every kind of ch
   await untilGone(ann, /a typo|a mistake/);
   await ann.id("history").evaluate((list) => list.scrollTo(0, 0));
   await ann.sees("line 1.");
+});
+
+test("offline, follows a link, keeps a poll's result, and claims nothing about unread messages", async (t) => {
+  const uma = await reader(t, "tunnel", numbered("stop", 45, { end: "." }));
+  const room = roomIdOf(uma);
+  const { seq } = await api(olga, "POST", `/rooms/${room}/polls`, {
+    question: "Lunch?",
+    options: ["A", "B"],
+  });
+  await api(olga, "PUT", `/rooms/${room}/messages/${seq}/poll/vote`, { choices: [1] });
+  await uma.page.keyboard.press("Escape");
+  await untilStored(uma, '"counts":[0,1]');
+
+  await reloadOffline(uma);
+  await expectCounts(pollCard(uma, "Lunch?"), [0, 1]);
+  await uma.page.goto(`${cluster.url}/#/rooms/${room}/${await seqOf(uma, "stop 2.")}`);
+  await expect(uma.message("stop 2.")).toBeInViewport();
+  await uma.act("stop 2.", "more");
+  await expect(uma.id("menu-link")).toBeVisible();
+  await expect(uma.id("menu-unread")).toHaveCount(0);
+  await uma.page.keyboard.press("Escape");
+  await uma.id("list-unread").click();
+  await expect(uma.id("caught-up")).toHaveText("Messages load when you're back online.");
+  await uma.context.setOffline(false);
+  await expect(uma.id("caught-up")).toHaveText("You're all caught up.");
+});
+
+test("keeps not even the id of the open room after removal from it", async (t) => {
+  const vic = await reader(t, "board", ["the agenda"]);
+  const room = roomIdOf(vic);
+  await vic.send("noted");
+  await api(vic, "PUT", "/me/sections", { sections: [{ name: "Work", rooms: [room] }] });
+  const mentionsRoom = new RegExp(`\\.room ${room}$|\\.draft\\.${room} |\\[${room}[,\\]]|"board"`);
+  await expect.poll(() => storedIn(vic.page)).toContainEqual(expect.stringContaining('"Work"'));
+  await request(olga, [{ t: "remove", room, user: await idOf(vic) }]);
+  await untilGone(vic, mentionsRoom);
 });
 
 test("shows the room before any answer, and leaves the messages since the last visit unread", async (t) => {

@@ -4,6 +4,7 @@
 import { batch, untracked, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
+import { words } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { threadWords } from "../../core/i18n/threads/words.ts";
 import { unreadRooms } from "../../core/store/overview.ts";
@@ -37,6 +38,8 @@ export function Unread() {
   const kept = shownKeys.current.filter((key) => all.has(key));
   shownKeys.current = [...new Set([...kept, ...all.keys()])].slice(0, limit.value);
   const shown = shownKeys.current.flatMap((key) => all.get(key) ?? []);
+  // Until a gateway has confirmed the rooms of the last visit, their unread counts are unknown.
+  const noUnread = workspace.rooms.value[0]?.isStale ? words.value.connection.notStored : text.lists.noUnread;
   const markAllRead = () =>
     batch(() => {
       for (const { room, thread } of all.values()) if (thread === undefined) workspace.markRead(room);
@@ -78,7 +81,7 @@ export function Unread() {
       ) : (
         workspace.is_loaded.value && (
           <p class={all.size === 0 ? "list-empty" : "unread-end"} data-testid="caught-up">
-            {all.size === 0 ? text.lists.noUnread : text.lists.unreadEnd}
+            {all.size === 0 ? noUnread : text.lists.unreadEnd}
           </p>
         )
       )}

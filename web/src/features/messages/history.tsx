@@ -26,7 +26,7 @@ import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage, isExpired } from "../../core/sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
-import { firstUnreadAfter } from "../../core/sync/unread.ts";
+import { firstUnreadAfter, UNREAD_MAX } from "../../core/sync/unread.ts";
 import { dayOf, zoneOffset } from "../../ui/dates.ts";
 import { DownIcon } from "../../ui/icons.tsx";
 import { onDemand } from "../../ui/on-demand.ts";
@@ -233,12 +233,15 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
     if (before !== undefined) toLatest();
     showNews();
   });
+  const isOffline = room.isStale && workspace.is_loaded.value;
   useEffect(() => {
     const message = openMessage.value;
-    if (message?.room !== room.id || !isLoaded) return;
+    if (message?.room !== room.id) return;
+    // A link to a message that the device lacks waits for the connection.
+    if (!isLoaded && !(isOffline && room.log.find(message.seq))) return;
     openMessage.value = undefined;
     void jumpTo(message.seq);
-  }, [openMessage.value, isLoaded]);
+  }, [openMessage.value, isLoaded, isOffline]);
   const jumpTo = async (seq: Seq) => {
     try {
       if (!(await room.loadAround(seq))) {
@@ -328,7 +331,7 @@ export function History({ room, scrollRequests, addPeople }: HistoryProps) {
         {...listeners}
       >
         <div class="history-rows">
-          {room.isStale && room.head === 0 && workspace.is_loaded.value && (
+          {isOffline && room.head === 0 && (
             <p class="beginning" data-testid="not-stored">
               {words.value.connection.notStored}
             </p>
@@ -414,7 +417,8 @@ function isRow({ stored, progress }: OutboxEntry): boolean {
 
 function jumpLabel(workspace: Workspace, room: RoomSync): string {
   const { count } = workspace.engine.reads.unread(room);
-  return count === 0 ? words.value.timeline.latest : words.value.timeline.latestUnread(count);
+  // Counting stops at `UNREAD_MAX`, so that number may stand for thousands.
+  return count === 0 || count >= UNREAD_MAX ? words.value.timeline.latest : words.value.timeline.latestUnread(count);
 }
 
 function distanceToTop(list: HTMLElement, row: Element): number {

@@ -103,8 +103,8 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
       icon: <PinIcon />,
       run: () => void pin(),
     },
-    // Own and imported messages are never unread.
-    !is_own && !event.imported && {
+    // Own and imported messages are never unread. The history on the device has no read marker to move.
+    !is_own && !event.imported && !workspace.room(room)?.isStale && {
       name: "unread",
       label: text.markUnread,
       icon: <MarkUnreadIcon />,
