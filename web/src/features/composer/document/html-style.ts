@@ -13,6 +13,7 @@ export type Style = (property: string) => string;
 
 /** Real rules are a few hundred characters long. */
 const CSS_CHARS_MAX = 4_000;
+const MONOSPACE = /monospace|\bmono\b|courier|consolas|menlo|monaco/i;
 
 /** The declarations for each class name. Excel and macOS format with rules such as `.xl65 {…}` and `span.s1 {…}`. */
 export function classRules(css: string): Map<string, string> {
@@ -48,7 +49,7 @@ export function isHidden({ tag, attributes }: HtmlElement, style: Style): boolea
 }
 
 export function isMonospace(style: Style): boolean {
-  return /monospace|courier|consolas|menlo|monaco/.test(style("font-family") + style("font"));
+  return MONOSPACE.test(style("font-family") + style("font"));
 }
 
 /** CSS wins over the tag: Google Docs wraps everything in `<b style="font-weight:normal">`. */
@@ -67,7 +68,9 @@ export function marksOf(element: HtmlElement, style: Style, outer: readonly Mark
   apply(em, /^(?:i|em)$/.test(tag) || /italic|oblique/.test(slant + style("font")), slant === "normal");
   const decoration = style("text-decoration") + style("text-decoration-line");
   apply(strike, /^(?:s|strike|del)$/.test(tag) || decoration.includes("line-through"));
-  apply(code, /^(?:code|kbd|samp|tt)$/.test(tag) || (tag === "span" && isMonospace(style)));
+  const hasCodeFont =
+    tag === "span" ? isMonospace(style) : MONOSPACE.test(element.attributes.get("face") ?? "");
+  apply(code, /^(?:code|kbd|samp|tt)$/.test(tag) || hasCodeFont);
   const href =
     tag === "a" && !isMention(element) ? safeAddress(element.attributes.get("href") ?? "") : undefined;
   return href === undefined ? marks : link.create({ href }).addToSet(marks);

@@ -50,7 +50,9 @@ export function parseHtml(html: string): { root: HtmlElement; css: string } | un
   });
   // Excel's fragment starts inside the table.
   const isInTable = /<(tr|table)\b/i.exec(html)?.[1]?.toLowerCase() === "tr";
-  parser.end((isInTable ? html.replace(/<tr\b/i, "<table>$&") : html).replace(/\r\n?/g, "\n"));
+  // LibreOffice ends its HTML with a NUL.
+  const cleaned = html.replace(/\r\n?/g, "\n").replaceAll("\0", "");
+  parser.end(isInTable ? cleaned.replace(/<tr\b/i, "<table>$&") : cleaned);
   return count > ELEMENTS_MAX ? undefined : { root, css };
 }
 

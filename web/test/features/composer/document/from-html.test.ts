@@ -20,6 +20,14 @@ function check(html: string, ...lines: string[]): void {
   assert.equal(pasted(html), lines.join("\n"));
 }
 
+test("reads LibreOffice Writer's fonts, and drops the NUL at the end of its HTML", () => {
+  check(
+    `<html><body lang="en-US"><p style="line-height: 100%; margin-bottom: 0in">Run <font face="Liberation Mono, serif">make
+all</font> <font face="Noto Serif CJK SC">です</font></p>\n</body>\n</html>\0`,
+    "Run `make all` です",
+  );
+});
+
 test("keeps the structure of a web page", () => {
   check(
     `<meta charset="utf-8"><h2>Offer</h2>
