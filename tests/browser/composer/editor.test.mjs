@@ -76,6 +76,17 @@ editorTest("lets an input method finish before it formats, and takes dictated li
   await expect(field).toHaveValue("**重要**です and this\nis dictated");
 });
 
+editorTest("formats composed words as it does typed ones, also if Enter follows at once", async () => {
+  const devtools = await ada.context.newCDPSession(ada.page);
+  const commit = (text) => [compose(devtools, text), devtools.send("Input.insertText", { text })];
+  await keyboard.type("_private_");
+  await Promise.all(commit("name"));
+  await expect(field).toHaveValue("_private_name");
+  await keyboard.type(" ");
+  await Promise.all([...commit("**重要**"), ...commit("です"), keyboard.press("Enter")]);
+  await bob.receives({ body: "_private_name **重要**です" });
+});
+
 editorTest("adds, changes and removes a link, and shows the formats at the caret", async () => {
   await keyboard.type("the plan");
   await steps.press("Control+a", "Control+Shift+U");

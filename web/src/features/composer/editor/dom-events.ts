@@ -7,7 +7,7 @@ import type { EditorProps, EditorView } from "prosemirror-view";
 import { filesIn } from "../add-files.ts";
 import { clipboardOf } from "../pasted-text.ts";
 import { insertMarkdown, isPlain, paste, selectsAll } from "./clipboard.ts";
-import { CONVERT } from "./inline-rules.ts";
+import { afterComposition } from "./inline-rules.ts";
 import { documentOf } from "./source.ts";
 
 /** ProseMirror reads the last change of a composition up to 20 ms after its end. */
@@ -18,8 +18,17 @@ export function domEvents(
   onEscape: (event: KeyboardEvent) => void,
 ): NonNullable<EditorProps["handleDOMEvents"]> {
   let hasDeletedStyled = false;
+  /** How much input methods have written since the rules last ran. One composition may directly follow another. */
+  let composedLength = 0;
+  const convertComposed = (view: EditorView) => {
+    if (composedLength === 0 || view.isDestroyed || view.composing) return;
+    view.dispatch(afterComposition(view.state, composedLength));
+    composedLength = 0;
+  };
   return {
-    keydown(_, event) {
+    keydown(view, event) {
+      // The key may send the message.
+      if (event.keyCode !== 229) convertComposed(view);
       // ProseMirror would prevent the default of Esc, which closes dialogs and panels.
       if (event.key === "Escape") onEscape(event);
       return event.key === "Escape" || (event.key === "Enter" && event.keyCode === 229);
@@ -69,11 +78,8 @@ export function domEvents(
     },
     // Changing the text during a composition would cancel it.
     compositionend(view, { data }) {
-      setTimeout(() => {
-        if (view.isDestroyed || view.composing) return;
-        const { head } = view.state.selection;
-        view.dispatch(view.state.tr.setMeta(CONVERT, [head - data.length, head]));
-      }, AFTER_COMPOSITION_MS);
+      composedLength += data.length;
+      setTimeout(() => convertComposed(view), AFTER_COMPOSITION_MS);
       return false;
     },
   };

@@ -3,7 +3,7 @@
 // The readers' parser decides what formats. Whether a sign closes also depends on what follows it: `_private_`
 // is italic, but `_private_name` is not. So a conversion is taken back if the rest of the word contradicts it.
 
-import type { Mark, Node, ResolvedPos } from "prosemirror-model";
+import { type Mark, type Node, type ResolvedPos, Slice } from "prosemirror-model";
 import {
   type Command,
   type EditorState,
@@ -46,7 +46,10 @@ export const inlineRules = new Plugin<Conversion | undefined>({
   key,
   state: {
     init: () => undefined,
-    apply: (tr, last) => tr.getMeta(key) ?? (tr.docChanged || tr.selectionSet ? undefined : last),
+    apply(tr, last) {
+      if (last !== undefined && tr.getMeta("composition") !== undefined) return withComposed(last, tr);
+      return tr.getMeta(key) ?? (tr.docChanged || tr.selectionSet ? undefined : last);
+    },
   },
   props: {
     handleTextInput(view, from, to, text, insert) {
@@ -54,18 +57,8 @@ export const inlineRules = new Plugin<Conversion | undefined>({
       const last = key.getState(state);
       if (last === undefined || view.composing || from !== to || from !== state.selection.head) return false;
       const typedSince = last.typedSince + text;
-      const { before } = last.transaction;
-      const { source, start } = sourceAround(before.resolve(last.caret));
-      const at = last.caret - start;
-      const ends = (typed: string) =>
-        spansIn(source.slice(0, at) + typed + source.slice(at))
-          .filter((span) => span.from < at)
-          .map((span) => `${span.from} ${Math.min(span.to, at + 1)}`)
-          .join();
-      if (ends(typedSince) !== ends(""))
-        view.dispatch(
-          revert(state, last, typedSince).setMeta(CONVERT, [last.caret, last.caret + typedSince.length]),
-        );
+      const reverted = revertIfContradicted(state, last, typedSince);
+      if (reverted !== undefined) view.dispatch(reverted);
       else if (/\s/.test(text)) return false;
       else view.dispatch(insert().setMeta(key, { ...last, typedSince }));
       return true;
@@ -79,6 +72,36 @@ export const inlineRules = new Plugin<Conversion | undefined>({
     return range ? convert(state, range) : null;
   },
 });
+
+/** Applies the rules to the `length` characters that an input method has written before the caret. */
+export function afterComposition(state: EditorState, length: number): Transaction {
+  const last = key.getState(state);
+  const { head } = state.selection;
+  return (
+    (last && revertIfContradicted(state, last, last.typedSince)) ??
+    state.tr.setMeta(CONVERT, [head - length, head])
+  );
+}
+
+/** Android keyboards compose every word, such as the end of `_private_name`. */
+function withComposed(last: Conversion, { doc, selection: { $head } }: Transaction): Conversion | undefined {
+  const start = last.transaction.selection.head;
+  if (start < $head.start() || start > $head.pos) return undefined;
+  const isOnlyChange = doc.replace(start, $head.pos, Slice.empty).eq(last.transaction.doc);
+  return isOnlyChange ? { ...last, typedSince: doc.textBetween(start, $head.pos) } : undefined;
+}
+
+function revertIfContradicted(state: EditorState, last: Conversion, typed: string): Transaction | undefined {
+  const { source, start } = sourceAround(last.transaction.before.resolve(last.caret));
+  const at = last.caret - start;
+  const ends = (text: string) =>
+    spansIn(source.slice(0, at) + text + source.slice(at))
+      .filter((span) => span.from < at)
+      .map((span) => `${span.from} ${Math.min(span.to, at + 1)}`)
+      .join();
+  if (ends(typed) === ends("")) return undefined;
+  return revert(state, last, typed).setMeta(CONVERT, [last.caret, last.caret + typed.length]);
+}
 
 /** Brings the signs back, right after they have become formatting. */
 export const undoInlineRule: Command = (state, dispatch) => {
