@@ -176,7 +176,7 @@ export const EDITOR_STEPS = {
     await ada.value(EDIT_FIELD).toBe(body);
     await ada.type(" more");
     await ada.press("Enter");
-    await ada.bob.receives({ of: seq, body: "*Spelled* **my way**\n- one\n- two more" });
+    await ada.bob.receives({ of: seq, body: `${body} more` });
     await ada.value(EDIT_FIELD).toBeFalsy();
   },
 

@@ -9,7 +9,7 @@ import type { EditorView } from "prosemirror-view";
 import { parse } from "../../../src/core/markdown/parse.ts";
 import { copiedMarkdown, paste } from "../../../src/features/composer/editor/clipboard.ts";
 import { toggleFormat } from "../../../src/features/composer/editor/formats.ts";
-import { markdownOf } from "../../../src/features/composer/editor/source.ts";
+import { markdownIn } from "../../../src/features/composer/editor/spelling.ts";
 import { stateOf } from "../../../src/features/composer/editor/state.ts";
 
 /** Offers text and keys to the plugins as ProseMirror's view does. The browser tests use the real one. */
@@ -52,7 +52,7 @@ class Typist {
   }
 
   get markdown(): string {
-    return markdownOf(this.state.doc);
+    return markdownIn(this.state);
   }
 
   get shown(): string {
@@ -96,13 +96,53 @@ test("stores typed text exactly as it was typed", () => {
     "これは**「重要」**な点です。**注意：**本文",
     "**مهم** جدا",
     "a\n\n\nb",
+    'grep "_id_" . && rm *_old_* ~a~',
+    "_a_ __b c__ ```d e```",
+    "![chart](https://example.org) [https://example.org](https://example.org)",
+    "**two\nlines**",
+    "* without VAT",
+    "* * * * * /bin/backup",
   ])
     assert.equal(typed(text).markdown, text);
 });
 
+test("a typed bullet or number does not repeat the one of a new item", () => {
+  for (const text of ["- a\n- b", "* a\n* b", "1. a\n2. b\n3. c", "1) a\n2) b", "- [ ] a\n- [x] b"])
+    assert.equal(typed(text).markdown, text);
+  assert.equal(typed("1. a\n24. December").markdown, "1. a\n2. 24. December");
+});
+
+const SPELLED = [
+  'grep "_id_" . && rm *_old_* ~ab~',
+  "key:\n  - one\n  - two",
+  "/**\n * Adds it.\n * @param ab\n */",
+  "1. one\n\n2. two",
+  ">> nested\n>quote",
+  "__bold\nlines__ and `two\nlines`",
+  "![chart](https://example.org) 𠮷田 _です_",
+];
+
+test("pasted text keeps its spelling, also next to typed text", () => {
+  for (const text of SPELLED) assert.equal(typed("_See_:\n").paste(text).markdown, `_See_:\n${text}`);
+});
+
+test("an edit changes only the edited characters", () => {
+  for (const text of [...SPELLED, SPELLED.join("\n\nand\n\n")])
+    for (const { index } of text.matchAll(/(?<=[a-z])(?=[a-z])/g)) {
+      if (/https?:\S*$|\(h\w*$/.test(text.slice(0, index))) continue;
+      const typist = new Typist(text, index).type("xy\bz");
+      assert.equal(typist.markdown, `${text.slice(0, index)}xz${text.slice(index)}`);
+    }
+});
+
+test("formatting a word leaves the other lines as they are", () => {
+  const typist = new Typist("_a_\nsome word\n* b\n* c");
+  typist.dispatch(typist.state.tr.addMark(9, 13, typist.state.schema.mark("strong")));
+  assert.equal(typist.markdown, "_a_\nsome **word**\n* b\n* c");
+});
+
 test("readers get the same as from the plain field, where the spelling differs", () => {
   for (const text of [
-    "_a_ __b c__ ~d~",
     "**a *b*** and ***c** d*",
     "**a `b` c** [*d*](https://example.org/)",
     "`` a`b `` and ```c``` d",
@@ -111,7 +151,6 @@ test("readers get the same as from the plain field, where the spelling differs",
     "```no such file\nat line 2\n```",
   ])
     assert.deepEqual(parse(typed(text).markdown), parse(text), text);
-  assert.equal(typed("**two\nlines**").markdown, "**two**\n**lines**");
 });
 
 test("formats when the opening sign is typed last", () => {

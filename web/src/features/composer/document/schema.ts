@@ -8,7 +8,8 @@
 // - Mentions, emoji names, URLs and email addresses are plain text. The link mark is for a link with a label.
 // - Headings, tables, rules and a task's `[ ]` are source text in paragraphs, and are not escaped. A forward is a quote
 //   and a URL.
-// - A list of one line that could be a date or a negative number ("24. December", "- 5 °C") is stored as that text.
+// - A list of one line that could be a date, a negative number or a footnote ("24. December", "- 5 °C",
+//   "* without VAT") is stored as that text.
 
 import { type Node, Schema } from "prosemirror-model";
 
@@ -40,8 +41,10 @@ export const schema = new Schema({
     bullet_list: {
       group: "block",
       content: "list_item+",
-      parseDOM: [{ tag: "ul" }],
-      toDOM: () => ["ul", 0],
+      // `starred`: the user began the list with "* ".
+      attrs: { starred: { default: false } },
+      parseDOM: [{ tag: "ul", getAttrs: (list) => ({ starred: list.classList.contains("starred") }) }],
+      toDOM: ({ attrs }) => ["ul", { class: attrs["starred"] ? "starred" : null }, 0],
     },
     ordered_list: {
       group: "block",

@@ -90,7 +90,8 @@ function fenced({ textContent: code, attrs }: Node): string[] {
 }
 
 function itemSign({ type, attrs }: Node, index: number): string {
-  return type === bullet_list ? "- " : `${attrs["order"] + index}${attrs["bracketed"] ? ")" : "."} `;
+  if (type === bullet_list) return attrs["starred"] ? "* " : "- ";
+  return `${attrs["order"] + index}${attrs["bracketed"] ? ")" : "."} `;
 }
 
 /** Drops empty quotes and the empty items at the end of a list. A list that readers would get as text becomes text. */
@@ -113,7 +114,9 @@ function readsAsText({ type, attrs }: Node, items: readonly Node[]): boolean {
   if (items.length > 1 || only === undefined) return false;
   if (lineCount(only) > 1) return false;
   const start = only.firstChild?.firstChild;
-  return type === ordered_list || (start?.marks.length === 0 && /^\d/.test(start.textContent));
+  return (
+    type === ordered_list || attrs["starred"] || (start?.marks.length === 0 && /^\d/.test(start.textContent))
+  );
 }
 
 /** Not counting blank lines. A code block has at least its fences. */

@@ -10,7 +10,7 @@ import { schema } from "../document/schema.ts";
 import { sourceOf } from "./inline-rules.ts";
 import { isCommand } from "./source.ts";
 
-const { paragraph, blockquote, bullet_list, ordered_list, code_block } = schema.nodes;
+const { paragraph, blockquote, bullet_list, ordered_list, list_item, code_block } = schema.nodes;
 
 /** The rule, for documents for which `applies` is true. */
 function only(applies: (doc: Node) => boolean, rule: InputRule): InputRule {
@@ -37,6 +37,19 @@ const quote = new InputRule(/^>(?: |(\p{L}))$/u, (state, [, letter = ""], start,
   return tr.doc.resolve(range.start).nodeBefore?.type === blockquote ? tr.join(range.start) : tr;
 });
 
+/** A new item already has its bullet or number, but many people type it anyway. */
+const repeatedSign = new InputRule(
+  /^(?:[-*•]|(\d+)[.)]) $/,
+  (state, [, number], start, end) => {
+    const $start = state.doc.resolve(start);
+    if ($start.node(-1).type !== list_item || $start.index(-1) > 0 || $start.index(-2) === 0) return null;
+    const { type, attrs } = $start.node(-2);
+    const isRepeated = number ? Number(number) === attrs["order"] + $start.index(-2) : type === bullet_list;
+    return isRepeated ? state.tr.delete(start, end) : null;
+  },
+  { inCodeMark: false },
+);
+
 const closeCode = new InputRule(
   /\n?```$/,
   (state, _, start, end) => {
@@ -50,11 +63,15 @@ const closeCode = new InputRule(
 
 export const blockRules = inputRules({
   rules: [
-    only(hasNoPlus, wrappingInputRule(/^ ?[-*•] $/, bullet_list)),
+    repeatedSign,
+    only(
+      hasNoPlus,
+      wrappingInputRule(/^ *([-*•]) $/, bullet_list, ([, sign]) => ({ starred: sign === "*" })),
+    ),
     only(
       isMessage,
       wrappingInputRule(
-        /^(0|[1-9]\d?)([.)]) $/,
+        /^ *(0|[1-9]\d?)([.)]) $/,
         ordered_list,
         ([, number, sign]) => ({ order: Number(number), bracketed: sign === ")" }),
         ([, number], list) => list.childCount + list.attrs["order"] === Number(number),

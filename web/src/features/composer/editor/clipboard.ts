@@ -13,10 +13,9 @@ import { isInCodeBlock, openCodeBlock } from "./block-rules.ts";
 import { withLink } from "./formats.ts";
 import { CONVERT, endsInOpenCode, sourceOf } from "./inline-rules.ts";
 import { documentOf, isCommand, plainLines } from "./source.ts";
+import { SOURCE } from "./spelling.ts";
 
 const { doc: root, paragraph, code_block } = schema.nodes;
-/** Transaction meta: the Markdown that the whole new document was made from. */
-export const SOURCE = "source";
 
 export function isPlain(doc: Node): boolean {
   return doc.content.content.every(
@@ -79,7 +78,8 @@ export function insertMarkdown(state: EditorState, text: string): Transaction {
   return tr
     .replaceSelection(new Slice(blocks, openness(blocks.firstChild), openness(blocks.lastChild)))
     .setStoredMarks($from.marks())
-    .setMeta(CONVERT, false);
+    .setMeta(CONVERT, false)
+    .setMeta(SOURCE, text.slice(breaks.length));
 }
 
 function takesTextOnly(state: EditorState): boolean {

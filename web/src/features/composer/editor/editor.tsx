@@ -11,11 +11,11 @@ import { names } from "../../../core/store/names.ts";
 import { hand } from "../../../ui/typing-hand.ts";
 import { editors } from "../text-input.ts";
 import { isInCodeBlock } from "./block-rules.ts";
-import { copiedMarkdown, isPlain, SOURCE } from "./clipboard.ts";
+import { copiedMarkdown, isPlain } from "./clipboard.ts";
 import { decorationsOf } from "./decorations.ts";
 import { domEvents } from "./dom-events.ts";
 import { editorInput } from "./editor-input.ts";
-import { markdownOf } from "./source.ts";
+import { markdownIn } from "./spelling.ts";
 import { stateOf } from "./state.ts";
 import "./editor.css";
 
@@ -61,8 +61,6 @@ function mount(props: () => EditorProps): () => void {
   let markdown = text.peek();
   const ends = [plain?.selectionStart, plain?.selectionEnd];
   const initial = stateOf(markdown, ...(plain?.selectionDirection === "backward" ? ends.reverse() : ends));
-  /** Markdown has several spellings, so an unchanged document keeps the one that it was made from. */
-  let source = { doc: initial.doc, markdown };
   let typed: InputEvent | undefined;
 
   const onKeyDown = (event: KeyboardEvent) => props().onKeyDown(event, isInCodeBlock(view.state));
@@ -89,9 +87,8 @@ function mount(props: () => EditorProps): () => void {
         const { doc } = view.state;
         const event = typed;
         typed = undefined;
-        if (tr.getMeta(SOURCE) !== undefined) source = { doc, markdown: tr.getMeta(SOURCE) };
         if (doc !== before) {
-          markdown = doc.eq(source.doc) ? source.markdown : markdownOf(doc);
+          markdown = markdownIn(view.state);
           props().onInput(markdown, event);
         }
         selectionChanged();
@@ -113,7 +110,6 @@ function mount(props: () => EditorProps): () => void {
     if (next === markdown) return;
     markdown = next;
     view.updateState(stateOf(next));
-    source = { doc: view.state.doc, markdown };
     selectionChanged();
   });
   const stopNames = names.subscribe(() => {

@@ -7,6 +7,7 @@ import { blockRules } from "./block-rules.ts";
 import { inlineRules } from "./inline-rules.ts";
 import { keys } from "./keys.ts";
 import { documentOf, selectionIn } from "./source.ts";
+import { keepSpelling } from "./spelling.ts";
 
 /** `anchor` and `head`: the selection, as offsets in the Markdown. */
 export function stateOf(text: string, anchor = text.length, head = anchor): EditorState {
@@ -18,6 +19,6 @@ export function stateOf(text: string, anchor = text.length, head = anchor): Edit
     doc,
     selection,
     storedMarks: isAfterSign ? [] : null,
-    plugins: [inlineRules, blockRules, history(), ...keys],
+    plugins: [inlineRules, blockRules, history(), keepSpelling(doc, text), ...keys],
   });
 }
