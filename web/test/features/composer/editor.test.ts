@@ -205,6 +205,18 @@ test("continues a draft after its last format, and in the list that it has begun
   assert.equal(new Typist("Steps:\n1. a").type("\nb").markdown, "Steps:\n1. a\n2. b");
 });
 
+test("continues a draft that ends anywhere in code or in an indented line", () => {
+  for (const text of [
+    "```sh\n  ls\n\n  *a*\n```",
+    "Error: ```\nno *file*\n  at x\n```",
+    "Trace:\n  at a\n\tat b",
+  ])
+    for (let end = 1; end < text.length; end += 1) {
+      const { markdown } = new Typist(text.slice(0, end)).type(text.slice(end));
+      assert.deepEqual(parse(markdown), parse(text), JSON.stringify(text.slice(0, end)));
+    }
+});
+
 test("takes over the caret of the plain field", () => {
   for (const marked of [
     "a|b",

@@ -26,20 +26,28 @@ export function plainLines(text: string): Node[] {
 
 export function documentOf(text: string): Node {
   if (COMMAND_START.test(text) || text.trim() === "") return root.create(null, plainLines(text));
-  const doc = withOpenItem(text);
+  const doc = withOpenEnd(text);
   // Enter sends only outside of a code block, so the caret needs a line after a closed one.
   const needsLine = doc.lastChild?.type === code_block && !endsInCodeBlock(text);
   return needsLine ? doc.copy(doc.content.addToEnd(paragraph.create())) : doc;
 }
 
 /** Readers get a last line of "- " or a single "1. a" as text, but its writer has begun a list there. */
-function withOpenItem(text: string): Node {
-  if (/(?:^|\n) *(?:[->]|\d\d?[.)]) $/.test(text)) {
-    const doc = withOpenItem(text + CARET);
+function withOpenEnd(text: string): Node {
+  const isInCode = endsInCodeBlock(text);
+  // The parser also drops the indentation of an empty last line, and that whole line in code.
+  const isLineBegun = /(?:^|\n)(?: *(?:[->]|\d\d?[.)]) |[ \t]+)$/.test(text);
+  if (isLineBegun || (isInCode && text.endsWith("\n"))) {
+    const doc = withOpenEnd(text + CARET);
     const { to } = Selection.atEnd(doc);
     return doc.replace(to - 1, to, Slice.empty);
   }
   const doc = fromMarkdown(text);
+  // After "Error: ```", readers get code only once it is closed.
+  if (isInCode && doc.lastChild?.type === paragraph && text.includes("\n", text.lastIndexOf("```"))) {
+    const closed = fromMarkdown(`${text}\n\`\`\``);
+    if (closed.lastChild?.type === code_block) return closed;
+  }
   const [sign, dot] = /(?<=^|\n)1([.)]) (?=.*$)/.exec(text) ?? [];
   const line = doc.lastChild;
   if (sign === undefined || line?.type !== paragraph || !line.textContent.startsWith(sign)) return doc;
