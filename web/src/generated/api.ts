@@ -2376,6 +2376,8 @@ export interface components {
             people?: components["schemas"]["Person"][][];
             /** @description If this is not 0, votes cause no event for this many milliseconds after an event about the poll. Read the poll  again after that time. */
             refresh_ms: number;
+            /** @description Pass this value as `min_slot`, so that the next result is not older than this one. */
+            slot: components["schemas"]["Slot"];
             /** @description The number of users who have voted. */
             voters: number;
         };

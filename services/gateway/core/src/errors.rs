@@ -272,7 +272,10 @@ impl Error {
     pub fn from_status(status: &tonic::Status) -> Self {
         let message = || status.message().to_owned();
         match status.code() {
-            Code::NotFound => Self::no_such("room"),
+            Code::NotFound => match status.message().strip_prefix("no such ") {
+                Some(what @ ("message" | "poll")) => Self::no_such(what),
+                _ => Self::no_such("room"),
+            },
             Code::PermissionDenied => Self::new(ErrorCode::NotMember, "join the room first"),
             Code::InvalidArgument => Self::bad_request(message()),
             Code::Unavailable if status.message().contains(BEHIND) => Self::behind(),

@@ -4,7 +4,7 @@ use proto::v1;
 use serde::{Deserialize, Serialize};
 
 use crate::Person;
-use crate::ids::{Cid, Seq, UserId};
+use crate::ids::{Cid, Seq, Slot, UserId};
 
 #[cfg(feature = "openapi")]
 use crate::limits;
@@ -125,6 +125,8 @@ pub struct PollResult {
     pub refresh_ms: u32,
     /// The result includes the room's events up to this one.
     pub head: Seq,
+    /// Pass this value as `min_slot`, so that the next result is not older than this one.
+    pub slot: Slot,
 }
 
 impl From<v1::GetPollResponse> for PollResult {
@@ -141,7 +143,8 @@ impl From<v1::GetPollResponse> for PollResult {
             closed_ms: (tally.closed_ms > 0).then_some(tally.closed_ms),
             choices: found.choices,
             people: found.voters.into_iter().map(people).collect(),
-            refresh_ms: found.refresh_ms,
+            refresh_ms: tally.quiet_ms,
+            slot: Slot(found.applied),
             head: Seq(found.head),
         }
     }

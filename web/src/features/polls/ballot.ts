@@ -75,7 +75,7 @@ export class Ballot {
     try {
       if (live.result.peek() === undefined) await this.withRetries(() => live.read());
       const body = { cid: newCid(), choices: [...change(live.result.peek()?.choices ?? [])] };
-      await this.withRetries(() => live.write(() => vote(body)));
+      await this.withRetries(() => live.accept(() => vote(body)));
     } catch (error) {
       rejected(error, "vote");
     }
@@ -85,7 +85,7 @@ export class Ballot {
   private async sendClose(): Promise<void> {
     const { live, newCid, close, rejected } = this.options;
     const cid = newCid();
-    await this.withRetries(() => live.write(() => close(cid))).catch((error) => rejected(error, "close"));
+    await this.withRetries(() => live.accept(() => close(cid))).catch((error) => rejected(error, "close"));
     this.isClosing.value = false;
   }
 

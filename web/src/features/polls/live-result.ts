@@ -15,7 +15,7 @@ import type { PollResult } from "../../generated/api.ts";
 const REPEAT_MS_MIN = 250;
 
 export interface LiveResultOptions extends LoaderOptions {
-  read(): Promise<PollResult>;
+  read(minSlot: number): Promise<PollResult>;
   /** The time over which the room's members spread the reads that one event causes. */
   spreadMs(): number;
   /** Whether a new poll has just reached all members at once. Otherwise the first read is not delayed. */
@@ -84,23 +84,15 @@ export class LiveResult {
 
   /** Reads the result at once. */
   read(): Promise<void> {
-    return this.accept(this.options.read, false);
+    return this.accept(() => this.options.read(this.result.peek()?.slot ?? 0));
   }
 
-  /** Sends a vote or closes the poll, and shows the result in the response. */
-  write(send: () => Promise<PollResult>): Promise<void> {
-    return this.accept(send, true);
-  }
-
-  private async accept(send: () => Promise<PollResult>, isWrite: boolean): Promise<void> {
+  /** Sends a request, such as a vote, and shows the result in the response unless it is older. */
+  async accept(send: () => Promise<PollResult>): Promise<void> {
     const { invalidations } = this;
     const requestedMs = this.options.clock.now();
-    const before = this.result.peek();
     const result = await send();
-    const shown = this.result.peek();
-    // A vote without an event leaves `head` as it is. A read that overlapped that vote may therefore lack it.
-    const winsTie = isWrite || shown === before;
-    if (shown !== undefined && (result.head < shown.head || (result.head === shown.head && !winsTie))) return;
+    if (result.slot < (this.result.peek()?.slot ?? 0)) return;
     this.covered = invalidations;
     this.requestedMs = requestedMs;
     this.outdatedSinceMs = undefined;

@@ -39,7 +39,9 @@ export function PollCard({ room: roomId, event, poll, isPreview }: PollCardProps
   const isConfirming = useSignal(false);
 
   const room = workspace.room(roomId);
-  const isOpen = endedMs === undefined && !isPreview && room?.archived === false;
+  const partner = room && workspace.partnerIn(room);
+  const isBlocked = partner !== undefined && workspace.blocked.value.has(partner);
+  const isOpen = endedMs === undefined && !isPreview && !isBlocked && room?.archived === false;
   const isOffline = DISCONNECTED.includes(workspace.report.banner.value?.kind);
   const mayEnd = event.author.id === workspace.user.id || (workspace.may_moderate && room?.kind !== "direct");
   const { choices } = ballot;

@@ -74,7 +74,7 @@ export function usePoll(id: RoomId, event: MessageEvent, poll: Poll, card: RefOb
 function createState(workspace: Workspace, room: RoomId, seq: Seq, poll: Poll): PollState {
   const live = new LiveResult({
     ...workspace.retries,
-    read: () => getPoll(room, seq, workspace.engine.seen_slot),
+    read: (minSlot) => getPoll(room, seq, Math.max(minSlot, workspace.engine.seen_slot)),
     spreadMs: () => {
       const members = workspace.readableRoom(room)?.members ?? 0;
       return members > SMALL_ROOM_MEMBERS ? Math.min(members, SPREAD_MS_MAX) : 0;

@@ -27,7 +27,15 @@ export function fakePoll({ spreadMs = 0, isNew = false } = {}) {
       list.push({
         ...body,
         answer: (result) => {
-          resolve({ counts: [0, 0, 0], voters: 0, choices: [], refresh_ms: 0, head: 10, ...result });
+          resolve({
+            counts: [0, 0, 0],
+            voters: 0,
+            choices: [],
+            refresh_ms: 0,
+            head: 10,
+            slot: 100,
+            ...result,
+          });
           return settle();
         },
         fail: (error) => {

@@ -105,7 +105,7 @@ test("keeps the result of a vote when a slower read arrives, with or without an 
     live.invalidate();
     await clock.advance(0);
     ballot.replace([1]);
-    await writes[0]?.answer({ head, choices: [1] });
+    await writes[0]?.answer({ head, slot: 101, choices: [1] });
     await reads[1]?.answer({ head: 10, choices: [] });
     assert.deepEqual(ballot.choices, [1]);
   }

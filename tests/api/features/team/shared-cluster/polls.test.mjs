@@ -39,6 +39,9 @@ test("posts a poll that is also readable as text, counts votes and closes it", a
   await expectStatus(ann, 403, `PUT ${poll}/vote`, { choices: [0] });
   assertFields((await admin.messages(room))[0].poll, { counts: [0, 1], voters: 1, closed_ms });
   assertFields(await team.lastAudit("poll_closed"), { user: { id: ann.id, name: ann.name } });
+
+  await ann.request({ t: "delete", room: room.id, seq });
+  assert.equal((await ann.send("GET", poll)).body.error.message, "there is no such poll");
 });
 
 test("keeps options and voters' names as text in an export", async () => {

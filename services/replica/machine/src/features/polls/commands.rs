@@ -51,7 +51,7 @@ pub(crate) fn require_valid(poll: &Poll, now_ms: u64) -> Result<(), CommandRefus
 
 /// How long votes emit no event after one has. If each of 10,000 votes were sent to 10,000 members, a poll would cost
 /// a hundred million frames, and bury the room's messages under its events.
-pub(super) const fn quiet_ms(voters: u32) -> u32 {
+const fn quiet_ms(voters: u32) -> u32 {
     match voters > limits::POLL_LIVE_VOTERS_MAX {
         true => voters.saturating_mul(limits::POLL_QUIET_MS_PER_VOTER),
         false => 0,
@@ -117,7 +117,8 @@ impl Context<'_> {
         }
         tally.voters = recount(tally.voters, !old.is_empty(), !new.is_empty());
         if now_ms >= tally.quiet_until_ms {
-            tally.quiet_until_ms = now_ms + u64::from(quiet_ms(tally.voters));
+            tally.quiet_ms = quiet_ms(tally.voters);
+            tally.quiet_until_ms = now_ms + u64::from(tally.quiet_ms);
             self.report_poll_change(id)?;
         }
         id.store(self.connection, &tally)?;

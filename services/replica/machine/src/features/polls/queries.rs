@@ -6,7 +6,6 @@ use proto::marks;
 use proto::v1::{GetPollRequest, GetPollResponse, Poll, PollVoters};
 use rusqlite::Connection;
 
-use crate::features::polls::commands::quiet_ms;
 use crate::features::polls::rows::PollId;
 use crate::limits;
 use crate::model::error::{QueryError, StorageError};
@@ -39,12 +38,16 @@ impl Reader {
                     .into_iter()
                     .map(|people| PollVoters { people })
                     .collect(),
-                refresh_ms: quiet_ms(tally.voters),
                 tally: Some(tally),
                 head: head.0,
+                ..GetPollResponse::default()
             })))
         })?;
-        view.value?.ok_or(QueryError::NotFound("poll"))
+        let found = view.value?.ok_or(QueryError::NotFound("poll"))?;
+        Ok(GetPollResponse {
+            applied: view.applied.0,
+            ..found
+        })
     }
 }
 

@@ -249,7 +249,14 @@ fn emits_few_events_for_a_large_poll_and_keeps_its_export_within_a_message() {
     assert_eq!(events, limits::POLL_LIVE_VOTERS_MAX as usize + 1);
     assert_eq!(counts(&team, seq), (vec![250, 0, 0], 250));
 
-    team.wait(read(&team, ANN, seq, 0).unwrap().refresh_ms.into());
+    team.wait(
+        read(&team, ANN, seq, 0)
+            .unwrap()
+            .tally
+            .unwrap()
+            .quiet_ms
+            .into(),
+    );
     assert_eq!(team.applied(ANN, vote(seq, &[0])).effects.len(), 1);
     assert_eq!(team.applied(ANN, close(GENERAL, seq)).effects.len(), 1);
 
