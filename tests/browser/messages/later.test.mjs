@@ -314,7 +314,9 @@ test("shows 500 saved messages in parts, and names the limit at the next one", a
   await carla.page.reload();
   const room = openRoomId(carla);
   // The page first shows the history on the device, which may end earlier.
-  const { head: last } = await (await carla.page.request.get(`${cluster.url}/api/v1/rooms/${room}/events`)).json();
+  const { head: last } = await (
+    await carla.page.request.get(`${cluster.url}/api/v1/rooms/${room}/events`)
+  ).json();
   for (let from = last - 500; from < last; from += 20)
     await Promise.all(
       Array.from({ length: 20 }, (_, n) => callLater(carla, "PUT", `/saved/${room}/${from + n}`)),

@@ -213,7 +213,9 @@ async fn refuses_old_nodes(cluster: &mut Cluster, local: &Local) -> Result<()> {
 /// A restore must read the content of every file before it creates anything.
 #[tokio::test(flavor = "multi_thread")]
 async fn refuses_a_backup_with_damaged_files() -> Result<()> {
-    let cluster = Cluster::start(3).await?;
+    // Each file takes two writes, which a fast machine sends in one burst.
+    let burst = [("CHATTERBOX_GATEWAY_SENDS_BURST", "100".to_owned())];
+    let cluster = Box::pin(Cluster::start_tuned(3, &[], &burst)).await?;
     let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
     alice.connect().await?;
     let mut files = Vec::new();

@@ -14,12 +14,12 @@ const cases: [ClusterEvent, string, string][] = [
   [
     { what: "elected", node: 3, ballot: "4.3", epoch: 1, previous: 1, gap_ms: 380 },
     "r3 took over as leader after 380 ms (ballot 4.3)",
-    "r3 hat nach 380 ms die Leitung übernommen (Ballot 4.3)",
+    "r3 hat nach 380 ms als Leader übernommen (Ballot 4.3)",
   ],
   [
     { what: "elected", node: 1, ballot: "1.1", epoch: 1 },
     "r1 took over as leader (ballot 1.1)",
-    "r1 hat die Leitung übernommen (Ballot 1.1)",
+    "r1 hat als Leader übernommen (Ballot 1.1)",
   ],
   [
     { what: "silent", node: 2, for_ms: 2_060 },

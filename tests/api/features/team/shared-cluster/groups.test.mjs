@@ -61,7 +61,11 @@ test("lets admins manage groups and settings that survive a crash", async (t) =>
 
   await team.cluster.crash();
   const newcomer = await team.signUp();
-  assert.deepEqual(await newcomer.ok("GET", "/team"), { ...settings, public_rooms_readable: true });
+  assert.deepEqual(await newcomer.ok("GET", "/team"), {
+    ...settings,
+    public_rooms_readable: true,
+    device_history: true,
+  });
   assert.deepEqual(await newcomer.ok("GET", "/settings"), { sign_up: "open", has_accounts: true });
   assert.deepEqual((await newcomer.ok("GET", "/groups")).groups, [
     { id, name: "design", description: "Draws", members: [ann.id] },
