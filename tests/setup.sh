@@ -42,6 +42,7 @@ chromium_with_fonts() {
 
 needs_test() {
     from_debian curl curl
+    from_debian jq jq
     chromium_with_fonts
     sign_in_tools
 }
@@ -51,6 +52,7 @@ needs_more() { needs_test; }
 
 needs_api() {
     from_debian curl curl
+    from_debian jq jq
     python_with_venv
     sign_in_tools
     archive_tools

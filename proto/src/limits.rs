@@ -107,6 +107,8 @@ pub const SIGN_INS_LISTED_MAX: usize = 1000;
 
 /// Two lines of the room's header.
 pub const TOPIC_CHARS_MAX: usize = 250;
+/// The name of a room.
+pub const ROOM_NAME_CHARS_MAX: usize = 64;
 
 /// A larger group is a private room.
 pub const DIRECT_MEMBERS_MAX: usize = 8;

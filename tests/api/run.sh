@@ -3,7 +3,7 @@
 #
 #   run.sh PATH…     folders or files in tests/api, such as leaks or bots/bolt.test.mjs
 #
-# Installs the npm packages, and for the bot tests the Python SDKs and bot frameworks. With WHERE_POSSIBLE=1
+# Installs the npm packages, and the Python packages that the selected tests need. With WHERE_POSSIBLE=1
 # it succeeds with a message if Python or PyPI is missing.
 set -eu
 
@@ -20,6 +20,7 @@ npm_packages tests
 # Each line is a word.
 # shellcheck disable=SC2046
 case $* in *bots*) python_venv target/bots-venv $(cat tests/api/bots/requirements.txt) ;; esac
+case $* in *generated-client*) python_venv target/openapi-client-venv openapi-python-client==0.29.1 ;; esac
 case " $* " in *" bots "* | *" bots/ "* | *" bots/frameworks"*)
     # The two frameworks need different versions of pyee.
     python_venv target/errbot-venv errbot==6.2.1 errbot-backend-slackv3==0.3.2 slack_sdk==3.53.0

@@ -61,7 +61,7 @@ tier_api() {
     build
     # Each path is a word.
     # shellcheck disable=SC2046
-    api_suites $(print "${ONLY:-features leaks gateway abuse jobs sign-in import-export bots archive servers}" | tr , ' ')
+    api_suites $(print "${ONLY:-features leaks gateway abuse jobs sign-in import-export bots generated-client archive servers}" | tr , ' ')
 }
 
 # `make test-browser`: after a change of the page or the gateway.
@@ -103,7 +103,7 @@ tier_cluster() {
     suite "chaos: restore after losing every server" env ROUNDS=2 CLIENTS=20 tests/chaos/disaster.sh
     suite "soak: the level-off rule" node --test tests/chaos/soak/levels.test.mjs
     suite "HTTP API: answers as described" tests/api/schema.sh
-    api_suites abuse jobs bots archive servers
+    api_suites abuse jobs bots generated-client archive servers
 }
 
 # `make test-install`: after a change of packages, image, manifests or Cargo.lock.

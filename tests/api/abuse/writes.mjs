@@ -121,6 +121,8 @@ export const REQUESTS = {
 
 /** The operations that are left out, by reason. */
 export const LEFT_OUT = {
+  "it sends the command of a frame":
+    /^\S+ \/(rooms|direct-rooms)$|^\S+ \/rooms\/.*\/(join|leave|members|remove|name|topic|archived|notifications|read|react|pin|\{seq\})$/,
   "only admins and owners may use it":
     /^\S+ \/(bots|groups|hooks|import|invitations|jobs|legal-holds|link-previews|outgoing-hooks|people|providers|retention|settings|team|unclaimed)|\/(retention|delete|make-private|legal-hold)$/,
   "it changes how the account itself signs in, or needs no account":

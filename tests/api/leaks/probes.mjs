@@ -17,12 +17,14 @@ import { imageKind } from "./receivers.mjs";
 /** These would hide a leak from the probes after them. */
 const DESTRUCTIVE =
   /^DELETE |\b(delete|remove|take_away|leave|erase|deactivate|password|sign-out|kick|conversations\.(un)?archive)$/;
-const JOINS = ["frame join", "slack conversations.join"];
+const JOINS = ["frame join", "POST /rooms/{room}/join", "slack conversations.join"];
 const BOT_JOINS = [...JOINS, "slack chat.postMessage", "slack chat.scheduleMessage"];
 const LAST = [
   ...["archive", "unarchive", "kick", "leave"].map((method) => `slack conversations.${method}`),
   "frame remove",
+  "POST /rooms/{room}/members/{user}/remove",
   "frame leave",
+  "POST /rooms/{room}/leave",
   "POST /sign-out",
 ];
 

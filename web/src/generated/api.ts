@@ -52,6 +52,13 @@ export interface components {
              */
             type: "actions";
         };
+        /** @description Request body for `POST /api/v1/rooms/{room}/members`. */
+        AddMember: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description The id of an account. */
+            user: number;
+        };
         /** @description Request body for `POST /api/v1/me/passkeys`, with the result of `navigator.credentials.create`. */
         AddPasskey: {
             attestation: string;
@@ -130,6 +137,13 @@ export interface components {
          * @enum {string}
          */
         ArchiveProblem: "no_archiver" | "failing" | "incomplete" | "other_history";
+        /** @description Request body for `PUT /api/v1/rooms/{room}/archived`. */
+        ArchiveRoom: {
+            /** @description `false` restores the room. */
+            archived: boolean;
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+        };
         ArchiveStatus: {
             /** @description Whether the lag is more than five minutes. */
             behind: boolean;
@@ -567,11 +581,6 @@ export interface components {
         };
         /** @description A frame from a client. */
         ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["WatchChangesClientFrame"] | components["schemas"]["FocusClientFrame"] | components["schemas"]["SlotsClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
-        /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/poll/close`. */
-        ClosePoll: {
-            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
-            cid: string;
-        };
         /** @description Request body for `POST /api/v1/views/{id}/close`. */
         CloseView: {
             /** @description Closes the whole modal instead of returning to the previous view. */
@@ -971,6 +980,14 @@ export interface components {
              */
             type: "divider";
         };
+        /** @description The response to a request that changes a room or a message. Equivalent to the `done` frame. */
+        Done: {
+            /** @description Whether an earlier request with the same `cid` has already made the change. */
+            dup: boolean;
+            room: components["schemas"]["RoomId"];
+            /** @description Pass this value as `min_slot` to read the change from any gateway. */
+            slot: components["schemas"]["Slot"];
+        };
         /** @description A request other than `send` is committed and applied. */
         DoneServerFrame: {
             cid: components["schemas"]["Cid"];
@@ -1006,6 +1023,13 @@ export interface components {
              * @enum {string}
              */
             t: "edit";
+        };
+        /** @description Request body for `PATCH /api/v1/rooms/{room}/messages/{seq}`. */
+        EditMessage: {
+            /** @description The new text. It may be empty if the message has files. */
+            body: string;
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
         };
         /** @description A message was edited. */
         EditedEvent: {
@@ -1878,6 +1902,15 @@ export interface components {
             /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
         };
+        /** @description Request body for `POST /api/v1/rooms/{room}/read`. */
+        MarkRoomRead: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description The last event that the user has read. */
+            seq: number;
+            /** @description Marks everything after `seq` as unread: the marker moves back. */
+            unread?: boolean;
+        };
         /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/read`. */
         MarkThreadRead: {
             /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
@@ -2079,6 +2112,15 @@ export interface components {
             /** @description The `seq` of the parent message, for a poll in a thread. */
             reply_to?: number | null;
         };
+        /** @description Request body for `POST /api/v1/rooms`. */
+        NewRoom: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description Letters, digits, `-` and `_`. */
+            name: string;
+            /** @description Only members can see a private room and add people to it. */
+            private?: boolean;
+        };
         /** @description The id of a replica. */
         NodeId: number;
         /** @description Something happened in the cluster. Only the cluster room has these events. */
@@ -2143,6 +2185,18 @@ export interface components {
             push_key?: string;
             /** @description Whether this session's browser receives notifications. */
             subscribed: boolean;
+        };
+        /** @description The body of a request that needs only an idempotency key. */
+        OnlyCid: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+        };
+        /** @description Request body for `POST /api/v1/direct-rooms`. */
+        OpenDirectRoom: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description 1 to 7 other users, or only the caller for the caller's own notes. */
+            people: number[];
         };
         OpenIdSettings: {
             /** @description Signing in through this provider satisfies the two-factor authentication requirement. */
@@ -2318,6 +2372,13 @@ export interface components {
              * @enum {string}
              */
             t: "pin";
+        };
+        /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/pin`. */
+        PinMessage: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description `false` unpins the message. */
+            on: boolean;
         };
         /** @description Keeps the connection open. */
         PingClientFrame: {
@@ -2498,6 +2559,15 @@ export interface components {
         ProviderTest: {
             /** @description The checks in the order in which they ran. The test stops when a failure prevents further  checks. */
             checks: components["schemas"]["ProviderCheck"][];
+        };
+        /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/react`. */
+        React: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description An emoji, or `:name:` for a custom emoji. */
+            emoji: string;
+            /** @description `false` removes the reaction. */
+            on: boolean;
         };
         /** @description Adds or removes the user's reaction. */
         ReactClientFrame: {
@@ -2705,6 +2775,12 @@ export interface components {
              * @enum {string}
              */
             t: "rename";
+        };
+        /** @description Request body for `PUT /api/v1/rooms/{room}/name`. */
+        RenameRoom: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            name: string;
         };
         /** @description The room was renamed. */
         RenamedEvent: {
@@ -3205,6 +3281,19 @@ export interface components {
             /** @description The retention period in days. 0 keeps messages forever. */
             days: number;
         };
+        /** @description Request body for `PUT /api/v1/rooms/{room}/notifications`. */
+        SetRoomNotifications: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            favourite: boolean;
+            /**
+             * @description Which messages in a room notify the user. `mentions`: Direct messages, and messages that mention the user or the whole room.
+             * @enum {string}
+             */
+            level: "all" | "nothing" | "mentions";
+            /** @description Mutes the room until this time, in Unix milliseconds. */
+            muted_until_ms?: number;
+        };
         /** @description Request body for `PUT /api/v1/rooms/{id}/retention`. */
         SetRoomRetention: {
             /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
@@ -3244,6 +3333,13 @@ export interface components {
                 /** @description Sessions expire this many minutes after sign-in. Use at least 5, or 0 for no limit. */
                 session_minutes: number;
             };
+        };
+        /** @description Request body for `PUT /api/v1/rooms/{room}/topic`. */
+        SetTopic: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description An empty string removes the topic. */
+            topic: string;
         };
         /** @description Response to `GET /api/v1/settings`. */
         SettingsAnswer: {
@@ -3971,6 +4067,7 @@ export type AccountRole = components["schemas"]["AccountRole"];
 export type AccountStorage = components["schemas"]["AccountStorage"];
 export type AckServerFrame = components["schemas"]["AckServerFrame"];
 export type ActionsBlock = components["schemas"]["ActionsBlock"];
+export type AddMember = components["schemas"]["AddMember"];
 export type AddPasskey = components["schemas"]["AddPasskey"];
 export type AddReminder = components["schemas"]["AddReminder"];
 export type AddTotp = components["schemas"]["AddTotp"];
@@ -3979,6 +4076,7 @@ export type AppEntry = components["schemas"]["AppEntry"];
 export type AppsAnswer = components["schemas"]["AppsAnswer"];
 export type ArchiveClientFrame = components["schemas"]["ArchiveClientFrame"];
 export type ArchiveProblem = components["schemas"]["ArchiveProblem"];
+export type ArchiveRoom = components["schemas"]["ArchiveRoom"];
 export type ArchiveStatus = components["schemas"]["ArchiveStatus"];
 export type ArchivedEvent = components["schemas"]["ArchivedEvent"];
 export type AuditAction = components["schemas"]["AuditAction"];
@@ -4024,7 +4122,6 @@ export type Cid = components["schemas"]["Cid"];
 export type ClaimLink = components["schemas"]["ClaimLink"];
 export type ClaimLinksAnswer = components["schemas"]["ClaimLinksAnswer"];
 export type ClientFrame = components["schemas"]["ClientFrame"];
-export type ClosePoll = components["schemas"]["ClosePoll"];
 export type CloseView = components["schemas"]["CloseView"];
 export type Cluster = components["schemas"]["Cluster"];
 export type ClusterEvent = components["schemas"]["ClusterEvent"];
@@ -4054,9 +4151,11 @@ export type DeletedEvent = components["schemas"]["DeletedEvent"];
 export type DirectClientFrame = components["schemas"]["DirectClientFrame"];
 export type DirectorySettings = components["schemas"]["DirectorySettings"];
 export type DividerBlock = components["schemas"]["DividerBlock"];
+export type Done = components["schemas"]["Done"];
 export type DoneServerFrame = components["schemas"]["DoneServerFrame"];
 export type Edit = components["schemas"]["Edit"];
 export type EditClientFrame = components["schemas"]["EditClientFrame"];
+export type EditMessage = components["schemas"]["EditMessage"];
 export type EditedEvent = components["schemas"]["EditedEvent"];
 export type ElectedClusterEvent = components["schemas"]["ElectedClusterEvent"];
 export type EmojiAnswer = components["schemas"]["EmojiAnswer"];
@@ -4148,6 +4247,7 @@ export type MailInvitation = components["schemas"]["MailInvitation"];
 export type MailInvitationAnswer = components["schemas"]["MailInvitationAnswer"];
 export type MakeClaimLinks = components["schemas"]["MakeClaimLinks"];
 export type MakeRoomPrivate = components["schemas"]["MakeRoomPrivate"];
+export type MarkRoomRead = components["schemas"]["MarkRoomRead"];
 export type MarkThreadRead = components["schemas"]["MarkThreadRead"];
 export type Me = components["schemas"]["Me"];
 export type MeAnswer = components["schemas"]["MeAnswer"];
@@ -4163,12 +4263,15 @@ export type MsgNo = components["schemas"]["MsgNo"];
 export type MySignIn = components["schemas"]["MySignIn"];
 export type NewMessage = components["schemas"]["NewMessage"];
 export type NewPoll = components["schemas"]["NewPoll"];
+export type NewRoom = components["schemas"]["NewRoom"];
 export type NodeId = components["schemas"]["NodeId"];
 export type NoticeEvent = components["schemas"]["NoticeEvent"];
 export type NotificationLevel = components["schemas"]["NotificationLevel"];
 export type NotificationPreferences = components["schemas"]["NotificationPreferences"];
 export type NotificationSettings = components["schemas"]["NotificationSettings"];
 export type NotificationsAnswer = components["schemas"]["NotificationsAnswer"];
+export type OnlyCid = components["schemas"]["OnlyCid"];
+export type OpenDirectRoom = components["schemas"]["OpenDirectRoom"];
 export type OpenIdSettings = components["schemas"]["OpenIdSettings"];
 export type OutageClusterEvent = components["schemas"]["OutageClusterEvent"];
 export type OutgoingHookEntry = components["schemas"]["OutgoingHookEntry"];
@@ -4187,6 +4290,7 @@ export type PersonEntry = components["schemas"]["PersonEntry"];
 export type PersonPresence = components["schemas"]["PersonPresence"];
 export type PersonSignIn = components["schemas"]["PersonSignIn"];
 export type PinClientFrame = components["schemas"]["PinClientFrame"];
+export type PinMessage = components["schemas"]["PinMessage"];
 export type PingClientFrame = components["schemas"]["PingClientFrame"];
 export type PinnedEvent = components["schemas"]["PinnedEvent"];
 export type Poll = components["schemas"]["Poll"];
@@ -4205,6 +4309,7 @@ export type ProviderProblem = components["schemas"]["ProviderProblem"];
 export type ProviderSettings = components["schemas"]["ProviderSettings"];
 export type ProviderStep = components["schemas"]["ProviderStep"];
 export type ProviderTest = components["schemas"]["ProviderTest"];
+export type React = components["schemas"]["React"];
 export type ReactClientFrame = components["schemas"]["ReactClientFrame"];
 export type Reaction = components["schemas"]["Reaction"];
 export type ReactionAddedEvent = components["schemas"]["ReactionAddedEvent"];
@@ -4223,6 +4328,7 @@ export type RemoveClientFrame = components["schemas"]["RemoveClientFrame"];
 export type RemoveLinkPreview = components["schemas"]["RemoveLinkPreview"];
 export type RemovedEvent = components["schemas"]["RemovedEvent"];
 export type RenameClientFrame = components["schemas"]["RenameClientFrame"];
+export type RenameRoom = components["schemas"]["RenameRoom"];
 export type RenamedEvent = components["schemas"]["RenamedEvent"];
 export type RenamedKind = components["schemas"]["RenamedKind"];
 export type Replica = components["schemas"]["Replica"];
@@ -4269,9 +4375,11 @@ export type SetEmail = components["schemas"]["SetEmail"];
 export type SetLanguage = components["schemas"]["SetLanguage"];
 export type SetLegalHold = components["schemas"]["SetLegalHold"];
 export type SetRetention = components["schemas"]["SetRetention"];
+export type SetRoomNotifications = components["schemas"]["SetRoomNotifications"];
 export type SetRoomRetention = components["schemas"]["SetRoomRetention"];
 export type SetSections = components["schemas"]["SetSections"];
 export type SetSignInPolicy = components["schemas"]["SetSignInPolicy"];
+export type SetTopic = components["schemas"]["SetTopic"];
 export type SettingsAnswer = components["schemas"]["SettingsAnswer"];
 export type ShortcutEntry = components["schemas"]["ShortcutEntry"];
 export type ShortcutKind = components["schemas"]["ShortcutKind"];

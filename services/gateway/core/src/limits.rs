@@ -38,7 +38,6 @@ pub(crate) const ROOMS_FRAME_BYTES_MAX: usize = 1024 * 1024;
 pub(crate) const ROOMS_FRAME_PART_BYTES: usize = 16 * 1024;
 /// Rooms and unread threads per page of a user's state. Reading a page takes some tens of milliseconds.
 pub(crate) const USER_STATE_PAGE: u32 = 2000;
-pub(crate) const ROOM_NAME_CHARS_MAX: usize = 64;
 
 /// The most token buckets that the rate limiter keeps for accounts and IP addresses. They take a
 /// few MiB.

@@ -9,7 +9,7 @@ pub mod start;
 
 mod markers;
 pub mod presence;
-mod requests;
+pub mod requests;
 
 // A socket's outgoing frames.
 pub(crate) mod connection;

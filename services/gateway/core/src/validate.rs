@@ -6,9 +6,10 @@
 use proto::v1::{PostMessage, command};
 
 use crate::errors::Error;
-use crate::limits::{EMOJI_BYTES_MAX, MESSAGE_BYTES_MAX, ROOM_NAME_CHARS_MAX};
+use crate::limits::{EMOJI_BYTES_MAX, MESSAGE_BYTES_MAX};
 use frames::ErrorCode;
 use frames::ids::{FileId, RoomId, Seq};
+use proto::limits::ROOM_NAME_CHARS_MAX;
 
 /// Checks the length and the ASCII characters. The state machine decides which other characters are allowed.
 pub fn room_name(name: &str) -> Result<&str, Error> {

@@ -96,14 +96,6 @@ pub struct PollVote {
     pub choices: Vec<u32>,
 }
 
-/// Request body for `POST /api/v1/rooms/{room}/messages/{seq}/poll/close`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct ClosePoll {
-    pub cid: Cid,
-}
-
 /// The current result of a poll.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]

@@ -307,7 +307,9 @@ fn limits_access_tokens_to_their_scope() {
                 // For the tokens of bots. The handlers require `all` of other accounts.
                 false if begins("/me/picture /people/{id}/picture") => "write",
                 true if !begins(managed) => "read",
-                false if begins("/rooms/ /files/ /uploads /reminders /later/") => "write",
+                false if begins("/rooms /direct-rooms /files/ /uploads /reminders /later/") => {
+                    "write"
+                }
                 false if begins("/apps/ /views/") => "write",
                 _ => "all",
             };

@@ -146,7 +146,6 @@ pub const SEARCH_WITH_REJECTED_MAX: usize = 500;
 pub const SEARCH_AUTHOR_MESSAGES_MAX: usize = 20_000;
 /// A `with:` search lists threads only if they contain fewer messages than this in total.
 pub const SEARCH_THREAD_MESSAGES_MAX: usize = 100_000;
-pub const ROOM_NAME_CHARS_MAX: usize = 64;
 /// Uploads per account that are not attached to a message yet.
 pub const UPLOADS_MAX: u64 = 100;
 /// How long an upload can wait for its message. Long enough for a night without a network.

@@ -2,7 +2,7 @@
 
 import { get, request, withBody } from "../../core/http/api.ts";
 import type { RoomId, Seq } from "../../core/protocol/event.ts";
-import type { ClosePoll, NewPoll, PollResult, PollVote, Posted, UserId } from "../../generated/api.ts";
+import type { OnlyCid, NewPoll, PollResult, PollVote, Posted, UserId } from "../../generated/api.ts";
 
 const pathOf = (room: RoomId, seq: Seq) => `api/v1/rooms/${room}/messages/${seq}/poll`;
 
@@ -25,6 +25,6 @@ export function voteInPoll(room: RoomId, seq: Seq, vote: PollVote): Promise<Poll
   return request(`${pathOf(room, seq)}/vote`, withBody("PUT", vote));
 }
 
-export function closePoll(room: RoomId, seq: Seq, body: ClosePoll): Promise<PollResult> {
+export function closePoll(room: RoomId, seq: Seq, body: OnlyCid): Promise<PollResult> {
   return request(`${pathOf(room, seq)}/close`, withBody("POST", body));
 }

@@ -1,4 +1,6 @@
 //! Converts requests of clients into commands for the log, and outcomes into frames.
+//!
+//! The HTTP routes that do the same as a frame call [`execute`], so both are validated and submitted alike.
 
 use proto::v1::command::{self, Body};
 use proto::v1::outcome::Result as CommandResult;
@@ -11,9 +13,10 @@ use proto::v1::{
 
 use crate::convert;
 use crate::errors::Error;
+use crate::replicas::Replicas;
 use crate::validate;
 use crate::validate::post_command;
-use frames::ids::{Cid, MsgNo, RoomId, Seq, Slot};
+use frames::ids::{Cid, MsgNo, RoomId, Seq, Slot, UserId};
 use frames::{ClientFrame, ServerFrame};
 
 /// A request that becomes a command.
@@ -26,6 +29,18 @@ pub(super) struct Request {
     pub(super) progress: bool,
     /// The trace context as the client sent it, not validated.
     pub(super) traceparent: Option<String>,
+}
+
+/// Submits the command of a request frame on the user's behalf, and waits for its outcome.
+pub async fn execute(
+    replicas: &Replicas,
+    user: UserId,
+    frame: ClientFrame,
+) -> Result<Outcome, Error> {
+    let request =
+        from_frame(frame).ok_or_else(|| Error::internal("this frame is not a request"))?;
+    let Request { cid, body, .. } = request.map_err(|(_, error)| error)?;
+    replicas.router.execute(user, cid, body).await
 }
 
 /// Converts a frame. `None`: it is not a request. Errors go to the client with the `cid`.

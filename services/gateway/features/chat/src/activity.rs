@@ -1,20 +1,17 @@
-//! What concerns the caller: mentions, and the threads that the caller follows and reads.
+//! What concerns the caller: mentions, and the threads that the caller follows.
 
 use axum::Json;
-use axum::extract::{Path, State};
-use axum::response::NoContent;
-use proto::v1::{self, ListMentionsRequest, ListThreadsRequest, command};
+use axum::extract::State;
+use proto::v1::{ListMentionsRequest, ListThreadsRequest};
 use serde::Deserialize;
 
 use crate::Chat;
 use frames::ids::{Slot, number};
-use frames::{FollowThread, MarkThreadRead, MentionsAnswer, ThreadsAnswer};
+use frames::{MentionsAnswer, ThreadsAnswer};
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::answers;
-use gateway_shared::api::extract::{
-    Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
-};
+use gateway_shared::api::extract::{Caller, Limit, Params, READ};
 use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 
@@ -23,12 +20,6 @@ pub(crate) fn routes() -> Routes<Chat> {
         tag "rooms";
         get "/api/v1/mentions" => mentions, "getMentions", "List messages that mention you";
         get "/api/v1/threads" => threads, "getThreads", "List the threads you follow";
-        post "/api/v1/rooms/{room}/messages/{seq}/read" => mark_read,
-            "markThreadRead", "Move your read marker in a thread",
-            |op| op.fails(&[NotMember]);
-        post "/api/v1/rooms/{room}/messages/{seq}/follow" => follow,
-            "followThread", "Follow or unfollow a thread",
-            |op| op.fails(&[NotMember]);
     }
 }
 
@@ -76,37 +67,4 @@ async fn threads(
     replicas.router.markers.settle(caller.user.id).await;
     let answer = replicas.reads.query_at(params.min_slot, request).await?;
     Ok(Json(answers::threads(answer)?))
-}
-
-async fn mark_read(
-    State(replicas): State<Replicas>,
-    _: TrustedOrigin,
-    Caller(caller): Caller<WRITE>,
-    Path((room, thread)): Path<(String, String)>,
-    JsonBody(request): JsonBody<MarkThreadRead>,
-) -> Result<NoContent, Error> {
-    let body = command::Body::MarkThreadRead(v1::MarkThreadRead {
-        room: path_id(&room, "room")?,
-        thread: path_id(&thread, "message")?,
-        seq: request.seq.0,
-        unread: request.unread,
-    });
-    replicas.submit(caller.user.id, request.cid, body).await?;
-    Ok(NoContent)
-}
-
-async fn follow(
-    State(replicas): State<Replicas>,
-    _: TrustedOrigin,
-    Caller(caller): Caller<WRITE>,
-    Path((room, thread)): Path<(String, String)>,
-    JsonBody(request): JsonBody<FollowThread>,
-) -> Result<NoContent, Error> {
-    let body = command::Body::FollowThread(v1::FollowThread {
-        room: path_id(&room, "room")?,
-        thread: path_id(&thread, "message")?,
-        following: request.on,
-    });
-    replicas.submit(caller.user.id, request.cid, body).await?;
-    Ok(NoContent)
 }

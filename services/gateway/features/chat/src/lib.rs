@@ -9,10 +9,13 @@ mod files;
 mod jobs;
 mod later;
 mod limits;
+mod messages;
 mod pictures;
 mod polls;
 pub mod reminders;
+mod requester;
 pub mod retention;
+mod room_changes;
 mod room_controls;
 mod rooms;
 mod search;
@@ -67,10 +70,12 @@ pub fn routes() -> Routes<Chat> {
         .merge(storage::routes())
         .merge(jobs::routes())
         .merge(later::routes())
+        .merge(messages::routes())
         .merge(pictures::routes())
         .merge(polls::routes())
         .merge(reminders::routes())
         .merge(retention::routes())
+        .merge(room_changes::routes())
         .merge(room_controls::routes())
         .merge(rooms::routes())
         .merge(search::routes())

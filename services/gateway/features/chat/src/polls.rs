@@ -10,9 +10,9 @@ use proto::v1::{self, GetPollRequest, command};
 use serde::Deserialize;
 
 use crate::Chat;
-use crate::rooms::posted;
+use crate::messages::posted;
 use frames::ids::{Cid, Slot, UserId};
-use frames::{ClosePoll, NewPoll, PollResult, PollVote, Posted};
+use frames::{NewPoll, OnlyCid, PollResult, PollVote, Posted};
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::router::accepted;
@@ -139,7 +139,7 @@ async fn close(
     _: TrustedOrigin,
     Caller(caller): Caller<WRITE>,
     Path(path): Path<(String, String)>,
-    JsonBody(ClosePoll { cid }): JsonBody<ClosePoll>,
+    JsonBody(OnlyCid { cid }): JsonBody<OnlyCid>,
 ) -> Result<Json<PollResult>, Error> {
     let request @ GetPollRequest { room, seq, .. } = result_request(caller.user.id, &path)?;
     let body = command::Body::ClosePoll(v1::ClosePoll { room, seq });

@@ -6,29 +6,24 @@ use proto::v1::get_history_request::Range;
 use proto::v1::list_messages_request::Which;
 use proto::v1::{
     FindFirstMessageRequest, GetHistoryRequest, ListMembersRequest, ListMessagesRequest,
-    ListRoomsRequest, Outcome, outcome,
+    ListRoomsRequest,
 };
 use serde::Deserialize;
 
 use crate::Chat;
 use crate::selection::ListQuery;
-use frames::ids::{MsgNo, RoomId, Seq, Slot};
+use frames::ids::{RoomId, Seq, Slot};
 use frames::{
-    EventsAnswer, FirstMessageAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted,
-    RoomsAnswer, UnreadAnswer,
+    EventsAnswer, FirstMessageAnswer, MembersAnswer, MessagesAnswer, RoomsAnswer, UnreadAnswer,
 };
 use gateway_core::auth::Identity;
 use gateway_core::convert;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::reads::Page;
-use gateway_core::replicas::router::accepted;
-use gateway_core::validate::post_command;
 use gateway_shared::api::answers;
-use gateway_shared::api::extract::{
-    Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
-};
-use gateway_shared::api::routes::{Created, Routes, api_routes};
+use gateway_shared::api::extract::{Caller, Limit, Params, READ, path_id};
+use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use gateway_shared::rooms::room_id;
 
@@ -49,8 +44,6 @@ pub(crate) fn routes() -> Routes<Chat> {
         get "/api/v1/rooms/{room}/files" => files,
             "getRoomFiles", "List a room's messages with attachments, newest first",
             |op| op.without(&["after"]).fails(&[NotMember]);
-        post "/api/v1/rooms/{room}/messages" => post, "postMessage", "Post a message",
-            |op| op.fails(&[NotMember, RoomArchived]);
         get "/api/v1/rooms/{room}/messages/{seq}/replies" => replies,
             "getRoomMessageReplies", "List the replies to a message",
             |op| op.without(&["before"]).fails(&[NotMember]);
@@ -208,44 +201,6 @@ async fn files(
 ) -> Result<Json<MessagesAnswer>, Error> {
     let room = room_id(&room)?;
     related(&replicas, &caller, room, Which::WithFiles(true), &query).await
-}
-
-/// What the frame `send` does, with one request.
-async fn post(
-    State(replicas): State<Replicas>,
-    _: TrustedOrigin,
-    Caller(caller): Caller<WRITE>,
-    Path(room): Path<String>,
-    JsonBody(message): JsonBody<NewMessage>,
-) -> Result<Created<Posted>, Error> {
-    let room = room_id(&room)?;
-    let cid = message.cid;
-    let body = post_command(
-        room,
-        message.body,
-        message.reply_to,
-        message.also_in_room,
-        &message.files,
-    )?;
-    posted(replicas.router.execute(caller.user.id, cid, body).await?)
-}
-
-/// The response to a request that posts a message.
-pub(crate) fn posted(outcome: Outcome) -> Result<Created<Posted>, Error> {
-    let (slot, dup) = (Slot(outcome.slot), outcome.duplicate);
-    match accepted(outcome)? {
-        outcome::Result::MessagePosted(posted) => {
-            let posted = Posted {
-                seq: Seq(posted.seq),
-                msg_no: MsgNo(posted.msg_no),
-                slot,
-                ts: posted.timestamp_ms,
-                dup,
-            };
-            Ok(Created(posted))
-        }
-        _ => Err(Error::reused_cid()),
-    }
 }
 
 async fn replies(

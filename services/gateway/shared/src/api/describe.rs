@@ -97,6 +97,14 @@ pub trait Describe: Sized {
         self
     }
 
+    /// Names the WebSocket frame that does the same.
+    fn frame(mut self, name: &str) -> Self {
+        self.operation()
+            .extensions
+            .insert("x-frame".to_owned(), name.into());
+        self
+    }
+
     /// The extractors of another handler, to which this one passes the request.
     fn extracts<I: OperationInput>(mut self) -> Self {
         in_context(|context| I::operation_input(context, self.operation()));
