@@ -32,21 +32,21 @@ export function formatted(text: string, from: number, to: number, format: Format
 /** After a new line in a list or a quote: what begins the next entry. An empty entry ends the list. */
 export function continued(text: string, caret: number): Replacement | undefined {
   const previous = text.slice(text.lastIndexOf("\n", caret - 2) + 1, caret - 1);
-  const [all = "", indent = "", sign = "", number] = /^(\s*)([-*+>]|(\d{1,9})\.) /.exec(previous) ?? [];
+  const [all = "", indent = "", marker = "", number] = /^(\s*)([-*+>]|(\d{1,9})\.) /.exec(previous) ?? [];
   if (all === "" || text[caret - 1] !== "\n" || endsInCodeBlock(text.slice(0, caret))) return undefined;
-  if (previous.trim() === sign) {
+  if (previous.trim() === marker) {
     const start = caret - 1 - previous.length;
     return { start, end: caret, text: "", selected: [start, start] };
   }
-  const next = indent + (number === undefined ? sign : `${Number(number) + 1}.`) + " ";
+  const next = indent + (number === undefined ? marker : `${Number(number) + 1}.`) + " ";
   const end = caret + next.length;
   return { start: caret, end: caret, text: next, selected: [end, end] };
 }
 
 /** What makes a line a quote, a list item, a task or a heading. */
-const LINE_SIGNS = /^(?:[ \t]*(?:>(?: |$)|(?:[-*•]|\d{1,9}[.)])[ \t]+(?:\[[ xX]\] )?|#{1,6} ))*/;
+const LINE_MARKERS = /^(?:[ \t]*(?:>(?: |$)|(?:[-*•]|\d{1,9}[.)])[ \t]+(?:\[[ xX]\] )?|#{1,6} ))*/;
 
-/** Marks cannot span blocks, so each line gets its own, after its list or quote sign. */
+/** Marks cannot span blocks, so each line gets its own, after its list or quote marker. */
 function withMarksByLine(text: string, from: number, to: number, mark: string): Replacement {
   const changes = selectedLines(text, from, to).map(({ start, end }) => withMarks(text, start, end, mark));
   const adds = ({ start, end, text: changed }: Replacement) => changed.length > end - start;
@@ -60,13 +60,13 @@ function withMarksByLine(text: string, from: number, to: number, mark: string): 
   }, first);
 }
 
-/** The selected text of each line, without line signs, blank lines and code blocks. */
+/** The selected text of each line, without line markers, blank lines and code blocks. */
 function selectedLines(text: string, from: number, to: number): { start: number; end: number }[] {
   const lines = linesAt(text, from, to);
   const isOneLine = !text.slice(from, to).includes("\n");
   return [...text.slice(lines.start, lines.end).matchAll(/.+/g)].flatMap(({ 0: line, index }) => {
     const at = lines.start + index;
-    const start = Math.max(from, at + (LINE_SIGNS.exec(line)?.[0].length ?? 0));
+    const start = Math.max(from, at + (LINE_MARKERS.exec(line)?.[0].length ?? 0));
     const end = Math.min(to, at + line.length);
     const isCode = !isOneLine && (line.includes("```") || endsInCodeBlock(text.slice(0, at)));
     return isCode || text.slice(start, end).trim() === "" ? [] : { start, end };
@@ -109,19 +109,19 @@ function withoutSpaces(text: string, from: number, to: number): { start: number;
   return { start, end: Math.max(start, to - (selected.length - selected.trimEnd().length)) };
 }
 
-function marksAround(text: string, start: number, end: number, sign: string): number {
+function marksAround(text: string, start: number, end: number, delimiter: string): number {
   let count = 0;
-  while (start - count > 0 && text[start - count - 1] === sign && text[end + count] === sign)
+  while (start - count > 0 && text[start - count - 1] === delimiter && text[end + count] === delimiter)
     count += 1;
   return count;
 }
 
-function withLineStarts(text: string, from: number, to: number, sign: string): Replacement {
+function withLineStarts(text: string, from: number, to: number, marker: string): Replacement {
   const { start, end } = linesAt(text, from, to);
   const lines = text.slice(start, end).split("\n");
-  const is_set = lines.every((line) => line.startsWith(sign));
+  const is_set = lines.every((line) => line.startsWith(marker));
   const changed = lines
-    .map((line) => (is_set ? line.slice(sign.length) : sign + line))
+    .map((line) => (is_set ? line.slice(marker.length) : marker + line))
     .join("\n");
   const caret = start + changed.length;
   return { start, end, text: changed, selected: [from === to ? caret : start, caret] };

@@ -42,7 +42,7 @@ function followPress(area: DragArea, room: RoomSync, start: PointerEvent, until:
   options.signal.addEventListener("abort", () => drag?.cancel());
 
   const move = (event: PointerEvent) => {
-    // The button was released where the page could not see it.
+    // The button was released outside the window.
     if (event.buttons !== 1) return end();
     if (Math.hypot(event.x - start.x, event.y - start.y) >= START_PX) drag ??= new Drag(area, room);
     drag?.moveTo(event);

@@ -62,7 +62,7 @@ class Typist {
 
 const typed = (keys: string) => new Typist().type(keys);
 
-test("shows typed Markdown as formatting, which ends at the closing sign", () => {
+test("shows typed Markdown as formatting, which ends at the closing delimiter", () => {
   for (const [keys, shown] of [
     ["a **b** c", 'paragraph("a ", strong("b"), " c")'],
     ["_b_, ~~c~~", 'paragraph(em("b"), ", ", strike("c"))'],
@@ -153,11 +153,11 @@ test("readers get the same as from the plain field, where the spelling differs",
     assert.deepEqual(parse(typed(text).markdown), parse(text), text);
 });
 
-test("formats when the opening sign is typed last", () => {
+test("formats when the opening delimiter is typed last", () => {
   assert.equal(new Typist("a b* c", 2).type("*").shown, 'paragraph("a ", em("b"), " c")');
 });
 
-test("Backspace brings the signs back, and they stay text", () => {
+test("Backspace brings the delimiters back, and they stay text", () => {
   assert.equal(typed("**a**\b b *c*").shown, 'paragraph("**a** b ", em("c"))');
   assert.equal(typed("- \ba").shown, 'paragraph("- a")');
   assert.equal(typed("- a\n\b\bb").markdown, "- ab");
@@ -192,7 +192,7 @@ test("pastes structure into text, and only text into code", () => {
   assert.equal(typed("`").paste("_a_").type("`").markdown, "`_a_`");
 });
 
-test("copies words without the signs of their block", () => {
+test("copies words without the markers of their block", () => {
   const copied = (text: string, from: number, to: number) =>
     copiedMarkdown(stateOf(text, from, to).selection.content());
   assert.equal(copied("- one two\n- three", 2, 5), "one");

@@ -54,21 +54,21 @@ function writeBlock(block: Node, hasBullets: boolean): string[] {
   if (block.type === blockquote)
     return writeBlocks(block, hasBullets).map((line) => (line === "" ? ">" : `> ${line}`));
   return block.content.content.flatMap((item, index) => {
-    const sign = itemSign(block, index);
+    const marker = itemMarker(block, index);
     // The parser reads an item's text after its checkbox.
     const box = block.type === bullet_list ? checkboxOf(item) : "";
     const lines = writeBlocks(box === "" ? item : item.cut(box.length + 1), hasBullets);
     const start = lines.findIndex((line) => line.trim() !== "");
     const content = start < 0 ? [] : lines.slice(start);
-    // A sign needs text after it, and the parser takes an item's indentation from its second line.
+    // A marker needs text after it, and the parser takes an item's indentation from its second line.
     if (content.length === 0 || /^[ \t]/.test(content.slice(1).find((line) => line !== "") ?? ""))
       content.unshift(LITERAL);
     const [first = "", ...rest] = content;
     // "- --" would be a rule.
     const space = /^[\s-]+$/.test(box + first) ? " " : "";
     return [
-      sign + space + box + first,
-      ...rest.map((line) => (line === "" ? "" : " ".repeat(sign.length) + line)),
+      marker + space + box + first,
+      ...rest.map((line) => (line === "" ? "" : " ".repeat(marker.length) + line)),
     ];
   });
 }
@@ -89,7 +89,7 @@ function fenced({ textContent: code, attrs }: Node): string[] {
   return [fence + language, ...code.split(/\r\n?|\n/), fence];
 }
 
-function itemSign({ type, attrs }: Node, index: number): string {
+function itemMarker({ type, attrs }: Node, index: number): string {
   if (type === bullet_list) return attrs["starred"] ? "* " : "- ";
   return `${attrs["order"] + index}${attrs["bracketed"] ? ")" : "."} `;
 }
@@ -103,7 +103,7 @@ function storableBlocks(block: Node): Node[] {
   if (!readsAsText(block, items)) return [block.copy(Fragment.from(items))];
   return items.flatMap((item, index) => {
     const [first = paragraph.create(), ...rest] = item.content.content;
-    const line = Fragment.from(schema.text(itemSign(block, index))).append(first.content);
+    const line = Fragment.from(schema.text(itemMarker(block, index))).append(first.content);
     return [paragraph.create(null, line), ...rest.flatMap(storableBlocks)];
   });
 }

@@ -8,9 +8,9 @@ import { BOUNDARY, LITERAL } from "../../../core/markdown/marks.ts";
 import { schema } from "./schema.ts";
 
 const { code, link } = schema.marks;
-const SIGNS: Readonly<Record<string, string>> = { strong: "**", em: "*", strike: "~~" };
+const DELIMITERS: Readonly<Record<string, string>> = { strong: "**", em: "*", strike: "~~" };
 
-/** Notation that has a safe form with invisible marks. An opening and a closing sign share one object. */
+/** Notation that has a safe form with invisible marks. An opening and a closing delimiter share one object. */
 export interface Escapable {
   plain: string;
   escaped: string;
@@ -24,7 +24,7 @@ export function writeLine(line: readonly Node[]): Piece[] {
   return pieces;
 }
 
-/** Signs must touch the text that they format, so the white space at both ends becomes separate nodes. */
+/** Delimiters must touch the text that they format, so the white space at both ends becomes separate nodes. */
 function splitEdges(node: Node): Node[] {
   if (code.isInSet(node.marks)) return [node];
   const text = node.textContent;
@@ -50,11 +50,11 @@ function write(nodes: readonly Node[], open: readonly Mark[], pieces: Piece[]): 
       continue;
     }
     const { mark, end } = longest;
-    const plain = SIGNS[mark.type.name];
-    const sign = plain === undefined ? undefined : { plain, escaped: BOUNDARY + plain + BOUNDARY };
-    pieces.push(...(sign ? [sign] : [boundary(), "["]));
+    const plain = DELIMITERS[mark.type.name];
+    const delimiter = plain === undefined ? undefined : { plain, escaped: BOUNDARY + plain + BOUNDARY };
+    pieces.push(...(delimiter ? [delimiter] : [boundary(), "["]));
     write(nodes.slice(at, end), [...open, mark], pieces);
-    pieces.push(sign ?? `](${target(mark.attrs["href"])})`);
+    pieces.push(delimiter ?? `](${target(mark.attrs["href"])})`);
     next = end;
   }
 }
@@ -75,20 +75,26 @@ function boundary(): Escapable {
   return { plain: "", escaped: BOUNDARY };
 }
 
-/** Signs that may format. Underscores within a word and signs between spaces never do. */
-const SIGN = /(?<=[\p{L}\p{N}])_+(?=[\p{L}\p{N}])|(?<= )[*_~]+(?= )|(\*+|_+|~+|`+|[[\]])/gu;
+/** Delimiters that may format. Underscores within a word and delimiters between spaces never do. */
+const DELIMITER = /(?<=[\p{L}\p{N}])_+(?=[\p{L}\p{N}])|(?<= )[*_~]+(?= )|(\*+|_+|~+|`+|[[\]])/gu;
 
 function writeText(text: string, isLabel: boolean, pieces: Piece[]): void {
   // An escape would cut a URL in two.
   const urls = isLabel ? [] : autoLinks(text);
   let end = 0;
-  for (const { 1: sign, index } of text.matchAll(SIGN)) {
-    if (sign === undefined || urls.some((url) => index >= url.index && index < url.index + url.typed.length))
+  for (const { 1: delimiter, index } of text.matchAll(DELIMITER)) {
+    if (
+      delimiter === undefined ||
+      urls.some((url) => index >= url.index && index < url.index + url.typed.length)
+    )
       continue;
-    const escaped = sign.replace(/./g, `${LITERAL}$&`);
+    const escaped = delimiter.replace(/./g, `${LITERAL}$&`);
     // Three backticks could pair with a code block anywhere in the message.
-    pieces.push(text.slice(end, index), sign.startsWith("```") ? escaped : { plain: sign, escaped });
-    end = index + sign.length;
+    pieces.push(
+      text.slice(end, index),
+      delimiter.startsWith("```") ? escaped : { plain: delimiter, escaped },
+    );
+    end = index + delimiter.length;
   }
   pieces.push(text.slice(end));
 }

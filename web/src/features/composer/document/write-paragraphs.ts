@@ -1,7 +1,7 @@
 // Writes consecutive paragraphs as Markdown, with as few escapes as possible.
 //
-// Bots, search and the server's mention parser read the stored text, and whether a sign formats depends on everything
-// around it. So this file does not repeat the parser's rules: it starts with every escape, and removes each one that the
+// Bots, search and the server's mention parser read the stored text, and whether a delimiter formats depends on
+// everything around it. So this file does not repeat the parser's rules: it starts with every escape, and removes each one that the
 // parser turns out not to need.
 
 import type { Node } from "prosemirror-model";
@@ -130,7 +130,7 @@ function writeSection(lines: readonly Line[]): string {
     if (isText && appearance(blocks.map((block) => block.content.content)) === expected) return;
     for (const one of some) escapes.add(one);
     if (some.length === 1) return;
-    // The later half goes first, because a closing sign may be the end of a name: "_hi @ann_".
+    // The later half goes first, because a closing delimiter may be the end of a name: "_hi @ann_".
     remove(some.slice(some.length >> 1));
     remove(some.slice(0, some.length >> 1));
   };

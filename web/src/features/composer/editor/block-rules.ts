@@ -38,7 +38,7 @@ const quote = new InputRule(/^>(?: |(\p{L}))$/u, (state, [, letter = ""], start,
 });
 
 /** A new item already has its bullet or number, but many people type it anyway. */
-const repeatedSign = new InputRule(
+const repeatedMarker = new InputRule(
   /^(?:[-*•]|(\d+)[.)]) $/,
   (state, [, number], start, end) => {
     const $start = state.doc.resolve(start);
@@ -63,17 +63,17 @@ const closeCode = new InputRule(
 
 export const blockRules = inputRules({
   rules: [
-    repeatedSign,
+    repeatedMarker,
     only(
       hasNoPlus,
-      wrappingInputRule(/^ *([-*•]) $/, bullet_list, ([, sign]) => ({ starred: sign === "*" })),
+      wrappingInputRule(/^ *([-*•]) $/, bullet_list, ([, marker]) => ({ starred: marker === "*" })),
     ),
     only(
       isMessage,
       wrappingInputRule(
         /^ *(0|[1-9]\d?)([.)]) $/,
         ordered_list,
-        ([, number, sign]) => ({ order: Number(number), bracketed: sign === ")" }),
+        ([, number, marker]) => ({ order: Number(number), bracketed: marker === ")" }),
         ([, number], list) => list.childCount + list.attrs["order"] === Number(number),
       ),
     ),

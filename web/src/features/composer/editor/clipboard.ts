@@ -90,7 +90,7 @@ function takesTextOnly(state: EditorState): boolean {
   return isInlineCode || isCommand(state.doc) || isInCodeBlock(state) || endsInOpenCode(before);
 }
 
-/** Words from one list item or code block are copied without that block's signs. */
+/** Words from one list item or code block are copied without that block's markers. */
 export function copiedMarkdown({ content, openStart, openEnd }: Slice): string {
   let inner = content;
   for (let depth = Math.min(openStart, openEnd); depth > 0 && inner.childCount === 1; depth -= 1) {

@@ -1,6 +1,6 @@
 // Turns typed Markdown, such as `**bold**`, into formatting. Tests: test/features/composer/editor.test.ts
 //
-// The readers' parser decides what formats. Whether a sign closes also depends on what follows it: `_private_`
+// The readers' parser decides what formats. Whether a delimiter closes also depends on what follows it: `_private_`
 // is italic, but `_private_name` is not. So a conversion is taken back if the rest of the word contradicts it.
 
 import { type Mark, type Node, type ResolvedPos, Slice } from "prosemirror-model";
@@ -23,7 +23,7 @@ const MARKS = { emphasis: marks.em, strong: marks.strong, strike: marks.strike, 
 
 type Range = readonly [from: number, to: number];
 
-/** Formatted text with its signs. `kept` has the marks of each character that is not a sign, by offset. */
+/** Formatted text with its delimiters. `kept` has the marks of each character that is not a delimiter, by offset. */
 interface Span {
   from: number;
   to: number;
@@ -103,7 +103,7 @@ function revertIfContradicted(state: EditorState, last: Conversion, typed: strin
   return revert(state, last, typed).setMeta(CONVERT, [last.caret, last.caret + typed.length]);
 }
 
-/** Brings the signs back, right after they have become formatting. */
+/** Brings the delimiters back, right after they have become formatting. */
 export const undoInlineRule: Command = (state, dispatch) => {
   const last = key.getState(state);
   if (last === undefined || last.typedSince !== "") return false;
@@ -116,7 +116,7 @@ export function endsInOpenCode(text: string): boolean {
   return /(?<![\p{Ll}\p{Lu}])`/u.test(text.slice(text.lastIndexOf("\n") + 1).replace(/(`+)[^`]+\1/g, ""));
 }
 
-/** Code is masked, because signs in it format nothing. So are invisible marks, which the parser would drop. */
+/** Code is masked, because delimiters in it format nothing. So are invisible marks, which the parser would drop. */
 export function sourceOf(line: Node): string {
   return line.content.content
     .map((node) => (marks.code.isInSet(node.marks) ? "x".repeat(node.nodeSize) : node.text))
@@ -125,7 +125,7 @@ export function sourceOf(line: Node): string {
     .replaceAll(BOUNDARY, "x");
 }
 
-/** Only text counts: removing a format must not convert the signs that it has uncovered. */
+/** Only text counts: removing a format must not convert the delimiters that it has uncovered. */
 function replacedRange(tr: Transaction): Range | null {
   let range: Range | null = null;
   if (tr.steps.length > 0 && tr.doc.textContent !== tr.before.textContent)
@@ -170,7 +170,7 @@ function convert(state: EditorState, [from, to]: Range): Transaction | null {
       for (const mark of added ?? []) tr.addMark(start + at, start + end, mark);
       end = at;
     }
-  // What follows the closing sign is not formatted.
+  // What follows the closing delimiter is not formatted.
   if (spans.some((span) => start + span.to === $head.pos)) tr.setStoredMarks($head.marks());
   return tr.setMeta(CONVERT, false).setMeta(key, { transaction: tr, caret: $head.pos, typedSince: "" });
 }
@@ -187,7 +187,7 @@ function sourceAround($at: ResolvedPos): { source: string; start: number } {
   return { source: lines.join("\n "), start: $at.posAtIndex(first, -1) + 1 };
 }
 
-/** The parser reports no offsets, so they are counted again from the lengths of texts and signs. */
+/** The parser reports no offsets, so they are counted again from the lengths of texts and delimiters. */
 function spansIn(source: string): Span[] {
   const spans: Span[] = [];
   let at = 0;

@@ -48,10 +48,10 @@ function withOpenEnd(text: string): Node {
     const closed = fromMarkdown(`${text}\n\`\`\``);
     if (closed.lastChild?.type === code_block) return closed;
   }
-  const [sign, dot] = /(?<=^|\n)1([.)]) (?=.*$)/.exec(text) ?? [];
+  const [prefix, dot] = /(?<=^|\n)1([.)]) (?=.*$)/.exec(text) ?? [];
   const line = doc.lastChild;
-  if (sign === undefined || line?.type !== paragraph || !line.textContent.startsWith(sign)) return doc;
-  const item = list_item.create(null, line.cut(sign.length));
+  if (prefix === undefined || line?.type !== paragraph || !line.textContent.startsWith(prefix)) return doc;
+  const item = list_item.create(null, line.cut(prefix.length));
   const list = ordered_list.create({ bracketed: dot === ")" }, item);
   return doc.copy(doc.content.replaceChild(doc.childCount - 1, list));
 }
@@ -70,7 +70,7 @@ export function selectionIn(doc: Node, text: string, anchor: number, head: numbe
 
 function positionOf(text: string, offset: number): number | undefined {
   if (offset === text.length) return undefined;
-  // The marker would keep a sign next to it from formatting, so it goes before the next letter.
+  // The marker would keep a delimiter next to it from formatting, so it goes before the next letter.
   const skipped = /^(?:[*_~`]+|(?<=^|\n)(?:[->] |\d+\. )+)*/.exec(text.slice(offset))?.[0].length ?? 0;
   const isAfterWord = /[^\s*_~`]/.test(text[offset - 1] ?? " ");
   const back = /(?<=\S)[*_~`]+$/.exec(text.slice(Math.max(0, offset - 9), offset))?.[0].length ?? 0;

@@ -42,7 +42,7 @@ function changed(last: Spelling, tr: Transaction): Spelling {
   const source: string | undefined = tr.getMeta(SOURCE);
   const asPasted = source && standard.replace(markdownOf(documentOf(source)), () => source);
   const candidates = new Set([
-    // Typed signs were escaped text until this transaction turned them into formatting.
+    // Typed delimiters were escaped text until this transaction turned them into formatting.
     ...(tr.getMeta("appendedTransaction") ? [withoutMarks(last.markdown)] : []),
     ...(asPasted ? spliced(last, asPasted) : []),
     ...spliced(last, standard),

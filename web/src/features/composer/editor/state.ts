@@ -13,12 +13,13 @@ import { keepSpelling } from "./spelling.ts";
 export function stateOf(text: string, anchor = text.length, head = anchor): EditorState {
   const doc = documentOf(text);
   const selection = selectionIn(doc, text, anchor, head);
-  // What follows a closing sign is not formatted.
-  const isAfterSign = selection.empty && /[*_~`]/.test(text[head - 1] ?? "") && !/\S/.test(text[head] ?? "");
+  // What follows a closing delimiter is not formatted.
+  const isAfterDelimiter =
+    selection.empty && /[*_~`]/.test(text[head - 1] ?? "") && !/\S/.test(text[head] ?? "");
   return EditorState.create({
     doc,
     selection,
-    storedMarks: isAfterSign ? [] : null,
+    storedMarks: isAfterDelimiter ? [] : null,
     plugins: [inlineRules, blockRules, history(), keepSpelling(doc, text), ...keys],
   });
 }
