@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::Context;
 use clap::{Args, Subcommand};
 use local_cluster::ca::{AUTHORITY, CHECK_EVERY, ensure, role_directory};
-use terminal::Output;
+use terminal::{Output, counted};
 use tls::authority::Authority;
 use tls::{Identity, Role};
 
@@ -110,8 +110,10 @@ pub(crate) async fn run(command: CaCommand, output: &mut Output) -> anyhow::Resu
         CaCommand::Show { directory } => {
             let found = tls::inspect(&directory)?;
             output.line(&format!(
-                "{}, serial {}, valid for {} days",
-                found.identity, found.serial, found.days
+                "{}, serial {}, valid for {}",
+                found.identity,
+                found.serial,
+                counted(found.days, "day", "days")
             ))?;
         }
     }

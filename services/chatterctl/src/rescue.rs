@@ -14,7 +14,7 @@ use cluster_client::remote;
 use futures_util::future::join_all;
 use ops::clock::now_ms;
 use serde_json::json;
-use terminal::{Output, duration};
+use terminal::{Output, counted, duration};
 
 use crate::new_cluster::{NewCluster, NewClusterArgs, OldCluster, audit};
 
@@ -229,14 +229,18 @@ fn summary(report: &Report, voters: &[VoterStatus]) -> String {
     }
     let age = now_ms().saturating_sub(report.last_row_ms);
     lines.push(format!(
-        "Decided: everything up to slot {}.\nAlso included: {} log entries up to slot {} that \
-         this replica accepted, but that may not have been decided.\nLeft out: {} log entries \
-         that do not follow on from the included ones.\nThe last entry is {} old. The highest \
+        "Decided: everything up to slot {}.\nAlso included: {} up to slot {} that \
+         this replica accepted, but that may not have been decided.\nLeft out: {} \
+         not follow on from the included ones.\nThe last entry is {} old. The highest \
          promised ballot is {}.",
         report.decided,
-        report.undecided_taken,
+        counted(report.undecided_taken, "log entry", "log entries"),
         report.taken_up_to,
-        report.left_out,
+        counted(
+            report.left_out,
+            "log entry that does",
+            "log entries that do"
+        ),
         duration(age),
         report.promised
     ));

@@ -25,7 +25,7 @@ use futures_util::future::join_all;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::get_status_response::Phase;
 use proto::v1::{GetStatusResponse, HashStateRequest, ReadLogRequest};
-use terminal::{Output, ProgressLine, table};
+use terminal::{Output, ProgressLine, counted, table};
 use tonic::Code;
 
 use self::deep::Checked;
@@ -235,7 +235,7 @@ async fn hash(member: &Member, slot: u64) -> Hashed {
         let answer = admin.hash_state(HashStateRequest { slot });
         let describe = |status: &GetStatusResponse| match status.hashed_rows {
             0 => "is hashing its state".to_owned(),
-            rows => format!("has hashed {rows} rows of its state"),
+            rows => format!("has hashed {} of its state", counted(rows, "row", "rows")),
         };
         let found = match wait_for(&member.name, &member.address, answer, describe).await {
             Ok(found) => found.into_inner(),

@@ -8,7 +8,7 @@ use anyhow::{Context, bail};
 use cluster_client::args::DataArgs;
 use local_cluster::state::{Lock, State, elsewhere};
 use rustix::process::Signal;
-use terminal::Output;
+use terminal::{Output, counted};
 
 use crate::children::STOP_ORDER;
 use crate::process::{STOP_TIMEOUT, signal};
@@ -94,8 +94,8 @@ async fn stop_orphans(data: &Path, state: &State, output: &mut Output) -> anyhow
         tokio::time::sleep(PAUSE).await;
     }
     output.line(&format!(
-        "Stopped {} processes that were running without a supervisor.",
-        pids.len()
+        "Stopped {} running without a supervisor.",
+        counted(pids.len(), "process that was", "processes that were")
     ))?;
     Ok(ExitCode::SUCCESS)
 }

@@ -17,7 +17,7 @@ use local_cluster::kind::Kind;
 use local_cluster::plan::{LOCAL_CLUSTER, PORT, Plan, certificates, log_file};
 use local_cluster::server_file::{self, Local};
 use local_cluster::state::{Lock, Process, State};
-use terminal::{Output, shell_word};
+use terminal::{Output, counted, shell_word};
 use tls::Role;
 use tls::authority::CERTIFICATE_LIFETIME;
 
@@ -216,14 +216,14 @@ fn require_utf8(data: &Path) -> anyhow::Result<()> {
 fn beginning(plan: &Plan, directory: &Path, adopted: usize) -> String {
     let directory = directory.display();
     if adopted > 0 {
+        let processes = counted(adopted, "process", "processes");
         return format!(
-            "Adopting {adopted} processes in {directory}, which were running without a supervisor. They \
-             keep their settings until they restart …"
+            "Adopting {processes} running without a supervisor in {directory}. An adopted process \
+             keeps its settings until it restarts …"
         );
     }
-    let count = plan.replicas;
-    let plural = if count == 1 { "replica" } else { "replicas" };
-    format!("Starting {count} {plural} in {directory} …")
+    let replicas = counted(plan.replicas, "replica", "replicas");
+    format!("Starting {replicas} in {directory} …")
 }
 
 pub(crate) fn plan(args: &UpArgs, before: Option<&Plan>) -> anyhow::Result<Plan> {
@@ -255,9 +255,10 @@ pub(crate) fn plan(args: &UpArgs, before: Option<&Plan>) -> anyhow::Result<Plan>
         replicas_before.filter(|replicas_before| *replicas_before != plan.replicas)
     {
         bail!(
-            "the data in {} belongs to a cluster of {replicas_before} replicas, not {}: omit --replicas, \
+            "the data in {} belongs to a cluster of {}, not {}: omit --replicas, \
              choose another --data, or delete the data with `chatterbox purge`",
             args.data.data.display(),
+            counted(replicas_before, "replica", "replicas"),
             plan.replicas
         );
     }
@@ -287,8 +288,9 @@ fn certify(data: &Path, output: &mut Output) -> anyhow::Result<()> {
         let Ok(days) = ca::days_left(&directory) else {
             return Err(error).context("cannot create certificates");
         };
+        let days = counted(days, "day", "days");
         output.line(&format!(
-            "WARNING: the internal TLS certificates expire in {days} days and cannot be \
+            "WARNING: the internal TLS certificates expire in {days} and cannot be \
              renewed: {error:#}"
         ))?;
     }

@@ -132,6 +132,12 @@ pub fn shell_word(text: impl ToString) -> String {
     }
 }
 
+/// Formats a count with the words that agree with it: `1 file is`, `2 files are`.
+pub fn counted<N: fmt::Display + PartialEq + From<u8>>(count: N, one: &str, many: &str) -> String {
+    let words = if count == N::from(1) { one } else { many };
+    format!("{count} {words}")
+}
+
 /// Formats a size: 1536 → `1.5 KiB`.
 pub fn bytes(count: u64) -> String {
     let mut unit = "B";

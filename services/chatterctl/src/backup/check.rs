@@ -18,7 +18,7 @@ use local_cluster::state::Lock;
 use ops::shutdown::Token;
 use serde_json::json;
 use supervisor::args::{ServerArgs, UpArgs};
-use terminal::Output;
+use terminal::{Output, counted};
 
 use crate::interrupt::require_no_signal;
 use crate::new_cluster::{NewCluster, NewClusterArgs, OldCluster, audit};
@@ -69,10 +69,10 @@ pub(crate) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result
     let work = WorkDirectory::create(args.work.as_deref().or_else(|| plain.parent()))?;
     start_restored(&backup, work.path(), &stop).await?;
     output.line(&format!(
-        "{}: restored and started in {:.1} s; {} accounts, everything up to slot {slot}",
+        "{}: restored and started in {:.1} s; {}, everything up to slot {slot}",
         args.backup.display(),
         started.elapsed().as_secs_f64(),
-        access.accounts
+        counted(access.accounts, "account", "accounts")
     ))?;
     record::restore_test(&args.cluster, &backup.manifest().cluster_id.to_string()).await;
     Ok(ExitCode::SUCCESS)

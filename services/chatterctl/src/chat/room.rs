@@ -342,8 +342,12 @@ impl Client {
             return Vec::new();
         }
         vec![Step::Show(format!(
-            "… {} older events are not shown …",
-            to.next().0.saturating_sub(from.0)
+            "… {} not shown …",
+            terminal::counted(
+                to.next().0.saturating_sub(from.0),
+                "older event is",
+                "older events are"
+            )
         ))]
     }
 
@@ -414,16 +418,14 @@ impl Client {
             return Vec::new();
         }
         self.quorum = quorum;
-        let waiting = self.outbox.len();
+        let waiting = terminal::counted(self.outbox.len(), "unsent message", "unsent messages");
         let text = match quorum {
             true => format!("— the cluster has a leader again: {up} of {voters} replicas are up —"),
             // A majority is up, so the election will succeed.
             false if up > voters / 2 => {
                 "— the leader is unreachable; electing a new one —".to_owned()
             }
-            false => format!(
-                "— no quorum: {up} of {voters} replicas are up; {waiting} unsent messages —"
-            ),
+            false => format!("— no quorum: {up} of {voters} replicas are up; {waiting} —"),
         };
         vec![Step::Show(text)]
     }

@@ -210,7 +210,9 @@ impl Demo {
         if before == done {
             output.line("Everything existed already; nothing was changed.")?;
         } else if before > 0 {
-            output.line(&format!("{before} of {done} steps were already done."))?;
+            output.line(&format!(
+                "Steps that were already done: {before} of {done}."
+            ))?;
         }
         output.line(&format!(
             "\nOpen {url}, choose a name and join these rooms (\"Browse rooms\").\n\

@@ -3,7 +3,7 @@
 use anyhow::ensure;
 use archive::{Access, Backup, Changes, FileId, Source};
 use serde_json::json;
-use terminal::Output;
+use terminal::{Output, counted};
 
 use super::args::RestoreArgs;
 use crate::new_cluster::{NewCluster, audit};
@@ -54,28 +54,25 @@ pub(crate) fn create(
 
 /// Reports who will have access, because changes after the backup are undone.
 fn access_summary(access: &Access, end_sessions: bool) -> String {
-    let Access {
-        accounts,
-        without_sign_in,
-        sessions,
-        invitations,
-        ..
-    } = access;
+    let accounts = counted(access.accounts, "active account", "active accounts");
+    let sessions = counted(access.sessions, "session", "sessions");
+    let invitations = counted(access.invitations, "invitation", "invitations");
+    let without_sign_in = access.without_sign_in;
     let undone = "Accounts that were deactivated after the backup are active again. Passwords, two-factor \
      authentication and identity providers are back to their state at the time of the backup. \
      Recovery codes used since then are valid again.";
     if end_sessions {
         return format!(
-            "All {sessions} sessions and {invitations} invitations in the backup were revoked, \
-             including personal access tokens. All {accounts} active accounts must sign in \
+            "The backup's {sessions} and {invitations} were revoked, \
+             including personal access tokens. Its {accounts} must sign in \
              again.\n{undone}\nAccounts without a password, passkey or usable identity \
              provider: {without_sign_in}. An owner or admin can give them a password reset \
              link."
         );
     }
     format!(
-        "The backup contains {accounts} active accounts, {sessions} sessions, {invitations} \
-         invitations.\n{undone} Sessions that were signed out and \
+        "The backup contains {accounts}, {sessions}, \
+         {invitations}.\n{undone} Sessions that were signed out and \
          invitations that were used or revoked after the backup are valid again.\nTo revoke all \
          sessions and invitations, restore with --end-sessions."
     )
@@ -85,8 +82,14 @@ fn access_summary(access: &Access, end_sessions: bool) -> String {
 fn integrations_summary(access: &Access) -> Option<String> {
     let (webhooks, bot_tokens) = (access.webhooks, access.bot_tokens);
     (webhooks > 0 || bot_tokens > 0).then(|| {
+        let webhooks = counted(
+            webhooks,
+            "webhook or slash command",
+            "webhooks and slash commands",
+        );
+        let bot_tokens = counted(bot_tokens, "bot token", "bot tokens");
         format!(
-            "{webhooks} webhooks and slash commands and {bot_tokens} bot tokens keep working. \
+            "{webhooks} and {bot_tokens} keep working. \
              If any were deleted after the backup, an admin must delete them again in the web \
              app."
         )
@@ -114,7 +117,26 @@ mod tests {
         assert!(kept.contains("12 active accounts, 31 sessions, 2 invitations"));
         assert!(kept.contains("--end-sessions") && kept.contains("deactivated"));
         let ended = access_summary(&access, true);
-        assert!(ended.contains("All 31 sessions and 2 invitations"));
+        assert!(ended.contains("The backup's 31 sessions and 2 invitations"));
         assert!(ended.contains("passkey or usable identity provider: 3."));
+    }
+
+    #[test]
+    fn uses_the_singular_for_one() {
+        let access = Access {
+            accounts: 1,
+            without_sign_in: 1,
+            owners_with_sign_in: 1,
+            sessions: 1,
+            invitations: 1,
+            webhooks: 1,
+            bot_tokens: 1,
+        };
+        let integrations = integrations_summary(&access).expect("there are some");
+        assert!(integrations.starts_with("1 webhook or slash command and 1 bot token keep"));
+        assert!(
+            access_summary(&access, false).contains("1 active account, 1 session, 1 invitation.")
+        );
+        assert!(access_summary(&access, true).contains("1 session and 1 invitation were"));
     }
 }

@@ -3,7 +3,7 @@
 use cluster_client::remote;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{DeepCheckRequest, DeepCheckResponse, GetStatusResponse};
-use terminal::{Output, table};
+use terminal::{Output, counted, table};
 use tonic::{Code, Status};
 
 const TOO_OLD: &str = "its version has no deep check; upgrade it";
@@ -75,8 +75,14 @@ impl Checked {
 fn progress(status: &GetStatusResponse) -> String {
     match status.deep_check {
         None => "is checking the structure of its state".to_owned(),
-        Some(done) if done.chunks == 0 => format!("has checked up to {} events", done.events),
-        Some(done) => format!("has checked its state and {} file chunks", done.chunks),
+        Some(done) if done.chunks == 0 => format!(
+            "has checked up to {}",
+            counted(done.events, "event", "events")
+        ),
+        Some(done) => format!(
+            "has checked its state and {}",
+            counted(done.chunks, "file chunk", "file chunks")
+        ),
     }
 }
 

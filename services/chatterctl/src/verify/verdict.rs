@@ -122,7 +122,8 @@ impl Verdict {
         let differing: Vec<&str> = differing.map(|one| one.name.as_str()).collect();
         match (count, differing.is_empty(), &self.reference) {
             (0 | 1, ..) => {
-                format!("nothing to compare: {count} replicas responded, at least 2 are needed")
+                let replicas = terminal::counted(count, "replica", "replicas");
+                format!("nothing to compare: {replicas} responded, at least 2 are needed")
             }
             (_, true, _) => format!("{count} replicas: logs and states are equal"),
             (_, false, Some(_)) => format!(

@@ -128,8 +128,8 @@ fn expiring(certificate: &str, days: i64, remedy: &str) -> Option<Issue> {
         2.. => format!("{certificate} expires in {days} days"),
         -1 => format!("{certificate} has expired: new connections fail"),
         _ => format!(
-            "{certificate} expired {} days ago: new connections fail",
-            -1 - days
+            "{certificate} expired {} ago: new connections fail",
+            terminal::counted(-1 - days, "day", "days")
         ),
     };
     Some(Issue {

@@ -1,7 +1,7 @@
 //! Formats the status for the terminal.
 
 use proto::health::GATEWAY_REPORT_MS_MAX;
-use terminal::{bytes, duration, table};
+use terminal::{bytes, counted, duration, table};
 
 use super::servers;
 use super::view::{Gateway, Replica, View};
@@ -156,10 +156,14 @@ fn notes(replica: &Replica) -> Vec<String> {
         ));
     }
     if replica.damaged_slots > 0 {
-        let count = replica.damaged_slots;
+        let entries = counted(
+            replica.damaged_slots,
+            "undecided log entry is",
+            "undecided log entries are",
+        );
         notes.push(format!(
-            "{label}: {count} undecided log entries are corrupt on its disk; it cannot vote in \
-             elections until they are repaired from other replicas\n  to do: check the disk"
+            "{label}: {entries} corrupt on its disk; it cannot vote in \
+             elections until its log is repaired from other replicas\n  to do: check the disk"
         ));
     }
     notes.extend(
@@ -183,14 +187,15 @@ fn file_notes(replica: &Replica) -> Vec<String> {
             "wait for the replica to fetch them; if the number does not fall, check its log"
         };
         notes.push(format!(
-            "{missing} file chunks are missing\n  to do: {remedy}"
+            "{} missing\n  to do: {remedy}",
+            counted(missing, "file chunk is", "file chunks are")
         ));
     }
     if replica.lost_chunks > 0 {
         notes.push(format!(
-            "{} file chunks are missing from all voters\n  to do: copy them from a backup \
+            "{} missing from all voters\n  to do: copy them from a backup \
              (docs/runbooks/node-dead.md)",
-            replica.lost_chunks
+            counted(replica.lost_chunks, "file chunk is", "file chunks are")
         ));
     }
     notes
