@@ -263,10 +263,22 @@ pub fn block(value: &Value, dialect: Dialect) -> String {
         "actions" | "context_actions" => separated(elements()),
         "image" => title(
             &text(value, "alt_text"),
-            &text(value, "image_url"),
+            &match text(value, "image_url") {
+                url if url.is_empty() => text(&value["slack_file"], "url"),
+                url => url,
+            },
             0,
             dialect,
         ),
+        "video" => {
+            let urls = ["title_url", "video_url"].map(|name| text(value, name));
+            let url = urls.into_iter().find(|url| !url.is_empty());
+            let label = text(&value["title"], "text");
+            joined(vec![
+                title(&label, &url.unwrap_or_default(), 0, dialect),
+                object(&value["description"], dialect),
+            ])
+        }
         "markdown" => fragment(&text(value, "text"), Dialect::Markdown),
         "rich_text" => write(&rich_text::blocks(value), Position::Later),
         "table" => table(rows(value), dialect),

@@ -12,6 +12,7 @@ mod markers;
 mod parts;
 mod pictures;
 mod plan;
+mod profiles;
 mod uploads;
 
 use std::collections::BTreeSet;
@@ -58,8 +59,8 @@ pub struct Options {
     pub mode: Mode,
     /// Tells exports of different servers apart; empty: the name of the format.
     pub source: String,
-    /// The bytes of a mapping file; may be empty.
-    pub mapping: Vec<u8>,
+    /// The bytes of a mapping file.
+    pub mapping: Option<Vec<u8>>,
     /// Admins stay admins, and creators manage their rooms.
     pub keep_roles: bool,
     /// Closed teams or workspaces whose public channels become public rooms.
@@ -178,6 +179,7 @@ pub fn run(
     if options.format == Format::Mattermost {
         plan.require_same_channels(cluster, &contents)?;
     }
+    profiles::note_omissions(&contents, &plan)?;
     let Review {
         changes,
         steps,
@@ -316,7 +318,7 @@ fn counted(
     contents.spool.each_finding(|room, finding| {
         let is_skipped = matches!(
             finding.reason,
-            Event | NotAMessage | UnknownRoom | Malformed | Limit | PictureUnusable
+            Event | NotAMessage | UnknownRoom | Malformed | Limit | PictureUnusable | Omitted
         );
         // These two may be messages that people wrote, so a check must not pass with them.
         let is_lost = matches!(finding.reason, UnknownRoom | Malformed) && mode == Mode::Check;

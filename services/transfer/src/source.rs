@@ -126,6 +126,8 @@ pub(crate) enum Content {
 pub(crate) struct Attachment {
     pub(crate) name: String,
     pub(crate) content: Content,
+    /// It belongs to a forwarded message or a block, whose files earlier releases did not import.
+    pub(crate) is_embedded: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

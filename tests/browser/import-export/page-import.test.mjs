@@ -69,6 +69,9 @@ test("asks for a file, and names what is wrong with a cut one or with a mapping"
   await expect(result).toContainText(/This file can't be imported\..*ZIP/i);
 
   await olga.id("import-export-file").setInputFiles(sample);
+  await olga.id("import-mapping-file").setInputFiles(csv(""));
+  await run("dry_run", "failed");
+  await expect(result).toContainText(/maps no one/);
   await olga.id("import-mapping-file").setInputFiles(csv("Ann;Olga\r\nBen;Nobody\r\n"));
   await run("dry_run", "failed");
   await expect(result).toContainText(/line 2/);

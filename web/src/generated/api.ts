@@ -1232,7 +1232,7 @@ export interface components {
             what: "finding";
         };
         /** @enum {string} */
-        FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened" | "access" | "deleted_here" | "file_unused";
+        FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened" | "access" | "deleted_here" | "file_unused" | "omitted";
         /** @description Response to `GET /api/v1/rooms/{room}/first-message`. */
         FirstMessageAnswer: {
             /** @description Omitted if the room has no message from that time on. */

@@ -32,11 +32,11 @@ pub(crate) fn run(command: ImportCommand, output: &mut Output) -> anyhow::Result
 }
 
 fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
-    let mut mapping = Vec::new();
+    let mut mapping = None;
     if let Some(path) = &args.map {
         let read = File::open(path).and_then(|file| {
             file.take(MAPPING_BYTES_MAX as u64 + 1)
-                .read_to_end(&mut mapping)
+                .read_to_end(mapping.insert(Vec::new()))
         });
         read.with_context(|| format!("cannot read the mapping file {}", path.display()))?;
     }

@@ -1,7 +1,7 @@
 //! The result of an import, for people and for programs.
 
 use frames::{FindingReason, ImportFinding, ImportReport, RenamedKind, TransferCounts};
-use terminal::{Output, table};
+use terminal::{Output, counted, table};
 use transfer::Error;
 use transfer::import::{Finished, Mode, Options};
 
@@ -166,17 +166,14 @@ fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
 }
 
 pub(super) fn counts(counts: TransferCounts) -> String {
-    let some = |count: u64, one: &str, many: &str| {
-        format!("{count} {}", if count == 1 { one } else { many })
-    };
     format!(
         "{}, {}, {} ({}), {} and {}",
-        some(counts.people, "person", "people"),
-        some(counts.rooms, "room", "rooms"),
-        some(counts.messages, "message", "messages"),
-        some(counts.replies, "reply", "replies"),
-        some(counts.reactions, "reaction", "reactions"),
-        some(counts.files, "file", "files"),
+        counted(counts.people, "person", "people"),
+        counted(counts.rooms, "room", "rooms"),
+        counted(counts.messages, "message", "messages"),
+        counted(counts.replies, "reply", "replies"),
+        counted(counts.reactions, "reaction", "reactions"),
+        counted(counts.files, "file", "files"),
     )
 }
 
@@ -197,6 +194,7 @@ fn describe(finding: &ImportFinding) -> String {
         FindingReason::Missing => "missing",
         FindingReason::Differs => "differs",
         FindingReason::Shortened => "shortened",
+        FindingReason::Omitted => "left out",
         FindingReason::Access => "access has changed",
         FindingReason::DeletedHere => "deleted or expired in Chatterbox",
     };

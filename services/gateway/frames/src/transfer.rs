@@ -217,6 +217,7 @@ pub enum FindingReason {
     Access,
     DeletedHere,
     FileUnused,
+    Omitted,
 }
 
 /// Response to `GET /api/v1/imported-bots`.

@@ -10,7 +10,9 @@ use proto::limits::IMPORT_EVENTS_MAX;
 use proto::v1::import::Step;
 use proto::v1::import_entry::Kind;
 use proto::v1::missing_file::Reason;
-use proto::v1::{FoundEntry, ImportEntries, ImportEntry, MissingFile};
+use proto::v1::transfer_request::Kind as Request;
+use proto::v1::transfer_response::Kind as Response;
+use proto::v1::{ExportMessagesRequest, FoundEntry, ImportEntries, ImportEntry, MissingFile};
 
 use super::entries::Item;
 use super::uploads::Lack;
@@ -88,6 +90,7 @@ impl Run<'_> {
                 self.progress.advance(messages)?;
                 continue;
             }
+            self.note_unstored_files(pending.room, &item, &found)?;
             self.add_late_files(pending, &item, found)?;
             match self.options.mode {
                 Mode::Import => self.progress.pass(messages)?,
@@ -140,6 +143,44 @@ impl Run<'_> {
             }
         }
         self.push(pending, item.entry)
+    }
+
+    /// A stored message can get the content of a file that it names, but no further file.
+    fn note_unstored_files(
+        &self,
+        room: RoomIndex,
+        item: &Item<'_>,
+        found: &FoundEntry,
+    ) -> Result<(), Error> {
+        if !item.files.iter().any(|file| file.is_embedded) {
+            return Ok(());
+        }
+        let request = Request::Messages(ExportMessagesRequest {
+            room: self.plan.rooms[room].id,
+            after: found.seq.saturating_sub(1),
+            head: found.seq,
+            author: found.author,
+            ..ExportMessagesRequest::default()
+        });
+        let Response::Messages(page) = self.cluster.read(request)? else {
+            return Err(Error::wrong_answer());
+        };
+        let Some(stored) = page.messages.first() else {
+            return Ok(());
+        };
+        // The embedded files come last.
+        let stored_count = stored.files.len() + stored.missing_files.len();
+        let unstored = item.files.iter().skip(stored_count);
+        unstored
+            .filter(|file| file.is_embedded)
+            .try_for_each(|file| {
+                let detail = format!(
+                    "the forwarded file {}, because the message is already stored without it",
+                    file.name
+                );
+                self.contents
+                    .note(Some(room), item.place, FindingReason::Omitted, &detail)
+            })
     }
 
     /// Adds the file contents that an earlier run lacked.

@@ -16,9 +16,6 @@ pub(super) fn read<'a>(
     people: &[Person],
     accounts: &'a [OutlinePerson],
 ) -> Result<HashMap<PersonIndex, &'a OutlinePerson>, Error> {
-    if bytes.is_empty() {
-        return Ok(HashMap::new());
-    }
     let there = index(people.iter().map(|one| {
         [&one.id, &one.name, &one.address]
             .into_iter()
@@ -28,16 +25,25 @@ pub(super) fn read<'a>(
     let ids_there = index(people.iter().map(|one| [&one.id]));
     let mut mapped = HashMap::new();
     let rows = rows(bytes)?;
-    for (at, (line, person, account)) in rows.iter().enumerate() {
+    let mut header = None;
+    for (line, person, account) in &rows {
         let refuse = |why: String| Error::Input(format!("the mapping file, line {line}: {why}"));
         let persons = match holders(&ids_there, person) {
             [] => holders(&there, person),
             by_id => by_id,
         };
         let candidates = accounts_named(accounts, &here, account);
+        let is_swapped = !holders(&here, person).is_empty() && !holders(&there, account).is_empty();
         match [persons, candidates.as_slice()] {
             _ if account.is_empty() => {}
-            [[], []] if at == 0 && rows.len() > 1 => {}
+            [[], []]
+                if mapped.is_empty()
+                    && header.is_none()
+                    && !is_swapped
+                    && is_header(person, account) =>
+            {
+                header = Some(line);
+            }
             [[one], [other]] => {
                 if mapped
                     .insert(*one, &accounts[*other])
@@ -48,6 +54,12 @@ pub(super) fn read<'a>(
                          of the two lines"
                     )));
                 }
+            }
+            [[], _] if is_swapped => {
+                return Err(refuse(format!(
+                    "the export has no {person:?}, and the columns seem to be swapped: put the \
+                     user in the export first, and the Chatterbox account second"
+                )));
             }
             [[], _] => {
                 return Err(refuse(format!(
@@ -75,7 +87,21 @@ pub(super) fn read<'a>(
             }
         }
     }
+    if mapped.is_empty() {
+        let hint = header.map_or_else(String::new, |line| {
+            format!(". Line {line} matches no user and no account, so it counts as the header")
+        });
+        return Err(Error::Input(format!(
+            "the mapping file maps no one: add lines with a user in the export, a comma and the \
+             Chatterbox account, or import without a mapping file{hint}"
+        )));
+    }
     Ok(mapped)
+}
+
+/// A row with an email address or an id is meant as a mapping, even if both of its values are wrong.
+fn is_header(person: &str, account: &str) -> bool {
+    !person.contains('@') && !account.contains('@') && !account.starts_with("id:")
 }
 
 fn accounts_named(accounts: &[OutlinePerson], names: &Index, text: &str) -> Vec<usize> {
@@ -228,7 +254,9 @@ fn rows(bytes: &[u8]) -> Result<Vec<(usize, String, String)>, Error> {
             .delimiter(separator)
             .from_reader(text.as_bytes());
         let all = reader.records().flatten().filter(|row| {
-            row.iter().any(|cell| !cell.trim().is_empty()) && !row[0].starts_with("sep=")
+            row.as_slice()
+                .contains(|c: char| !c.is_whitespace() && !",;".contains(c))
+                && !row[0].starts_with("sep=")
         });
         all.collect::<Vec<csv::StringRecord>>()
     };
@@ -244,6 +272,13 @@ fn rows(bytes: &[u8]) -> Result<Vec<(usize, String, String)>, Error> {
              Chatterbox account",
         ));
     }
+    // A table may start in a later column, and below rows that have only a title.
+    let filled = |row: &csv::StringRecord| {
+        let columns = (0..row.len()).filter(|at| !row[*at].trim().is_empty());
+        columns.collect::<Vec<usize>>()
+    };
+    let pairs = records.iter().map(filled).filter(|cells| cells.len() > 1);
+    let first = pairs.map(|cells| cells[0]).min().unwrap_or_default();
     let row = |row: &csv::StringRecord| {
         let (line, at) = row
             .position()
@@ -255,7 +290,7 @@ fn rows(bytes: &[u8]) -> Result<Vec<(usize, String, String)>, Error> {
             .take_while(|byte| *byte == b'\n')
             .count();
         let cell = |column| row.get(column).unwrap_or_default().trim().to_owned();
-        (line + blank, cell(0), cell(1))
+        (line + blank, cell(first), cell(first + 1))
     };
     Ok(records.iter().map(row).collect())
 }
@@ -338,6 +373,8 @@ mod tests {
                 .as_bytes(),
             b"from,to\rJ\xfcrgen,M\xfcller\r",
             &utf16,
+            "Our people\nAs of March,\n\nSlack,Chat\nU1,Müller".as_bytes(),
+            "Our people,,\n,Slack,Chat\n,U1,Müller".as_bytes(),
         ] {
             assert_eq!(mapped(bytes), Ok(vec![(0, 7)]), "{bytes:?}");
         }
@@ -353,7 +390,18 @@ mod tests {
         for (text, expected) in [
             ("U1,Müller\n\nU9,Müller", "line 3: the export has no \"U9\""),
             ("U1,Meier", "line 1: there is no account \"Meier\""),
-            ("U9,Meier", "line 1: the export has no \"U9\""),
+            ("U9,Meier", "Line 1 matches no user and no account"),
+            ("", "maps no one"),
+            (
+                "Müller,U1\nMüller,U2",
+                "line 1: the export has no \"Müller\", and the columns",
+            ),
+            ("Slack,Chat\nU1,", "maps no one"),
+            (
+                "Slack,Chat\nU9,Meier\nU1,Müller",
+                "line 2: the export has no",
+            ),
+            ("U9,m@example.org\nU1,Müller", "line 1: the export has no"),
             ("Lee, Ann;Müller", "use one of the ids [\"U2\", \"U3\"]"),
             (
                 "U1,jm@example.org",

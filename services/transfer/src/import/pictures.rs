@@ -32,6 +32,17 @@ impl<'a> Run<'a> {
         let mut pictures = self.profile_pictures();
         pictures.extend(self.emoji()?);
         pictures.retain(|picture| !self.plan.known.contains_key(&picture.key));
+        let linked_emoji = pictures
+            .iter()
+            .filter(|one| !one.emoji.is_empty() && matches!(one.content, Content::Linked { .. }))
+            .count();
+        if linked_emoji > 0 && self.options.fetcher.is_none() {
+            let detail = format!(
+                "custom emoji that the export only links to: {linked_emoji}. Fetch linked files to import them"
+            );
+            self.contents
+                .note(None, "emoji.json", FindingReason::Omitted, &detail)?;
+        }
         if !pictures.is_empty() {
             self.progress
                 .begin(ImportStep::People, pictures.len() as u64)?;

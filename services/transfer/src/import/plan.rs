@@ -5,7 +5,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use frames::{ImportMatched, ImportRenamed, ImportReport, RenamedKind};
-use proto::limits::{DIRECT_MEMBERS_MAX, MAIL_ADDRESS_BYTES_MAX, TITLE_CHARS_MAX};
+use proto::limits::{DIRECT_MEMBERS_MAX, TITLE_CHARS_MAX};
 use proto::v1::import::Step;
 use proto::v1::transfer_request::Kind as Request;
 use proto::v1::transfer_response::Kind as Response;
@@ -14,7 +14,7 @@ use proto::v1::{
     Role, RoomKind,
 };
 
-use super::{Options, mapping};
+use super::{Options, mapping, profiles};
 use crate::cluster::find;
 use crate::source::mentions::Names;
 use crate::source::{Access, Contents, Person, PersonIndex, Room, RoomIndex, keys};
@@ -147,7 +147,10 @@ impl Plan {
     }
 
     fn match_people(&mut self, contents: &Contents, options: &Options) -> Result<(), Error> {
-        let mapped = mapping::read(&options.mapping, &contents.people, &self.outline.people)?;
+        let mapped = match &options.mapping {
+            Some(bytes) => mapping::read(bytes, &contents.people, &self.outline.people)?,
+            None => HashMap::new(),
+        };
         let emails = mapping::Emails::new(&contents.people, &self.outline.people);
         let key_of =
             |index: PersonIndex| keys::named(&self.source, "person", &contents.people[index].id);
@@ -477,11 +480,6 @@ impl Plan {
             .unwrap_or(u64::MAX);
         let all = contents.people.iter().zip(&self.people);
         let step = |(person, target): (&Person, &Target)| {
-            let is_address = person.address.contains('@')
-                && person.address.len() <= MAIL_ADDRESS_BYTES_MAX
-                && !person
-                    .address
-                    .contains(|c: char| c.is_control() || c.is_whitespace());
             Step::Person(ImportPerson {
                 key: target.key.clone(),
                 account: target.id,
@@ -493,7 +491,7 @@ impl Plan {
                 }
                 .into(),
                 active: person.is_active && !self.is_older,
-                address: if is_address {
+                address: if profiles::is_valid_address(&person.address) {
                     person.address.clone()
                 } else {
                     String::new()

@@ -276,7 +276,7 @@ impl Reader<'_> {
                 address
             }
             .to_owned(),
-            title: string(value, "position").to_owned(),
+            title: self.plain(string(value, "position")),
             role: match () {
                 () if is_bot => Role::Bot,
                 () if is_guest || is_remote => Role::Guest,
@@ -341,7 +341,15 @@ impl Reader<'_> {
                 ]),
                 u64::from(kind != "direct_channel") + list(value, "replies").len() as u64,
             ),
-            Some(_) if kind == "direct_channel" => Ok(()),
+            Some(room) if kind == "direct_channel" => match string(value, "header").trim() {
+                "" => Ok(()),
+                _ => self.contents.note(
+                    Some(room),
+                    place,
+                    FindingReason::Omitted,
+                    "the header of a direct conversation",
+                ),
+            },
             Some(room) => self.thread(room, place, value),
         }
     }

@@ -1,5 +1,6 @@
 //! The layout of an export of Slack: its lists of people, rooms and emoji, and a folder for each room.
 
+mod attachments;
 mod files;
 mod message;
 mod people;
@@ -257,6 +258,7 @@ impl Reader<'_> {
             }
         }
         if let Some(entry) = self.archive.find(&format!("{workspace}emoji.json")) {
+            let mut listed = 0;
             json::each(self.archive, entry, Layout::Lines, |found| {
                 let all = found.value["emoji"]
                     .as_object()
@@ -264,9 +266,11 @@ impl Reader<'_> {
                 let all = all
                     .into_iter()
                     .flatten()
-                    .filter_map(|(name, target)| Some((name, target.as_str()?)));
+                    .filter_map(|(name, target)| Some((name, target.as_str()?)))
+                    .filter(|(_, target)| target.contains(':'));
                 let (aliases, links): (Vec<_>, Vec<_>) =
                     all.partition(|(_, target)| target.starts_with("alias:"));
+                listed += aliases.len() + links.len();
                 for (name, url) in links {
                     pictures.entry(name.clone()).or_insert_with(|| linked(url));
                 }
@@ -276,6 +280,14 @@ impl Reader<'_> {
                 }
                 Ok(())
             })?;
+            if listed == 0 {
+                self.contents.note(
+                    None,
+                    self.archive.entries[entry].path(),
+                    FindingReason::Omitted,
+                    "the file lists no emoji: it must map each name to a URL or to alias:NAME",
+                )?;
+            }
         }
         self.contents.emoji.extend(
             pictures

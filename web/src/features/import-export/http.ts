@@ -61,8 +61,10 @@ export async function runImport(
   // A refusal, or the question for a confirmation, must not come after an hour of uploading.
   await request(`api/v1/import?${query}&probe=true`, { method: "POST" });
   if (signal.aborted) throw new RequestCancelled();
-  const body = new Blob(mapping === undefined ? [file] : [mapping, file]);
-  return upload(`api/v1/import?${query}&map_bytes=${mapping?.size ?? 0}`, body, listener, signal);
+  // `map_bytes=0` means that there is no mapping file. An empty one is sent as a blank line, which the gateway rejects.
+  const map = mapping?.size === 0 ? new Blob(["\n"]) : mapping;
+  const body = new Blob(map === undefined ? [file] : [map, file]);
+  return upload(`api/v1/import?${query}&map_bytes=${map?.size ?? 0}`, body, listener, signal);
 }
 
 /** Not by `fetch`, which does not report how much of a body it has sent. */

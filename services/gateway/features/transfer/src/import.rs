@@ -177,7 +177,7 @@ impl Transfers {
                 ImportMode::Check => Mode::Check,
             },
             source: params.source.clone(),
-            mapping: Vec::new(),
+            mapping: None,
             keep_roles: params.keep_roles,
             public_teams: params.public_teams.split(',').map(str::to_owned).collect(),
             is_latest: params.latest,
@@ -206,10 +206,11 @@ async fn store(
         .map_err(|_| ended_early())?
     {
         let mut piece = piece.map_err(|_| ended_early())?;
-        let of_mapping = piece.len().min(map_bytes - options.mapping.len());
-        options
-            .mapping
-            .extend_from_slice(&piece.split_to(of_mapping));
+        if map_bytes > 0 {
+            let mapping = options.mapping.get_or_insert_default();
+            let length = piece.len().min(map_bytes - mapping.len());
+            mapping.extend_from_slice(&piece.split_to(length));
+        }
         size += piece.len() as u64;
         if size > bytes_max {
             return Err(too_large(bytes_max));

@@ -87,6 +87,7 @@ impl Reader<'_> {
             files.push(Attachment {
                 name: tidy(path),
                 content: self.content(path)?,
+                is_embedded: false,
             });
         }
         files.extend(
@@ -123,7 +124,7 @@ impl Reader<'_> {
             also_in_room: props["also_in_room"] == true,
             edited_ms: number(&post["edit_at"]).filter(|at_ms| *at_ms > 0),
             is_pinned: post["is_pinned"] == true,
-            shown_name: string(props, "override_username").trim().to_owned(),
+            shown_name: self.plain(string(props, "override_username").trim()),
             files,
         };
         let order_ms = root.map_or(at_ms, |(_, root_ms)| root_ms.max(at_ms));
@@ -154,17 +155,14 @@ impl Reader<'_> {
                 .unwrap_or_else(|| string(post, "message")),
         );
         if !self.is_ours {
-            text = commonmark::to_markdown(&text);
-            let stretches = mentions::stretches(&text).into_iter();
-            text = stretches
-                .map(|(text, is_code)| {
-                    if is_code {
-                        text.to_owned()
-                    } else {
-                        with_emoji(text)
-                    }
-                })
-                .collect();
+            // Mattermost shows a card in a side panel.
+            let card = mentions::cleaned(string(&post["props"], "card"));
+            let parts = [text, card].map(|part| commonmark::to_markdown(&part));
+            text = match parts {
+                [text, card] if card.trim().is_empty() => text,
+                parts => parts.join("\n"),
+            };
+            text = with_emoji_outside_code(&text);
             let attachments = payload::shown(
                 &json!({"attachments": post["props"]["attachments"]}),
                 Dialect::Markdown,
@@ -176,12 +174,20 @@ impl Reader<'_> {
         self.with_names(team, text)
     }
 
+    /// Replaces emoji names in a field that Chatterbox shows as plain text.
+    pub(super) fn plain(&self, text: &str) -> String {
+        match self.is_ours {
+            true => text.to_owned(),
+            false => with_emoji_outside_code(text),
+        }
+    }
+
     /// Runs when all rooms and people are known, because a topic can name any of them.
     pub(super) fn convert_topics(&mut self) {
         for index in 0..self.contents.rooms.len() {
             let room = &self.contents.rooms[index];
             let team = room.id.split('/').next().unwrap_or_default();
-            self.contents.rooms[index].topic = self.with_names(team, room.topic.clone());
+            self.contents.rooms[index].topic = self.with_names(team, self.plain(&room.topic));
         }
     }
 
@@ -217,6 +223,16 @@ impl Reader<'_> {
     }
 }
 
+fn with_emoji_outside_code(text: &str) -> String {
+    let stretches = mentions::stretches(text).into_iter();
+    stretches
+        .map(|(text, is_code)| match is_code {
+            true => text.to_owned(),
+            false => with_emoji(text),
+        })
+        .collect()
+}
+
 /// The names with which a text may begin, the longest first: the dot in `@ann.` can end the sentence.
 /// A remote user's name has a colon.
 fn names(text: &str) -> impl Iterator<Item = &str> {
@@ -237,5 +253,6 @@ fn missing_file(file: &Value) -> Attachment {
     Attachment {
         name: tidy(string(file, "name")),
         content: Content::Absent(reason.into()),
+        is_embedded: false,
     }
 }

@@ -1,5 +1,6 @@
 //! An entry of a day in an export of Slack.
 
+use content::emoji::with_emoji;
 use content::file_name::tidy;
 use content::payload::{list, text};
 use content::tones;
@@ -8,7 +9,7 @@ use proto::v1::Role;
 use proto::v1::missing_file::Reason;
 use serde_json::Value;
 
-use super::{Channel, Reader};
+use super::{Channel, Reader, attachments};
 use crate::Error;
 use crate::source::json::{self, first, string};
 use crate::source::keys::Key;
@@ -118,10 +119,17 @@ impl Reader<'_> {
         let (author, at_ms) = (self.author(&value), at_us / 1000);
         let is_bot = self.contents.people[author].role == Role::Bot;
         let root_us = microseconds(&text(&value, "thread_ts")).filter(|root_us| *root_us != at_us);
-        let files = match list(&value, "files") {
-            [] => list(&value, "file"),
-            files => files,
-        };
+        value["attachments"] = attachments::flattened(&value).into();
+        for detail in omissions(&value) {
+            self.contents
+                .note(Some(channel.room), &entry, FindingReason::Omitted, &detail)?;
+        }
+        let own = attachments::own_files(&value).iter();
+        let embedded = attachments::embedded_files(&value).into_iter();
+        let files = own
+            .map(|file| self.attachment(file, false))
+            .chain(embedded.map(|file| self.attachment(file, true)))
+            .collect();
         let message = Message {
             key,
             author,
@@ -137,12 +145,12 @@ impl Reader<'_> {
                 .is_some_and(|rooms| !rooms.is_empty())
                 || self.pins.contains(&(channel.id.clone(), ts)),
             shown_name: if is_bot {
-                string(&value, "username").trim().to_owned()
+                with_emoji(string(&value, "username").trim())
             } else {
                 String::new()
             },
             reactions: self.reactions(&value, at_ms),
-            files: files.iter().map(|file| self.attachment(file)).collect(),
+            files,
             text: self.text(value, is_bot),
             entry,
         };
@@ -253,7 +261,7 @@ impl Reader<'_> {
         reactions
     }
 
-    fn attachment(&self, file: &Value) -> Attachment {
+    fn attachment(&self, file: &Value, is_embedded: bool) -> Attachment {
         // `url_private` redirects for some types.
         let url = first([
             string(file, "url_private_download"),
@@ -281,8 +289,28 @@ impl Reader<'_> {
         Attachment {
             name: tidy(first([string(file, "name"), string(file, "title")])),
             content,
+            is_embedded,
         }
     }
+}
+
+/// Describes the parts of a message that cannot be imported.
+fn omissions(message: &Value) -> Vec<String> {
+    let mut all: Vec<String> = attachments::omitted_blocks(message)
+        .map(|kind| format!("a block of the type {kind:?}, which has no text"))
+        .collect();
+    // Slack lists only some users of a frequent reaction.
+    let unlisted = list(message, "reactions").iter().map(|reaction| {
+        let count = json::number(&reaction["count"]).unwrap_or_default();
+        count.saturating_sub(list(reaction, "users").len() as u64)
+    });
+    match unlisted.fold(0, u64::saturating_add) {
+        0 => {}
+        count => all.push(format!(
+            "reactions whose users the export does not list: {count}"
+        )),
+    }
+    all
 }
 
 /// A `ts` has more digits than a float.

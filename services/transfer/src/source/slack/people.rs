@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use content::emoji::with_emoji;
 use content::payload::list;
 use proto::v1::Role;
 use serde_json::Value;
@@ -154,7 +155,7 @@ impl Reader<'_> {
             name: first(names).to_owned(),
             aliases: names.map(str::to_owned).into(),
             address: string(profile, "email").trim().to_owned(),
-            title: string(profile, "title").to_owned(),
+            title: with_emoji(string(profile, "title")),
             role: match () {
                 () if is(&["is_bot", "is_app_user"]) || id == "USLACKBOT" => Role::Bot,
                 () if is_external || is(&["is_restricted", "is_ultra_restricted"]) => Role::Guest,

@@ -9,7 +9,7 @@ use content::payload::{self, list};
 use proto::names::inert;
 use serde_json::{Value, json};
 
-use super::Reader;
+use super::{Reader, attachments};
 use crate::source::json::{first, string};
 use crate::source::{Access, mentions};
 
@@ -25,6 +25,13 @@ impl Reader<'_> {
     pub(super) fn text(&mut self, mut value: Value, is_bot: bool) -> String {
         let own_text = mentions::cleaned(string(&value, "text"));
         let has_text = !own_text.trim().is_empty();
+        // A file in another service has nothing but its address.
+        let external: Vec<Value> = list(&value, "files")
+            .iter()
+            .chain(attachments::embedded_files(&value))
+            .filter(|file| file["mode"] == "external")
+            .cloned()
+            .collect();
         let mut parts = serde_json::Map::new();
         // `rich_text` says exactly what Slack showed. `text` is better only if an element is unknown.
         let blocks = list(&value, "blocks");
@@ -34,15 +41,7 @@ impl Reader<'_> {
         {
             parts.insert("blocks".to_owned(), value["blocks"].take());
         }
-        // Slack's previews of links are no part of the message; a message that it quotes is.
-        let is_preview = |one: &Value| {
-            (one["from_url"].is_string() || one["original_url"].is_string())
-                && one["is_share"] != true
-        };
-        let attachments = list(&value, "attachments")
-            .iter()
-            .filter(|one| !has_text || !is_preview(one));
-        parts.insert("attachments".to_owned(), attachments.cloned().collect());
+        parts.insert("attachments".to_owned(), value["attachments"].take());
         parts.extend(["text", "mrkdwn"].map(|name| (name.to_owned(), value[name].take())));
         let mut parts = Value::Object(parts);
         self.resolve_all(&mut parts, &labels(&own_text));
@@ -63,11 +62,7 @@ impl Reader<'_> {
             }
             _ => {}
         }
-        // A file in another service has nothing but its address.
-        for file in list(&value, "files")
-            .iter()
-            .filter(|file| file["mode"] == "external")
-        {
+        for file in &external {
             let url = first([string(file, "external_url"), string(file, "url_private")]);
             if url.starts_with("https://") && !shown.contains(url) {
                 shown = format!(
