@@ -1,8 +1,8 @@
 // Writes consecutive paragraphs as Markdown, with as few escapes as possible.
 //
 // Bots, search and the server's mention parser read the stored text, and whether a delimiter formats depends on
-// everything around it. So this file does not repeat the parser's rules: it starts with every escape, and removes each one that the
-// parser turns out not to need.
+// everything around it. So this file does not repeat the parser's rules: it starts with every escape, and removes
+// each one that the parser turns out not to need.
 
 import type { Node } from "prosemirror-model";
 
