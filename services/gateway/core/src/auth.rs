@@ -43,12 +43,13 @@ impl Token {
     /// Derives the token for a sign-up or sign-in from the request's `cid` and a secret that the
     /// client chose. Repeating the request gives the same session, through any gateway.
     pub fn from_secret(cid: Cid, secret: &str) -> Self {
-        let digest = Sha256::new()
-            .chain_update(b"chatterbox session v1\0")
-            .chain_update(cid.0.as_bytes())
-            .chain_update(secret.as_bytes())
-            .finalize();
-        Self(URL_SAFE_NO_PAD.encode(digest))
+        Self(URL_SAFE_NO_PAD.encode(derive(cid, secret)))
+    }
+
+    /// Like [`Self::from_secret`], for the access token of a bot or a user. It has only letters and
+    /// digits, because Apprise rejects a Slack token with `_`.
+    pub fn for_access(cid: Cid, secret: &str) -> Self {
+        Self(base62(derive(cid, secret)))
     }
 
     /// Derives the session token from the client's secret, or picks a random token if there is no secret.
@@ -76,6 +77,32 @@ impl Token {
     pub fn hash(&self) -> [u8; 32] {
         Sha256::digest(self.0.as_bytes()).into()
     }
+}
+
+fn derive(cid: Cid, secret: &str) -> [u8; 32] {
+    Sha256::new()
+        .chain_update(b"chatterbox session v1\0")
+        .chain_update(cid.0.as_bytes())
+        .chain_update(secret.as_bytes())
+        .finalize()
+        .into()
+}
+
+/// Writes a big-endian number with its least significant digit first. No bit is lost: 62^43 > 2^256.
+fn base62(mut number: [u8; 32]) -> String {
+    let next_digit = |_| {
+        let mut rest = 0;
+        for byte in &mut number {
+            let dividend = u16::from_be_bytes([rest, *byte]);
+            (*byte, rest) = ((dividend / 62) as u8, (dividend % 62) as u8);
+        }
+        char::from(match rest {
+            0..10 => b'0' + rest,
+            10..36 => b'A' + rest - 10,
+            _ => b'a' + rest - 36,
+        })
+    };
+    (0..TOKEN_CHARS).map(next_digit).collect()
 }
 
 /// How a request authenticates.
@@ -138,6 +165,20 @@ mod tests {
         let token = Token::from_secret(cid, "secret").into_text();
         assert_eq!(token, "ZnxOHI_UEK9VXLOB54PRXK3FU7GpeDr7ym71_g8V2AY");
         assert_eq!(Token::random().0.len(), TOKEN_CHARS);
+    }
+
+    #[test]
+    fn encodes_all_bits_of_an_access_token_in_letters_and_digits() {
+        assert_eq!(
+            base62([0xff; 32]),
+            "1pX8wOr5j2ACunjH7GLL8mWZWHmY1LA1ZO6Adwksjhy"
+        );
+        let cid = Cid::parse("019aaf3e-6b7c-7a00-8000-000000000001").unwrap();
+        for secret in 0..200 {
+            let token = Token::for_access(cid, &secret.to_string());
+            assert!(token.0.bytes().all(|byte| byte.is_ascii_alphanumeric()));
+            assert!(Token::parse(&format!("xoxb-{}", token.0)) == Some(token));
+        }
     }
 
     #[test]

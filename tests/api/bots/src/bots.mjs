@@ -1,5 +1,7 @@
 // Creates the people, bots and rooms of a test. Their names are unique, so tests can share a team.
 
+import assert from "node:assert/strict";
+
 import { Team } from "../../../support/team.mjs";
 import { eventually } from "../../../support/waiting.mjs";
 import { slackId } from "./ids.mjs";
@@ -23,6 +25,7 @@ export async function newPerson(team, url = team.cluster.urls.at(-1)) {
 export async function newBot(team) {
   const name = team.newName("Bot");
   const token = await team.owner.newBot(name);
+  assert.match(token, /^[a-z0-9]{43}$/i, "Apprise rejects a token with an underscore");
   const { id } = await eventually(() => botEntry(team, { name }));
   const ids = { id, user: slackId("U", id), botId: slackId("B", id) };
   return Object.assign(new SlackClient(team.cluster.url, token), { name, ...ids });

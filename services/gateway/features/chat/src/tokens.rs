@@ -29,7 +29,7 @@ async fn create(
     JsonBody(request): JsonBody<CreateToken>,
 ) -> Result<Created<TokenAnswer>, Error> {
     validate::secret(&request.secret)?;
-    let token = Token::from_secret(request.cid, &request.secret);
+    let token = Token::for_access(request.cid, &request.secret);
     auth.require_confirmed_if_protected(&caller).await?;
     let body = command::Body::CreateToken(v1::CreateToken {
         token_hash: token.hash().to_vec(),

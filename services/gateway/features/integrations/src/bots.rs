@@ -101,7 +101,7 @@ async fn create(
     JsonBody(request): JsonBody<CreateBot>,
 ) -> Result<Created<TokenAnswer>, Error> {
     validate::secret(&request.secret)?;
-    let token = Token::from_secret(request.cid, &request.secret);
+    let token = Token::for_access(request.cid, &request.secret);
     auth.require_confirmed_if_protected(&admin).await?;
     let body = command::Body::CreateBot(v1::CreateBot {
         name: validate::person_name(&request.name)?.to_owned(),

@@ -57,7 +57,7 @@ async fn create_token(
     if account == 0 {
         return Err(Error::no_such("bot"));
     }
-    let token = Token::from_secret(request.cid, &request.secret);
+    let token = Token::for_access(request.cid, &request.secret);
     let body = command::Body::CreateBot(v1::CreateBot {
         account,
         token_hash: token.hash().to_vec(),
