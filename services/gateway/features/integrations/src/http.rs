@@ -8,6 +8,8 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, NoContent, Response};
 use axum::{Json, Router, routing};
+use content::payload::text;
+use proto::names::slack_id;
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, DeleteHook, GetHookRequest, ListHooksRequest, PostMessage, command};
 use serde_json::Value;
@@ -140,18 +142,20 @@ async fn post(
     };
     match done {
         // Clients compare the whole body, without a line end.
-        Ok(()) => (StatusCode::OK, "ok").into_response(),
+        Ok(None) => (StatusCode::OK, "ok").into_response(),
+        Ok(Some(warning)) => ([("x-chatterbox-warning", warning)], "ok").into_response(),
         Err(refused) => refused.into_response(),
     }
 }
 
+/// Posts the payload, and returns a warning if it asks for another room than the webhook's.
 async fn receive(
     integrations: &Integrations,
     secret: &str,
     dialect: Dialect,
     headers: &HeaderMap,
     content: Bytes,
-) -> Result<(), Refused> {
+) -> Result<Option<&'static str>, Refused> {
     let unknown = Refused(StatusCode::NOT_FOUND, "no_service");
     let unavailable = |_| Refused(StatusCode::SERVICE_UNAVAILABLE, "service_unavailable");
     let Ok(secret_hash) = secret_hash("webhook", secret) else {
@@ -164,7 +168,8 @@ async fn receive(
     // The leader knows a webhook that was created a moment ago.
     let found = integrations.replicas.reads.query_leader(request).await;
     let hook = found.map_err(unavailable)?.ok_or(unknown)?;
-    let mut message = read_body(headers, content, move |payload| read(payload, dialect)).await?;
+    let parse = move |payload: &Value| Ok((read(payload, dialect)?, text(payload, "channel")));
+    let (mut message, channel) = read_body(headers, content, parse).await?;
     message
         .resolve_mentions(&integrations.replicas, RoomId(hook.room))
         .await
@@ -173,7 +178,11 @@ async fn receive(
     for post in message.posts(&hook.name, RoomId(hook.room), hook.calls_room) {
         send(&integrations.replicas, UserId(hook.hook), post, until).await?;
     }
-    Ok(())
+    let name = channel.trim().trim_start_matches('#');
+    let is_own_room = name.is_empty()
+        || name.to_lowercase() == hook.room_name.to_lowercase()
+        || slack_id(name, "C") == Some(hook.room);
+    Ok((!is_own_room).then_some("channel_ignored"))
 }
 
 /// Reads the payload in a body. Only for a sender that has proved its secret: this is the expensive part.

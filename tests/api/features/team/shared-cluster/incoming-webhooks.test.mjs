@@ -135,3 +135,16 @@ test("lets admins manage webhooks that last until they are deleted", async () =>
   assert.deepEqual(await bodies(admin, room), ["after the restart"]);
   assert.deepEqual(column(await newHooks(), "name"), ["Minutes"]);
 });
+
+test("warns in a header when the payload names another room", async () => {
+  const { admin, room } = await adminWithRoom();
+  const { url } = await createHook(team, admin, room);
+  for (const [channel, warning] of [
+    ["#elsewhere", "channel_ignored"],
+    [`#${room.name}`, null],
+    [undefined, null],
+  ]) {
+    const response = await fetch(url, { method: "POST", body: JSON.stringify({ text: "x", channel }) });
+    assert.deepEqual([await response.text(), response.headers.get("x-chatterbox-warning")], ["ok", warning]);
+  }
+});
