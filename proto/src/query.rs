@@ -129,6 +129,8 @@ queries! {
     GetViews(GetViewsRequest) -> GetViewsResponse;
     FindPerson(FindPersonRequest) -> ListPeopleResponse;
     GetEmailAddresses(GetEmailAddressesRequest) -> GetEmailAddressesResponse;
+    FindMentions(FindMentionsRequest) -> FindMentionsResponse;
+    ListSharedFiles(ListSharedFilesRequest) -> ListSharedFilesResponse;
     GetSession(GetSessionRequest) -> GetSessionResponse, released with [min_slot, linearizable];
     GetUserState(GetUserStateRequest) -> GetUserStateResponse, released with [min_slot];
     ListRooms(ListRoomsRequest) -> ListRoomsResponse, released with [min_slot];

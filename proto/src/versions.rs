@@ -2,8 +2,8 @@
 //! no command reaches a replica that is too old for it.
 
 use crate::v1::{
-    Command, Import, ImportRoom, Notice, PostNotice, RecordBackup, command, import, notice,
-    record_backup,
+    BotPermission, Command, Import, ImportRoom, Notice, PostNotice, RecordBackup, command, import,
+    notice, record_backup,
 };
 
 /// The highest batch version that the first release understands.
@@ -18,7 +18,7 @@ pub const BATCH_VERSION_OUTAGES: u32 = 14;
 /// The batch version of the first programs that understand the command. It may be proposed only once
 /// all voters understand this version, or it would stop the replicas of a release.
 #[must_use]
-pub const fn batch_version_needed(command: &Command) -> u32 {
+pub fn batch_version_needed(command: &Command) -> u32 {
     match &command.body {
         Some(command::Body::RecordBackup(RecordBackup {
             kind: Some(record_backup::Kind::Settings(_)),
@@ -34,6 +34,18 @@ pub const fn batch_version_needed(command: &Command) -> u32 {
         Some(command::Body::PostMessage(message)) if message.poll.is_some() => 14,
         Some(command::Body::VoteInPoll(_) | command::Body::ClosePoll(_)) => 14,
         Some(command::Body::ChangeTeam(change)) if change.device_history.is_some() => 14,
+        Some(command::Body::SetBotPermissions(set))
+            if set
+                .permissions()
+                .any(|one| one == BotPermission::NotifyEveryone) =>
+        {
+            14
+        }
+        Some(command::Body::ConfigureBot(bot))
+            if bot.commands.iter().any(|one| one.should_escape) =>
+        {
+            14
+        }
         Some(command::Body::ReportIdentity(_)) => 13,
         Some(command::Body::CreateBot(bot)) if bot.account != 0 => 13,
         Some(command::Body::Import(Import {

@@ -154,7 +154,7 @@ test("replies, files, edits, reactions and deletions arrive with what they refer
   assertHas(deleted.previous_message, { ts, user: owner.user, text: "" });
   assert.deepEqual(kinds(socket), [
     ...["message", "message", "app_mention", "thread_broadcast", "file_share", "message_changed"],
-    ...["reaction_added", "reaction_removed", "message_deleted"],
+    ...["reaction_added", "reaction_removed", "channel_topic", "message_deleted"],
   ]);
   const ids = socket.envelopes.slice(1).map(({ payload }) => payload.event_id);
   assert.equal(new Set(ids).size, ids.length);

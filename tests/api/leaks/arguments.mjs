@@ -113,7 +113,7 @@ const ids = (scene) => ({
 
 const SLACK_OMITTED =
   `attachments blocks channels chunks cursor exclude_archived icon_emoji inclusive initial_comment
-  latest limit mrkdwn oldest reply_broadcast text username users`.split(/\s+/);
+  latest limit mrkdwn oldest prevent_creation reply_broadcast text ts_from ts_to username users`.split(/\s+/);
 
 /** @type {(scene: Scene) => Json} */
 const slack = ({ view, room, ts, file, author, team, scheduled }) => ({
@@ -202,6 +202,12 @@ const SPECIAL = {
   "slack conversations.invite": ({ team, person }) => [
     { users: [team.bystander, person].map(({ id }) => slackId("U", id)).join() },
   ],
+  "slack conversations.open": ({ author }) => [
+    {},
+    { users: slackId("U", author.id), prevent_creation: true },
+  ],
+  "slack files.list": () => [{ types: "all" }, { types: "all", channel: undefined, user: undefined }],
+  "slack users.conversations": () => [{ user: undefined }, {}],
   "slack files.upload": ({ room }) => [{ channels: slackId("C", room) }],
   "slack search.messages": ({ room }) => [{}, { query: `in:<#${slackId("C", room)}>` }],
   "slack views.update": () => [{}, { view_id: undefined }],

@@ -47,6 +47,7 @@ const VISIBLE = {
   "slack conversations.list": "name topic",
   "slack conversations.replies": "message reply",
   "slack files.info": "filename",
+  "slack files.list": "filename",
   "slack pins.list": "message",
   "slack reactions.get": "message",
   "slack search.messages": "author filename message name reply",

@@ -34,7 +34,13 @@ export const newToken = async (team, creator, fields) =>
 /** @type {(team: Team, creator: Client) => Promise<Account>} */
 export const newBot = async (team, creator) => team.withToken(await creator.newBot(team.newName("bot")));
 
-export const BOT_PERMISSIONS = ["public_rooms", "people", "email_addresses", "manage_rooms"];
+export const BOT_PERMISSIONS = [
+  "public_rooms",
+  "people",
+  "email_addresses",
+  "manage_rooms",
+  "notify_everyone",
+];
 
 /** @param {Client} client */
 export const isAccepted = async (client) => (await client.send("GET", "/team")).status === 200;

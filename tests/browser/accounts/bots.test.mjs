@@ -79,6 +79,7 @@ test("an admin sets commands and events by keyboard, and is shown each mistake i
   await expect(names.last()).toHaveAccessibleDescription(/is a built-in command/);
   await checkScreen(ann.page, "bots-settings");
   await activate(ann, "Remove the command remind");
+  await ann.id("bot-command-escape").check();
   await activate(ann, 'button "Save"');
   await expect(row("Deploy").getByTestId("bot-socket")).toContainText("/ship");
   await expect(ann.id("bot-settings")).toBeFocused();
@@ -97,12 +98,13 @@ test("its command asks for an invitation first, and then answers with working co
   await ann.id("toast").filter({ hasText: "Add it with /invite @Deploy" }).waitFor();
   await expect(ann.id("composer")).toHaveValue("/ship web");
   await bot.invitedBy(ann);
-  await ann.send("/ship web");
+  await ann.send("/ship web #general");
   const command = await bot.next({
     text: "Sure?",
     blocks: [section("Ship *web*?"), actions(button("Ship"))],
   });
-  assert.deepEqual([command.command, command.text], ["/ship", "web"]);
+  assert.equal(command.command, "/ship");
+  assert.match(command.text, /^web <#C\d{8}\|general>$/);
   await ann.id("private-note").getByRole("button", { name: "Ship" }).click();
   await (await bot.next()).respond({ replace_original: true, text: "Shipped" });
   await expect(ann.id("private-note").locator(".message-body")).toHaveText(["Shipped"]);

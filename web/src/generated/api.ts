@@ -372,10 +372,10 @@ export interface components {
          */
         BotEventKind: "message" | "mention" | "reaction" | "member";
         /**
-         * @description What a bot may do beyond the rights of a guest. `public_rooms`: List and join public rooms. `people`: See all users and groups, and send direct messages to anyone. `email_addresses`: Read the email addresses of the users that it can see. `manage_rooms`: Create rooms, add members and set topics. Rename and archive the rooms that it created, and  remove their members.
+         * @description What a bot may do beyond the rights of a guest. `public_rooms`: List and join public rooms. `people`: See all users and groups, and send direct messages to anyone. `email_addresses`: Read the email addresses of the users that it can see. `manage_rooms`: Create rooms, add members and set topics. Rename and archive the rooms that it created, and  remove their members. `notify_everyone`: Notify people with `@room`, `@here` and mentions of user groups.
          * @enum {string}
          */
-        BotPermission: "public_rooms" | "people" | "email_addresses" | "manage_rooms";
+        BotPermission: "public_rooms" | "people" | "email_addresses" | "manage_rooms" | "notify_everyone";
         /** @description A problem detected with a bot. */
         BotTrouble: {
             /** @description When the problem last occurred, to within ten minutes. */
@@ -670,6 +670,8 @@ export interface components {
             description: string;
             /** @description The command name, without the slash. */
             name: string;
+            /** @description Whether a bot receives mentions, rooms and links in the command's text in Slack's markup,  such as `<@U00000007|Ann>`. */
+            should_escape?: boolean;
         };
         /** @description Response to `GET /api/v1/commands`. */
         CommandsAnswer: {
@@ -704,6 +706,8 @@ export interface components {
                 description: string;
                 /** @description The command name, without the slash. */
                 name: string;
+                /** @description Whether a bot receives mentions, rooms and links in the command's text in Slack's markup,  such as `<@U00000007|Ann>`. */
+                should_escape?: boolean;
             }[];
             /** @description Whether the bot has a Home tab. Unchanged if omitted. */
             home?: boolean | null;
@@ -3252,7 +3256,7 @@ export interface components {
         };
         /** @description Request body for `PUT /api/v1/bots/{id}/permissions`. Replaces the bot's permissions. */
         SetBotPermissions: {
-            permissions: ("public_rooms" | "people" | "email_addresses" | "manage_rooms")[];
+            permissions: ("public_rooms" | "people" | "email_addresses" | "manage_rooms" | "notify_everyone")[];
         };
         /** @description Request body for `PUT /api/v1/me/email`. */
         SetEmail: {

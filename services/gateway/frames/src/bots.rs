@@ -119,6 +119,8 @@ pub enum BotPermission {
     /// Create rooms, add members and set topics. Rename and archive the rooms that it created, and
     /// remove their members.
     ManageRooms,
+    /// Notify people with `@room`, `@here` and mentions of user groups.
+    NotifyEveryone,
 }
 
 impl BotPermission {
@@ -128,6 +130,7 @@ impl BotPermission {
             Self::People => v1::BotPermission::People,
             Self::EmailAddresses => v1::BotPermission::EmailAddresses,
             Self::ManageRooms => v1::BotPermission::ManageRooms,
+            Self::NotifyEveryone => v1::BotPermission::NotifyEveryone,
         }
     }
 
@@ -138,6 +141,7 @@ impl BotPermission {
             v1::BotPermission::People => Some(Self::People),
             v1::BotPermission::EmailAddresses => Some(Self::EmailAddresses),
             v1::BotPermission::ManageRooms => Some(Self::ManageRooms),
+            v1::BotPermission::NotifyEveryone => Some(Self::NotifyEveryone),
         }
     }
 }

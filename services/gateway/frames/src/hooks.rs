@@ -140,6 +140,10 @@ pub struct CommandEntry {
     /// The command name, without the slash.
     pub name: String,
     pub description: String,
+    /// Whether a bot receives mentions, rooms and links in the command's text in Slack's markup,
+    /// such as `<@U00000007|Ann>`.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub should_escape: bool,
 }
 
 /// Request body for `POST /api/v1/rooms/{room}/commands`.

@@ -29,6 +29,7 @@ pub fn commands(bot: &BotInfo) -> impl Iterator<Item = CommandEntry> {
     commands.map(|command| CommandEntry {
         name: command.name.clone(),
         description: command.description.clone(),
+        should_escape: command.should_escape,
     })
 }
 

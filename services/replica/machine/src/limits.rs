@@ -390,6 +390,8 @@ pub const BOT_TICKETS_MAX: usize = 10;
 pub const BOT_UNKNOWN_METHODS_MAX: usize = 20;
 /// Events or messages that are examined for one page of a bot's query: tens of milliseconds at most.
 pub const BOT_EXAMINED_MAX: usize = 5000;
+/// The newest files that a list of shared files examines.
+pub const BOT_FILES_EXAMINED_MAX: usize = 10_000;
 /// The length of the random id that identifies a gateway process as the lease holder.
 pub const LEASE_HOLDER_BYTES: usize = 16;
 /// The longest lease, and so the longest that jobs wait when the lease holder dies.

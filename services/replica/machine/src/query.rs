@@ -191,6 +191,10 @@ impl Reader {
 
             // Bots and assistants.
             Request::ListNews(request) => Response::ListNews(self.news(&request)?),
+            Request::FindMentions(request) => Response::FindMentions(self.find_mentions(&request)?),
+            Request::ListSharedFiles(request) => {
+                Response::ListSharedFiles(self.shared_files(&request)?)
+            }
             Request::ReadMessages(request) => Response::ReadMessages(self.messages(&request)?),
             Request::GetViews(request) => Response::GetViews(self.views(&request)?.value),
             Request::ListBots(request) => {

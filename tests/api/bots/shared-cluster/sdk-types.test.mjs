@@ -93,6 +93,7 @@ test("Web API responses have the SDK's types and real values", async () => {
   });
   const { file } = await call("files.info", { file: upload.file_id });
   assertHas(file, { user: bot.user, is_public: true });
+  await call("files.list", { channel });
 
   const { user } = await call("users.info", { user: person.user });
   assertHas(user, { tz: "Asia/Kolkata", tz_offset: 19_800 });

@@ -321,14 +321,11 @@ test("a reply has the ts of its thread's root, and only a broadcast is in the hi
 
   const replies = async (fields) =>
     column((await bot.pages("conversations.replies", "messages", { channel, ...fields })).flat(), "text");
-  for (const fields of [
-    { ts: root.ts },
-    { ts: second.ts },
-    { ts: root.ts, limit: 1 },
-    { ts: root.ts, limit: 3 },
-  ]) {
+  for (const fields of [{ ts: root.ts }, { ts: root.ts, limit: 1 }, { ts: root.ts, limit: 3 }]) {
     assert.deepEqual(await replies(fields), ["root", "first", "second", "loud"], JSON.stringify(fields));
   }
+  assert.deepEqual(await replies({ ts: second.ts }), ["second"]);
+  assert.deepEqual(await replies({ ts: second.ts, limit: 1 }), ["second"]);
   assert.deepEqual(await replies({ ts: (await say(owner, room, "alone")).ts }), ["alone"]);
   await bot.fails("thread_not_found", "conversations.replies", { channel, ts: NO_TS });
   await bot.fails("invalid_arguments", "conversations.replies", { channel });
@@ -346,12 +343,21 @@ test("conversations.history has pages and bounds, which new messages do not move
     [{ oldest: ts[2], latest: ts[6] }, "543"],
     [{ oldest: ts[2], latest: ts[6], inclusive: true }, "65432"],
     [{ oldest: Number(ts[5]) }, "76"],
+    [{ oldest: ts[2], inclusive: true, limit: 1 }, "2"],
+    [{ oldest: ts[2], limit: 2 }, "43"],
+    [{ oldest: ts[2], latest: ts[7], limit: 2 }, "65"],
     [{ latest: ts[4], inclusive: 1, limit: 1 }, "4"],
     [{ oldest: Math.floor(ts[1]) - 1, latest: Math.floor(ts[7]) + 1 }, "7654321"],
     [{ oldest: Math.floor(ts[7]) + 1 }, ""],
   ]) {
     assert.equal(await numbers(fields), expected, JSON.stringify(fields));
   }
+
+  const forward = await bot.pages("conversations.history", "messages", { channel, oldest: ts[2], limit: 2 });
+  assert.deepEqual(
+    forward.map((page) => column(page, "text").join("")),
+    ["43", "65", "7"],
+  );
 
   const first = await bot.ok("conversations.history", { channel, limit: 4 });
   assert.deepEqual([column(first.messages, "ts"), first.has_more], [ts.slice(4).reverse(), true]);

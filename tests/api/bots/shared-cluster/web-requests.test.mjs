@@ -44,7 +44,10 @@ async function methods() {
     new URL("../../../../docs/integrate/slack-methods.md", import.meta.url),
     "utf8",
   );
-  const rows = [...table.matchAll(/^\| `(\S+)` \| (.+?) \|/gm)].map(([, name, token]) => ({ name, token }));
+  const rows = [...table.matchAll(/^\| `(\w+\.\S+)` \| (.+?) \|/gm)].map(([, name, token]) => ({
+    name,
+    token,
+  }));
   assert.ok(rows.length >= 34, `the table has ${rows.length} methods`);
   return rows;
 }

@@ -14,6 +14,8 @@ import type * as slack from "@slack/types";
 import type * as api from "@slack/web-api";
 type Has<T, K extends keyof NonNullable<T>> = T & Required<Pick<NonNullable<T>, K>>;
 type Without<T, N> = { [K in keyof T as Exclude<K, N>]: T[K] };
+type Keys<T> = T extends unknown ? keyof T : never;
+type ArgumentsOf<M extends (options: never) => unknown> = Keys<NonNullable<Parameters<M>[0]>>;
 type Mutable<T> = { -readonly [K in keyof T]: Mutable<T[K]> };
 declare function loose<const T>(value: T): Mutable<T>;
 `;

@@ -28,7 +28,7 @@ export function checkCommands(typed: readonly CommandEntry[]): Checked {
     if (!NAME.test(name)) return "invalid";
     if (BUILT_IN.includes(name)) return "built_in";
     if (commands.some((earlier) => earlier.name === name)) return "twice";
-    commands.push({ name, description });
+    commands.push({ name, description, ...(row.should_escape && { should_escape: true }) });
     return undefined;
   });
   return { commands, mistakes };

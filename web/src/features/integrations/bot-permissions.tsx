@@ -14,7 +14,13 @@ import { useUnsaved } from "../../ui/unsaved.ts";
 import { useRequest } from "../../ui/use-request.ts";
 import { botWords } from "./texts/words.ts";
 
-const PERMISSIONS: readonly BotPermission[] = ["public_rooms", "people", "email_addresses", "manage_rooms"];
+const PERMISSIONS: readonly BotPermission[] = [
+  "public_rooms",
+  "people",
+  "email_addresses",
+  "manage_rooms",
+  "notify_everyone",
+];
 
 export function describePermissions(granted: readonly string[] = []): string {
   const text = administration.value.botPermissions;

@@ -34,7 +34,7 @@ export function BotSettings({ bot, close }: { bot: BotEntry; close(): void }) {
   const text = botWords.value;
   const { account } = allWords.value.people;
   const rows = useSignal<readonly Row[]>(
-    (bot.commands ?? []).map(({ name, description }, key) => ({ key, name: `/${name}`, description })),
+    (bot.commands ?? []).map((command, key) => ({ ...command, key, name: `/${command.name}` })),
   );
   const nextKey = useRef(rows.value.length);
   const shortcutRows = useSignal<readonly ShortcutEntry[]>(bot.shortcuts ?? []);
@@ -188,6 +188,12 @@ function CommandRow({ row, failure, change, remove }: CommandRowProps) {
           </IconButton>
         </Field>
       </div>
+      <CheckField
+        label={botWords.value.shouldEscape}
+        testid="bot-command-escape"
+        isChecked={row.should_escape === true}
+        change={(should_escape) => change({ should_escape })}
+      />
     </div>
   );
 }

@@ -9,12 +9,12 @@ test("takes names as they are typed, and leaves out empty rows", () => {
   const typed = [
     { name: " /Deploy ", description: " Ships a service " },
     { name: "/", description: "" },
-    { name: "help", description: "" },
+    { name: "help", description: "", should_escape: true },
   ];
   assert.deepEqual(checkCommands(typed), {
     commands: [
       { name: "deploy", description: "Ships a service" },
-      { name: "help", description: "" },
+      { name: "help", description: "", should_escape: true },
     ],
     mistakes: [undefined, undefined, undefined],
   });

@@ -146,8 +146,11 @@ async fn configure(
             let message = format!("commands: /{name} is built in; choose another name");
             return Err(Error::new(NameTaken, message));
         }
-        let description = entry.description.trim().to_owned();
-        Ok(v1::BotCommand { name, description })
+        Ok(v1::BotCommand {
+            name,
+            description: entry.description.trim().to_owned(),
+            should_escape: entry.should_escape,
+        })
     };
     request.without_events.sort_unstable();
     request.without_events.dedup();

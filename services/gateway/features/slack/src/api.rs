@@ -16,6 +16,7 @@ use super::arguments::Arguments;
 use super::failure::Failure;
 use super::methods::{self, Access, Call};
 use super::scopes::{self, MISSING_SCOPE};
+use super::warnings;
 use frames::TokenScope;
 use gateway_core::auth::{Identity, Token};
 
@@ -85,7 +86,9 @@ async fn run(name: &str, call: &Call, may_write: bool) -> Result<Value, Failure>
     if method.access != Access::Read {
         call.actor.take_turn().await?;
     }
-    (method.run)(call).await
+    let mut answer = (method.run)(call).await?;
+    warnings::add_for_ignored(&mut answer, name, call);
+    Ok(answer)
 }
 
 async fn identify(

@@ -147,6 +147,34 @@ impl Arguments {
         Ok(time.map_or(0, |time| time.key().second * 1000))
     }
 
+    /// Whether the argument has a value other than false or an empty text, list or object.
+    pub(super) fn has_content(&self, name: &str) -> bool {
+        match &self.fields[name] {
+            Value::Array(items) => !items.is_empty(),
+            Value::Object(fields) => !fields.is_empty(),
+            _ => !["", "0", "false", "[]", "{}"]
+                .contains(&self.text(name).trim().to_lowercase().as_str()),
+        }
+    }
+
+    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
+        self.fields
+            .as_object()
+            .into_iter()
+            .flat_map(Map::keys)
+            .map(String::as_str)
+    }
+
+    /// An argument of Slack's numbered pages: `count` or `page`.
+    pub(super) fn number(&self, name: &str, default: usize) -> Result<usize, Failure> {
+        match self.text(name).trim() {
+            "" | "0" => Ok(default),
+            text => text
+                .parse()
+                .map_err(|_| Failure::invalid(format!("{name} must be a positive number"))),
+        }
+    }
+
     /// The size of a page. As in Slack, a larger one is cut.
     pub(super) fn limit(&self, default: usize, max: usize) -> Result<usize, Failure> {
         match self.text("limit").trim() {

@@ -20,11 +20,12 @@ use tokio::time::{interval, timeout};
 use super::Slack;
 use super::actor::Actor;
 use super::arguments::Arguments;
+use super::escaping::escape_command;
 use super::responses::{Occasion, Responded};
 use crate::limits::{CALL_REPEAT_INTERVAL, CALLS_QUEUED_MAX};
 use frames::{CommandAnswer, Me, ProgramFailure, RoomSummary};
 use gateway_core::errors::Error;
-use gateway_shared::bots::{BotCommands, channel_name};
+use gateway_shared::bots::{BotCommands, channel_name, commands};
 use gateway_shared::limits::SLASH_COMMAND_TIMEOUT;
 
 #[derive(Default)]
@@ -146,6 +147,10 @@ impl Slack {
         text: String,
         tab: u32,
     ) -> Result<CommandAnswer, Error> {
+        let text = match commands(&bot).any(|one| one.name == name && one.should_escape) {
+            true => escape_command(&Actor::new(self, user), &text).await?,
+            false => text,
+        };
         let call = BotCall {
             command: format!("/{name}"),
             text,

@@ -15,6 +15,7 @@ mod arguments;
 mod calls;
 mod draft;
 mod ephemeral;
+mod escaping;
 mod failure;
 mod ids;
 pub mod images;
@@ -28,6 +29,7 @@ mod responses;
 mod scopes;
 mod socket;
 pub mod views;
+mod warnings;
 
 use std::fmt;
 use std::ops::Deref;

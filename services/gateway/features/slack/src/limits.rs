@@ -33,6 +33,7 @@ pub(crate) const REFERENCES_MAX: usize = 100;
 pub(crate) const LIST_PAGE_MAX: usize = 1000;
 pub(crate) const MESSAGE_PAGE_DEFAULT: usize = 100;
 /// As in Slack.
+pub(crate) const FILE_COUNT_DEFAULT: usize = 100;
 pub(crate) const SEARCH_COUNT_DEFAULT: usize = 20;
 pub(crate) const SEARCH_COUNT_MAX: usize = 100;
 /// Slack's pages are numbered, so each call repeats the search for all earlier pages.

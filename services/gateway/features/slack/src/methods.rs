@@ -83,7 +83,7 @@ methods! {
     "auth.test", Read, users::auth_test, "", "";
     "bots.info", Read, users::bot_info, "bot", "";
     "chat.appendStream", Bot, streams::append, "channel ts markdown_text chunks",
-        "Only `markdown_text` chunks are shown.";
+        "Only `markdown_text` chunks are shown. Other chunks cause the warning `chunks_ignored`.";
     "chat.delete", Write, chat::delete, "channel ts", "Deletes only the caller's own messages.";
     "chat.deleteScheduledMessage", Write, scheduled::delete, "scheduled_message_id", "";
     "chat.getPermalink", Read, chat::permalink, "channel message_ts", "";
@@ -108,7 +108,9 @@ methods! {
     "conversations.create", Write, management::create, "name is_private",
         "A bot needs **Manage rooms**.";
     "conversations.history", Read, conversations::history,
-        "channel oldest latest inclusive limit cursor", "Returns at most 200 messages per page.";
+        "channel oldest latest inclusive limit cursor",
+        "Returns at most 200 messages per page, newest first. With `oldest` but no `latest`, the first page has \
+         the messages nearest to `oldest`, and the cursor moves forward in time.";
     "conversations.info", Read, conversations::info, "channel", "";
     "conversations.invite", Write, membership::invite, "channel users force",
         "A bot needs **Manage rooms**. Accepts at most 100 users per call. A user who has blocked the caller \
@@ -122,11 +124,12 @@ methods! {
     "conversations.list", Read, conversations::list, "types exclude_archived limit cursor",
         "Without **List and join public rooms**, a bot sees only the rooms that it is in.";
     "conversations.members", Read, conversations::members, "channel limit cursor", "";
-    "conversations.open", Write, conversations::open, "users channel", "";
+    "conversations.open", Write, conversations::open, "users channel prevent_creation", "";
     "conversations.rename", Write, management::rename, "channel name",
         "A bot needs **Manage rooms** and must have created the room.";
     "conversations.replies", Read, conversations::replies,
-        "channel ts oldest latest inclusive limit cursor", "Returns at most 200 messages per page.";
+        "channel ts oldest latest inclusive limit cursor",
+        "Returns at most 200 messages per page, oldest first. For the `ts` of a reply, returns only that reply.";
     "conversations.setPurpose", Write, management::set_purpose, "channel purpose",
         "A bot needs **Manage rooms**. The purpose becomes the topic if the room has none. \
          Otherwise the call returns the warning `purpose_not_stored`.";
@@ -138,13 +141,17 @@ methods! {
     "files.completeUploadExternal", Write, files::complete,
         "files channel_id channels initial_comment blocks thread_ts",
         "A file can be attached to only one message in one room. Files have a name but no \
-         separate title.";
+         separate title, so a `title` that differs from the name causes the warning `title_ignored`.";
     "files.delete", Write, files::delete, "file",
         "Deletes the caller's own file. Unlike in Slack, this also deletes the file's message and its \
          text. Fails with `cant_delete_file` if the message has other files.";
     "files.getUploadURLExternal", Write, files::begin, "filename length",
         "The upload URL is valid for an hour.";
     "files.info", Read, files::info, "file", "Downloading `url_private` requires the token, as in Slack.";
+    "files.list", Read, files::list, "channel user ts_from ts_to types count page",
+        "Lists the files in the caller's rooms, newest first and at most 200 per page. Files that were never \
+         shared are omitted. The types `snippets`, `spaces` and `gdocs` match nothing. Call `files.info` for `shares`. \
+         A call examines the newest 10,000 files, and warns with `files_truncated` if there are more.";
     "files.upload", Write, files::upload, "file content filename channels initial_comment thread_ts",
         "The request can be at most 1 MiB. Use `files.getUploadURLExternal` for larger files.";
     "pins.add", Write, marks::pin, "channel timestamp", "";
@@ -165,7 +172,7 @@ methods! {
         "Bots and guests get only groups with a member that they can see.";
     "usergroups.users.list", Read, directory::group_members, "usergroup",
         "Lists the members that the caller can see, including deactivated users.";
-    "users.conversations", Read, conversations::own, "types exclude_archived limit cursor",
+    "users.conversations", Read, conversations::own, "user types exclude_archived limit cursor",
         "Lists only the caller's own rooms.";
     "users.getPresence", Read, directory::presence, "user",
         "Returns `active` or `away`. A Socket Mode connection does not make a bot active.";
@@ -229,6 +236,15 @@ fn next_cursor(next: u64) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::warnings::{IGNORED, When};
+
+    fn code_list(words: &str) -> String {
+        let words: Vec<String> = words
+            .split_whitespace()
+            .map(|one| format!("`{one}`"))
+            .collect();
+        words.join(", ")
+    }
 
     #[test]
     fn the_manual_lists_every_method() {
@@ -236,7 +252,7 @@ mod tests {
         let mut wanted = format!(
             "<!-- Generated: {UPDATE} -->\n\n# Supported Slack API methods\n\n\
              A [Slack bot](slack-bots.md) can call `{TEST}` and the methods below at `/slack/api/METHOD`. Other methods return\n\
-             `unknown_method`. Arguments that are not listed are ignored. Names in bold are\n\
+             `unknown_method`. Other arguments are [ignored](#ignored-arguments). Names in bold are\n\
              [permissions](slack-bots.md#scopes-and-permissions) that an admin grants.\n\n\
              | Method | Required token | Arguments | Notes |\n|---|---|---|---|\n"
         );
@@ -247,14 +263,32 @@ mod tests {
                 Access::Bot => "bot token",
             };
             let (arguments, remark) = method.manual;
-            let arguments: Vec<String> = arguments
-                .split_whitespace()
-                .map(|one| format!("`{one}`"))
-                .collect();
             wanted += &format!(
                 "| `{}` | {token} | {} | {remark} |\n",
                 method.name,
-                arguments.join(", ")
+                code_list(arguments)
+            );
+        }
+        wanted += "\n## Ignored arguments\n\n\
+            Slack documents these arguments, but Chatterbox ignores them. If that changes the result, the call\n\
+            succeeds with the [warning](slack-bots.md#warnings) `NAME_ignored`, such as `metadata_ignored`.\n\n\
+            | Arguments | Methods | Warning | Reason |\n|---|---|---|---|\n";
+        for (arguments, methods, when, reason) in IGNORED {
+            let when = match when {
+                When::Never => "never".to_owned(),
+                When::Set => "if set".to_owned(),
+                When::False => "if `false`".to_owned(),
+                When::Equals(value) => format!("if `{value}`"),
+                When::UnlikeAccount => "if `true` for a bot, or `false` for a user".to_owned(),
+            };
+            let methods = if methods.is_empty() {
+                "all".to_owned()
+            } else {
+                code_list(methods)
+            };
+            wanted += &format!(
+                "| {} | {methods} | {when} | {reason} |\n",
+                code_list(arguments)
             );
         }
         let path = "../../../../docs/integrate/slack-methods.md";

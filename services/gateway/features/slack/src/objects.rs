@@ -112,15 +112,21 @@ pub(super) fn set_content(object: &mut Value, linked: &LinkedEvent, body: &str, 
     }
     fields.entry("text").or_insert_with(|| {
         let markup = |span: &v1::MentionSpan| {
-            let markup = match span.of? {
-                mention_span::Of::User(user) => format!("<@{}>", ids::user(user)),
-                mention_span::Of::Room(_) => "<!channel>".to_owned(),
-                mention_span::Of::Here(_) => "<!here>".to_owned(),
-            };
+            let markup = format!("<{}>", mention_target(span.of?));
             Some((span.start as usize..span.end as usize, markup))
         };
         from_markdown(body, linked.mentions.iter().filter_map(markup).collect()).into()
     });
+}
+
+/// A mention in Slack's markup, without its angle brackets and label.
+pub(super) fn mention_target(of: mention_span::Of) -> String {
+    match of {
+        mention_span::Of::User(user) => format!("@{}", ids::user(user)),
+        mention_span::Of::Group(group) => format!("!subteam^{}", ids::group(group)),
+        mention_span::Of::Room(_) => "!channel".to_owned(),
+        mention_span::Of::Here(_) => "!here".to_owned(),
+    }
 }
 
 fn add_state(object: &mut Value, linked: &LinkedEvent, state: &v1::MessageState) {

@@ -27,6 +27,7 @@ const fn describe(permission: BotPermission) -> (&'static str, &'static [&'stati
         BotPermission::People => ("See and message everyone", &[]),
         BotPermission::EmailAddresses => ("Read email addresses", &["users:read.email"]),
         BotPermission::ManageRooms => ("Manage rooms", &["channels:manage", "groups:write"]),
+        BotPermission::NotifyEveryone => ("Notify everyone in a room", &[]),
     }
 }
 

@@ -2,8 +2,10 @@
 
 mod commands;
 mod directory;
+mod files;
 pub(crate) mod imported;
 mod linked;
+mod mentions;
 mod messages;
 mod news;
 mod permissions;

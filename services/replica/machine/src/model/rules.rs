@@ -139,6 +139,10 @@ impl Rule {
     pub(crate) const DEVICE_HISTORY: Self = Self(14);
     /// The full-width `＠` begins a mention, as `@` does.
     pub(crate) const FULL_WIDTH_MENTIONS: Self = Self(14);
+    /// An admin can allow a bot to notify everyone in a room.
+    pub(crate) const NOTIFYING_BOTS: Self = Self(14);
+    /// A bot's slash command stores `should_escape`.
+    pub(crate) const ESCAPED_COMMANDS: Self = Self(14);
 }
 
 /// All rules up to a batch version.

@@ -2,7 +2,7 @@
 //!
 //! They are read from the bot's row at each use, so revoking one takes effect at once. Callers check
 //! membership first, so that an ordinary message reads no row. The checks need no `Rule`, because no bot has
-//! a permission before batch version 13.
+//! a permission before the batch version that introduced it.
 //! Tests: tests/suite/features/bots/permissions.rs.
 
 use proto::v1::{BotPermission, BotState};

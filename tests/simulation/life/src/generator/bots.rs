@@ -24,6 +24,7 @@ impl Draw<'_> {
                 .map(|_| BotCommand {
                     name: self.word(&["deploy", "roll", "ask", "ask", "poll", "No!"]),
                     description: self.word(&["", "Does something"]),
+                    should_escape: self.team.version >= 14 && self.chance(300),
                 })
                 .collect(),
             without_events: (0..kinds).map(|_| self.variant(&[1, 2, 3, 4])).collect(),
@@ -44,7 +45,7 @@ impl Draw<'_> {
         let count = self.random.index(6);
         let body = Body::SetBotPermissions(SetBotPermissions {
             bot: self.account(has_token),
-            permissions: (0..count).map(|_| self.variant(&[1, 2, 3, 4])).collect(),
+            permissions: (0..count).map(|_| self.variant(&[1, 2, 3, 4, 5])).collect(),
         });
         (self.account(Account::is_admin), body)
     }

@@ -158,6 +158,7 @@ impl Inspection<'_> {
                 oldest,
                 latest,
                 inclusive: false,
+                oldest_first: latest.is_none(),
                 with_public_rooms: false,
                 cursor: self.cursor().unwrap_or(0),
                 limit: 20,

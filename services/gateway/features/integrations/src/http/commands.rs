@@ -42,6 +42,7 @@ async fn list(
         .map(|hook| CommandEntry {
             name: hook.command,
             description: hook.description,
+            should_escape: false,
         })
         .collect();
     let bots = bots::list(&replicas, UserId(0)).await?;

@@ -84,6 +84,7 @@ impl Tool for History {
             oldest,
             latest,
             inclusive: true,
+            oldest_first: false,
             with_public_rooms: false,
             cursor: self.cursor.unwrap_or_default().0,
         };

@@ -10,7 +10,7 @@ use crate::ephemeral::{Place, require_may_post};
 use crate::failure::{Failure, NO_CHANNEL};
 use crate::ids;
 use crate::ids::{Channel, Ts};
-use crate::objects;
+use crate::{objects, warnings};
 use gateway_core::convert;
 use gateway_shared::api::validate;
 use gateway_shared::bots::shown_emoji;
@@ -73,8 +73,11 @@ pub(super) async fn post(call: &Call) -> Answer {
     let ts = Ts::new(posted.timestamp_ms, posted.seq).to_string();
     let mut answer = call.written(channel, posted.seq, ts).await;
     if is_cut {
-        answer["warning"] = "message_truncated".into();
-        answer["response_metadata"] = json!({"warnings": ["message_truncated"]});
+        warnings::add(
+            &mut answer,
+            "message_truncated",
+            "The text is too long, so its end was not posted.",
+        );
     }
     Ok(answer)
 }

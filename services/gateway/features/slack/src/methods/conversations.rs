@@ -3,6 +3,8 @@
 pub(super) mod management;
 pub(super) mod membership;
 
+use std::collections::BTreeSet;
+
 use proto::limits::BOT_PAGE_MAX;
 use proto::v1::read_messages_request::Which;
 use proto::v1::{ListMembersRequest, ReadMessagesRequest, ReadMessagesResponse, command};
@@ -86,11 +88,26 @@ pub(super) async fn open(call: &Call) -> Answer {
     }
     let people: Option<Vec<u64>> = users.iter().map(|user| ids::number(user, "U")).collect();
     let people = people.ok_or_else(|| Failure::new("user_not_found", "users must be ids"))?;
+    if call.arguments.is_set("prevent_creation") {
+        return existing_direct_room(call, people).await;
+    }
     let room = call.actor.direct_room(people).await;
     Ok(about(
         call,
         &room.map_err(|failure| failure.renamed(NO_CHANNEL, "user_not_found"))?,
     ))
+}
+
+async fn existing_direct_room(call: &Call, people: Vec<u64>) -> Answer {
+    let wanted: BTreeSet<u64> = people.into_iter().chain([call.actor.id.0]).collect();
+    let rooms = call.actor.rooms().await?;
+    let room = rooms.iter().find(|room| {
+        let members: BTreeSet<u64> = room.about.people.iter().map(|user| user.0).collect();
+        room.about.kind == RoomKind::Direct && members == wanted
+    });
+    let remedy = "these users have no conversation yet: omit prevent_creation to start one";
+    room.map(|room| about(call, room))
+        .ok_or_else(|| Failure::new(NO_CHANNEL, remedy))
 }
 
 /// Reads the room again after a change.
@@ -148,24 +165,45 @@ pub(super) async fn members(call: &Call) -> Answer {
 }
 
 pub(super) async fn history(call: &Call) -> Answer {
-    let request = request(call, Which::InRoom(true)).await?;
-    Ok(messages(call, &call.actor.query(request).await?))
+    let mut request = request(call, Which::InRoom(true), MESSAGE_PAGE_DEFAULT).await?;
+    // Slack pages forward from `oldest` if it is the only bound, but each page is still newest first.
+    request.oldest_first = request.oldest.is_some() && request.latest.is_none();
+    let mut found = call.actor.query(request).await?;
+    if request.oldest_first {
+        found.messages.reverse();
+    }
+    Ok(messages(call, &found))
 }
 
 pub(super) async fn replies(call: &Call) -> Answer {
     let ts = call.arguments.ts("ts", "thread_not_found")?;
     let ts = ts.ok_or_else(|| Failure::invalid("missing required field: ts"))?;
-    let request = request(call, Which::Thread(ts.key())).await?;
+    // Slack's default is 1,000, so many bots never ask for a second page.
+    let request = request(call, Which::Thread(ts.key()), BOT_PAGE_MAX).await?;
     // Only the first page is sure to have a message.
-    let found = match request.cursor {
+    let mut found = match request.cursor {
         0 => call.actor.read(request).await,
         _ => call.actor.query(request).await.map_err(Failure::from),
     };
+    // For the `ts` of a reply, Slack returns only that reply. Bots fetch a reaction's message this way.
+    let is_of_reply = |page: &ReadMessagesResponse| {
+        page.messages.first().map(objects::ts) != Some(ts.to_string())
+    };
+    if request.cursor == 0 && found.as_ref().is_ok_and(is_of_reply) {
+        found = call
+            .actor
+            .read(call.actor.reading(request.room, Which::One(ts.key())))
+            .await;
+    }
     let found = found.map_err(|failure| failure.renamed("message_not_found", "thread_not_found"));
     Ok(messages(call, &found?))
 }
 
-async fn request(call: &Call, which: Which) -> Result<ReadMessagesRequest, Failure> {
+async fn request(
+    call: &Call,
+    which: Which,
+    default_limit: usize,
+) -> Result<ReadMessagesRequest, Failure> {
     let arguments = &call.arguments;
     Ok(ReadMessagesRequest {
         oldest: arguments
@@ -176,7 +214,7 @@ async fn request(call: &Call, which: Which) -> Result<ReadMessagesRequest, Failu
             .and_then(Ts::bound),
         inclusive: arguments.is_set("inclusive"),
         cursor: arguments.cursor()?,
-        limit: arguments.limit(MESSAGE_PAGE_DEFAULT, BOT_PAGE_MAX)? as u32,
+        limit: arguments.limit(default_limit, BOT_PAGE_MAX)? as u32,
         ..call.actor.reading(call.room().await?.id.0, which)
     })
 }

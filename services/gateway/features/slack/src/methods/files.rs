@@ -1,8 +1,11 @@
-//! `files.*`: creates, shares, describes and deletes files. `upload.rs` receives the content at an upload URL.
+//! `files.*`: creates, shares, lists, describes and deletes files. `upload.rs` receives the content at an upload URL.
 
 use content::payload::text;
-use proto::limits::FILES_PER_MESSAGE_MAX;
-use proto::v1::{DeleteFile, DeleteMessage, File, GetFileResponse, PostMessage, command};
+use proto::limits::{BOT_PAGE_MAX, FILES_PER_MESSAGE_MAX};
+use proto::v1::list_shared_files_request::Type;
+use proto::v1::{
+    DeleteFile, DeleteMessage, File, GetFileResponse, ListSharedFilesRequest, PostMessage, command,
+};
 use serde_json::{Value, json};
 
 use super::upload::UploadUrl;
@@ -12,8 +15,8 @@ use crate::draft::{Content, Draft};
 use crate::failure::{Failure, NO_CHANNEL};
 use crate::ids;
 use crate::ids::{Channel, TEAM};
-use crate::limits::SHARED_FILES_MAX;
-use crate::objects;
+use crate::limits::{FILE_COUNT_DEFAULT, SHARED_FILES_MAX};
+use crate::{objects, warnings};
 use frames::ids::FileId;
 use gateway_shared::files::metadata::Metadata;
 use gateway_shared::files::records::{create, find, received};
@@ -124,11 +127,21 @@ pub(super) async fn complete(call: &Call) -> Answer {
     if let Some(share) = Share::read(call).await? {
         share.post(call, &files).await?;
     }
+    let mut titles = named.iter().map(|one| text(one, "title")).zip(&files);
+    let has_title = titles.any(|(title, file)| !title.is_empty() && title != file.name);
     let files = files
         .iter()
         .zip(times)
         .map(|(file, at_ms)| objects::file(file, call.actor.id.0, at_ms, &call.addresses));
-    Ok(json!({"files": files.collect::<Value>()}))
+    let mut answer = json!({"files": files.collect::<Value>()});
+    if has_title {
+        warnings::add(
+            &mut answer,
+            "title_ignored",
+            "A file's title is always its name.",
+        );
+    }
+    Ok(answer)
 }
 
 /// Slack's older upload, in a single request.
@@ -212,21 +225,95 @@ async fn describe(call: &Call, id: &str) -> Answer {
             Channel::of(&room),
             objects::message(&message, &call.addresses),
         );
-        let (list, kind) = match channel.kind {
-            "channel" => ("channels", "public"),
-            "im" => ("ims", "private"),
-            _ => ("groups", "private"),
-        };
+        let kind = set_channel(&mut file, channel);
         let mut share =
             json!({"ts": message["ts"], "team_id": TEAM, "share_user_id": message["user"]});
         if let Some(thread) = message.get("thread_ts") {
             share["thread_ts"] = thread.clone();
         }
-        (file["user"], file[list]) = (message["user"].clone(), json!([channel.id()]));
-        file["is_public"] = (kind == "public").into();
+        file["user"] = message["user"].clone();
         file["shares"][kind][channel.id()] = json!([share]);
     }
     Ok(json!({ "file": file }))
+}
+
+/// Adds the room in which a file is shared, and returns the room's key in `shares`.
+fn set_channel(file: &mut Value, channel: Channel) -> &'static str {
+    let (list, kind) = match channel.kind {
+        "channel" => ("channels", "public"),
+        "im" => ("ims", "private"),
+        _ => ("groups", "private"),
+    };
+    (file[list], file["is_public"]) = (json!([channel.id()]), (kind == "public").into());
+    kind
+}
+
+pub(super) async fn list(call: &Call) -> Answer {
+    let Call {
+        actor, arguments, ..
+    } = call;
+    let count = arguments
+        .number("count", FILE_COUNT_DEFAULT)?
+        .clamp(1, BOT_PAGE_MAX) as u64;
+    let page = arguments.number("page", 1)?.max(1) as u64;
+    let request = ListSharedFilesRequest {
+        user: actor.id.0,
+        room: match arguments.has_content("channel") {
+            true => call.room().await?.id.0,
+            false => 0,
+        },
+        owner: match arguments.has_content("user") {
+            true => call.user_or_caller(true).await?.id.0,
+            false => 0,
+        },
+        since_ms: arguments.time_ms("ts_from", "invalid_arguments")?,
+        before_ms: match arguments.text("ts_to").as_str() {
+            "" | "0" | "now" => 0,
+            _ => arguments.time_ms("ts_to", "invalid_arguments")? + 1000,
+        },
+        types: file_types(&arguments.words("types"))?,
+        offset: (page - 1).saturating_mul(count),
+        limit: count as u32,
+    };
+    let (found, rooms) = (actor.query(request).await?, actor.rooms().await?);
+    let files = found.files.into_iter().map(|one| {
+        let mut file = objects::file(
+            &one.file.unwrap_or_default(),
+            one.owner,
+            one.created_ms,
+            &call.addresses,
+        );
+        if let Some(room) = rooms.iter().find(|room| room.id.0 == one.room) {
+            set_channel(&mut file, Channel::of(room));
+        }
+        file
+    });
+    let (total, pages) = (found.total, found.total.div_ceil(count));
+    let mut answer = json!({
+        "files": files.collect::<Value>(),
+        "paging": {"count": count, "total": total, "page": page, "pages": pages},
+    });
+    if found.truncated {
+        let explanation =
+            "Only the newest files were examined. Pass `channel` to list each room separately.";
+        warnings::add(&mut answer, "files_truncated", explanation);
+    }
+    Ok(answer)
+}
+
+fn file_types(names: &[String]) -> Result<Vec<i32>, Failure> {
+    if names.iter().any(|name| name == "all") {
+        return Ok(Vec::new());
+    }
+    let remedy = "valid types are all, images, pdfs, zips, snippets, spaces and gdocs";
+    let type_of = |name: &String| match name.as_str() {
+        "images" => Ok(Type::Image.into()),
+        "pdfs" => Ok(Type::Pdf.into()),
+        "zips" => Ok(Type::Zip.into()),
+        "snippets" | "spaces" | "gdocs" => Ok(Type::Unspecified.into()),
+        _ => Err(Failure::new("unknown_type", remedy)),
+    };
+    names.iter().map(type_of).collect()
 }
 
 async fn file(call: &Call, id: &str) -> Result<GetFileResponse, Failure> {

@@ -9,10 +9,20 @@ use super::{Answer, Call};
 use crate::arguments::Arguments;
 use crate::failure::Failure;
 use crate::scopes::MISSING_SCOPE;
+use crate::warnings;
 use frames::{PersonEntry, TokenScope};
 use gateway_shared::api::validate;
 
 const INVALID: &str = "invalid_profile";
+const SETTABLE: [&str; 7] = [
+    "status_text",
+    "status_emoji",
+    "status_expiration",
+    "title",
+    "pronouns",
+    "display_name",
+    "real_name",
+];
 /// The id, the key in a profile, and the label of each field that `team.profile.get` lists.
 const FIELDS: [(&str, &str, &str); 2] = [
     ("Xf00000001", "title", "Title"),
@@ -99,8 +109,7 @@ pub(super) async fn set(call: &Call) -> Answer {
     let has_details = change != ChangeProfile::default();
     change.status = changed_status(&fields, &person)?;
     if !has_details && change.status.is_none() {
-        let remedy = "set status_text, status_emoji, status_expiration, title, pronouns, \
-            display_name or real_name";
+        let remedy = format!("set one of {}", SETTABLE.join(", "));
         return Err(Failure::new(INVALID, remedy));
     }
     if person.id != actor.id {
@@ -111,7 +120,12 @@ pub(super) async fn set(call: &Call) -> Answer {
         change.user = person.id.0;
     }
     actor.submit(command::Body::ChangeProfile(change)).await?;
-    get(call).await
+    let mut answer = get(call).await?;
+    if fields.names().any(|name| !SETTABLE.contains(&name)) {
+        let explanation = format!("Only these fields can be set: {}.", SETTABLE.join(", "));
+        warnings::add(&mut answer, "profile_fields_ignored", &explanation);
+    }
+    Ok(answer)
 }
 
 /// Omitted status fields keep their values. `None` if all are omitted.

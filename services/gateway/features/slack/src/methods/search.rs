@@ -22,14 +22,12 @@ pub(super) async fn messages(call: &Call) -> Answer {
         addresses,
         ..
     } = call;
-    let number = |name: &str, default: usize| match arguments.text(name).trim() {
-        "" | "0" => Ok(default),
-        text => text
-            .parse()
-            .map_err(|_| Failure::invalid(format!("{name} must be a positive number"))),
-    };
-    let count = number("count", SEARCH_COUNT_DEFAULT)?.clamp(1, SEARCH_COUNT_MAX);
-    let page = number("page", 1)?.clamp(1, SEARCH_MATCHES_MAX + 1);
+    let count = arguments
+        .number("count", SEARCH_COUNT_DEFAULT)?
+        .clamp(1, SEARCH_COUNT_MAX);
+    let page = arguments
+        .number("page", 1)?
+        .clamp(1, SEARCH_MATCHES_MAX + 1);
     let query = arguments
         .required("query")
         .map_err(|failure| failure.renamed("invalid_arguments", "no_query"))?;

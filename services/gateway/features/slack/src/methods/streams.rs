@@ -22,7 +22,7 @@ use crate::failure::{Failure, NO_CHANNEL};
 use crate::ids;
 use crate::ids::{Channel, Ts};
 use crate::limits::{STREAM_EDIT_INTERVAL, WAITING_CALLS_MAX};
-use crate::objects;
+use crate::{objects, warnings};
 use gateway_core::errors::Error;
 use gateway_core::limits::writes::{Exemption, exempt};
 use gateway_core::replicas::router::accepted;
@@ -71,7 +71,8 @@ pub(super) async fn start(call: &Call) -> Answer {
         ..WriteStream::default()
     };
     actor.submit(command::Body::WriteStream(begin)).await?;
-    Ok(json!({"channel": channel.id(), "ts": Ts::new(posted.timestamp_ms, posted.seq).to_string()}))
+    let ts = Ts::new(posted.timestamp_ms, posted.seq).to_string();
+    with_chunk_warning(call, json!({"channel": channel.id(), "ts": ts}))
 }
 
 pub(super) async fn append(call: &Call) -> Answer {
@@ -88,14 +89,26 @@ pub(super) async fn append(call: &Call) -> Answer {
         let show = show_later(call.actor.clone(), channel.room, seq);
         tokio::spawn(exempt(Exemption::StreamUpdate, show));
     }
-    Ok(json!({"channel": channel.id(), "ts": ts.to_string()}))
+    with_chunk_warning(call, json!({"channel": channel.id(), "ts": ts.to_string()}))
 }
 
 pub(super) async fn stop(call: &Call) -> Answer {
     let (channel, ts) = target(call).await?;
     let last = Showing::Last(Content::read(&call.arguments)?.blocks);
     let (seq, _) = write(&call.actor, channel.room, ts.key(), &piece(call)?, last).await?;
-    Ok(call.written(channel, seq, ts.to_string()).await)
+    with_chunk_warning(call, call.written(channel, seq, ts.to_string()).await)
+}
+
+fn with_chunk_warning(call: &Call, mut answer: Value) -> Answer {
+    let chunks = call.arguments.objects("chunks", "invalid_chunks")?;
+    if chunks.iter().any(|chunk| chunk["type"] != "markdown_text") {
+        warnings::add(
+            &mut answer,
+            "chunks_ignored",
+            "Only `markdown_text` chunks are shown.",
+        );
+    }
+    Ok(answer)
 }
 
 async fn target(call: &Call) -> Result<(Channel, Ts), Failure> {

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::address::Addresses;
 use crate::ids::{self, TEAM};
 
-/// Only `files.info` adds where the file is shared.
+/// Only `files.info` and `files.list` add where the file is shared.
 pub(crate) fn file(file: &File, owner: u64, created_ms: u64, addresses: &Addresses) -> Value {
     let name = utf8_percent_encode(&file.name, NON_ALPHANUMERIC).to_string();
     let path = format!("api/v1/files/{}/{}", file.file, name.replace("%2E", "."));

@@ -1,5 +1,6 @@
 //! What has happened in a room, as Slack's events.
 
+use content::mrkdwn::escaped;
 use content::tones::slack_name;
 use proto::v1::room_event::Kind;
 use proto::v1::{BotEventKind, LinkedEvent, NewsItem, mention_span};
@@ -159,6 +160,15 @@ fn inner(
         }
         Kind::ReactionAdded(added) => vec![reaction("reaction_added", &added.emoji)?],
         Kind::ReactionRemoved(removed) => vec![reaction("reaction_removed", &removed.emoji)?],
+        Kind::Topic(changed) => {
+            let topic = escaped(&changed.topic);
+            let text = match topic.as_str() {
+                "" => format!("<@{user}> cleared the channel topic"),
+                _ => format!("<@{user}> set the channel topic: {topic}"),
+            };
+            let inner = json!({"type": "message", "subtype": "channel_topic", "user": user, "ts": ts, "topic": topic, "text": text});
+            vec![message(inner)]
+        }
         Kind::Joined(_) => vec![member("member_joined_channel")],
         Kind::Added(added) => {
             let mut joined = member("member_joined_channel");

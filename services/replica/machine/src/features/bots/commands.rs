@@ -31,7 +31,10 @@ impl Context<'_> {
         author: UserId,
         command: ConfigureBot,
     ) -> Result<Answer, CommandError> {
-        let commands = sorted_commands(command.commands)?;
+        let mut commands = sorted_commands(command.commands)?;
+        for command in &mut commands {
+            command.should_escape &= self.rules.has(Rule::ESCAPED_COMMANDS);
+        }
         let without_events = sorted_kinds(command.without_events)?;
         let has_views = self.rules.has(Rule::BOT_VIEWS);
         let shortcuts = command.shortcuts.filter(|_| has_views);

@@ -2,19 +2,15 @@
 //! Slack's API without further reads.
 
 use paxos::ids::Slot;
-use proto::names::AT_SIGNS;
-use proto::v1::{LinkedEvent, MentionSpan, RoomEvent, mention_span, room_event};
+use proto::v1::{LinkedEvent, RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
-use crate::features::mentions::parse::{Mention, Mentionable};
+use crate::features::bots::mentions::{self, role_of};
 use crate::features::messages::message_states;
 use crate::limits;
 use crate::model::error::StorageError;
-use crate::model::ids::{EventId, RoomId, Seq, UserId, from_sql};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql};
 use crate::model::roles::Role;
-use crate::model::rules::Rules;
-use crate::permissions::bots::sees_everyone;
-use crate::permissions::share_a_room;
 use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
 
@@ -95,17 +91,7 @@ pub(super) fn link(
         Some(room_event::Kind::Edited(edited)) => (edited.body.as_str(), 0),
         _ => ("", 0),
     };
-    let sees_all = match role {
-        Some(role) if body.contains(AT_SIGNS) => sees_everyone(connection, author, role)?,
-        _ => false,
-    };
-    let mentionable = Mentionable {
-        connection,
-        event: EventId::last_of(written),
-        only_shared_with: (!sees_all).then_some(author),
-        rules: Rules::CURRENT,
-    };
-    let mentions = spans(&mentionable, body)?;
+    let mentions = mentions::spans(connection, author, body, written)?;
     let (thread_ms, thread_author) = match reply_to {
         0 => (0, 0),
         root => {
@@ -121,59 +107,4 @@ pub(super) fn link(
         thread_author,
         ..LinkedEvent::default()
     })
-}
-
-/// Removes the mentions in a bot's message that name accounts that `reader` cannot see. The reader
-/// may have written the text, as with a reminder, and must not learn from it who shares a room with
-/// the bot.
-pub(super) fn hide_unseen_mentions(
-    connection: &Connection,
-    reader: UserId,
-    linked: &mut LinkedEvent,
-) -> Result<(), StorageError> {
-    if let Some(root) = &mut linked.root {
-        hide_unseen_mentions(connection, reader, root)?;
-    }
-    if !linked.by_bot || linked.mentions.is_empty() {
-        return Ok(());
-    }
-    if let Some(role) = role_of(connection, reader)?
-        && sees_everyone(connection, reader, role)?
-    {
-        return Ok(());
-    }
-    for span in std::mem::take(&mut linked.mentions) {
-        let is_visible = match span.of {
-            Some(mention_span::Of::User(user)) => share_a_room(connection, reader, UserId(user))?,
-            _ => true,
-        };
-        linked.mentions.extend(is_visible.then_some(span));
-    }
-    Ok(())
-}
-
-fn role_of(connection: &Connection, user: UserId) -> rusqlite::Result<Option<Role>> {
-    let role = connection.find_value("SELECT role FROM accounts WHERE id = ?1", [user])?;
-    Ok(role.and_then(Role::from_number))
-}
-
-fn spans(mentionable: &Mentionable<'_>, body: &str) -> rusqlite::Result<Vec<MentionSpan>> {
-    if !body.contains(AT_SIGNS) {
-        return Ok(Vec::new());
-    }
-    let found = mentionable.spans(body)?.into_iter();
-    let spans = found.filter_map(|(span, mention)| {
-        let of = match mention {
-            Mention::Account(user) => mention_span::Of::User(user),
-            Mention::Room => mention_span::Of::Room(true),
-            Mention::Here => mention_span::Of::Here(true),
-            Mention::Group(_) => return None,
-        };
-        Some(MentionSpan {
-            start: u32::try_from(span.start).ok()?,
-            end: u32::try_from(span.end).ok()?,
-            of: Some(of),
-        })
-    });
-    Ok(spans.collect())
 }

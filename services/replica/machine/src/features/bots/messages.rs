@@ -3,13 +3,15 @@
 //! Must hold: each message appears on exactly one page. A page examines a bounded number of messages, so it
 //! can be short or empty even though more follow.
 
+use std::collections::BTreeMap;
+
 use prost::Message as _;
 use proto::v1::read_messages_request::Which;
 use proto::v1::{MessageKey, ReadMessagesRequest, ReadMessagesResponse, room_event};
-use rusqlite::{Connection, params};
+use rusqlite::{Connection, Row, params};
 
 use crate::features::bots::times::{Bound, Period, Place};
-use crate::features::bots::{linked, times};
+use crate::features::bots::{linked, mentions, times};
 use crate::features::messages::streams;
 use crate::limits;
 use crate::model::error::{QueryError, StorageError};
@@ -51,6 +53,9 @@ impl Reader {
             let cursor = (request.cursor > 0).then(|| Seq(request.cursor).min(end));
             match which {
                 Which::One(key) => page.add_one(user, head, key)?,
+                Which::InRoom(_) if request.oldest_first => {
+                    page.add_oldest(period, head, cursor)?
+                }
                 Which::InRoom(_) => page.add_shown(period, cursor.unwrap_or(end))?,
                 Which::Thread(key) => {
                     let Some(named) = times::find(connection, (room, head), key)? else {
@@ -61,7 +66,7 @@ impl Reader {
                 Which::Pinned(_) => page.add_pinned(cursor.unwrap_or(end))?,
             }
             for message in &mut page.response.messages {
-                linked::hide_unseen_mentions(connection, user, message)?;
+                mentions::hide_unseen_mentions(connection, user, message)?;
             }
             Ok(Ok(page.response))
         })?;
@@ -181,6 +186,70 @@ impl<'c> Page<'c> {
         Ok(after)
     }
 
+    /// Adds the messages that the room shows within `period`, oldest first. An import appends old
+    /// messages to newer ones, so this merges the stretches by time. The cursor is the `seq` of the
+    /// page's first message.
+    fn add_oldest(
+        &mut self,
+        period: Period,
+        head: Seq,
+        cursor: Option<Seq>,
+    ) -> Result<(), StorageError> {
+        let mut start = None;
+        if let Some(cursor) = cursor {
+            start = match times::message_at(self.connection, self.room, cursor)? {
+                Some(named) => Some(named.place),
+                // The message has expired since the previous page.
+                None => self.message_from(cursor, head)?.map(|(place, _)| place),
+            };
+            if start.is_none() {
+                return Ok(());
+            }
+        }
+        let is_early = |place| period.begins_after(place) || Some(place) < start;
+        // The next message of each stretch, with the last `seq` of that stretch.
+        let mut next = BTreeMap::new();
+        let mut low = Seq(1);
+        while low <= head {
+            let last = import_runs::ordered_until(self.connection, self.room, low)?.unwrap_or(head);
+            let mut high = Seq(last.0 + 1);
+            while low < high {
+                let middle = Seq(low.0.midpoint(high.0));
+                match self.message_from(middle, last)? {
+                    Some((place, _)) if is_early(place) => low = Seq(place.seq.0 + 1),
+                    _ => high = middle,
+                }
+            }
+            let first = self.message_from(low, last)?;
+            next.extend(first.map(|(place, is_shown)| (place, (is_shown, last))));
+            low = Seq(last.0 + 1);
+        }
+        while let Some((place, (is_shown, last))) = next.pop_first()
+            && !period.ends_before(place)
+        {
+            if self.examined >= limits::BOT_EXAMINED_MAX || is_shown && !self.add(place.seq)? {
+                self.response.next = place.seq.0;
+                break;
+            }
+            self.examined += 1;
+            let following = self.message_from(Seq(place.seq.0 + 1), last)?;
+            next.extend(following.map(|(place, is_shown)| (place, (is_shown, last))));
+        }
+        Ok(())
+    }
+
+    /// Like [`Self::message_below`], for the first message from `first` to `last`.
+    fn message_from(&self, first: Seq, last: Seq) -> Result<Option<(Place, bool)>, StorageError> {
+        let mut statement = self.connection.prepare_cached(
+            "SELECT seq, ts, reply_to IS NULL, iif(reply_to IS NULL, x'', event)
+             FROM events INDEXED BY messages_by_room
+             WHERE room = ?1 AND seq BETWEEN ?2 AND ?3 AND kind = 1 AND deleted = 0
+             ORDER BY seq LIMIT 1",
+        )?;
+        let mut found = statement.query(params![self.room, first, last])?;
+        found.next()?.map(place_and_visibility).transpose()
+    }
+
     /// The nearest undeleted message below `seq`, and whether it is shown in the room and not only in a
     /// thread.
     fn message_below(&mut self, seq: Seq) -> Result<Option<(Place, bool)>, StorageError> {
@@ -191,14 +260,7 @@ impl<'c> Page<'c> {
              WHERE room = ?1 AND seq < ?2 AND kind = 1 AND deleted = 0 ORDER BY seq DESC LIMIT 1",
         )?;
         let mut found = statement.query(params![self.room, seq])?;
-        let Some(row) = found.next()? else {
-            return Ok(None);
-        };
-        let (seq, at_ms) = (Seq(from_sql(row.get(0)?)), from_sql(row.get(1)?));
-        let is_shown = row.get(2)?
-            || matches!(event_rows::kind_of(row.get_ref(3)?)?,
-                        Some(room_event::Kind::Message(reply)) if reply.also_in_room);
-        Ok(Some((Place { seq, at_ms }, is_shown)))
+        found.next()?.map(place_and_visibility).transpose()
     }
 
     fn add_thread(
@@ -220,14 +282,13 @@ impl<'c> Page<'c> {
             let Some(row) = replies.next()? else {
                 return Ok(());
             };
-            let (seq, at_ms) = (Seq(from_sql(row.get(0)?)), from_sql(row.get(1)?));
-            let place = Place { seq, at_ms };
+            let place = place_of(row)?;
             let is_left_out =
                 row.get(2)? || period.begins_after(place) || period.ends_before(place);
-            if !is_left_out && !self.add(seq)? {
+            if !is_left_out && !self.add(place.seq)? {
                 break;
             }
-            above = seq;
+            above = place.seq;
         }
         self.response.next = above.0;
         Ok(())
@@ -250,4 +311,18 @@ impl<'c> Page<'c> {
         }
         Ok(())
     }
+}
+
+/// Reads the columns `seq, ts`.
+fn place_of(row: &Row<'_>) -> rusqlite::Result<Place> {
+    let (seq, at_ms) = (Seq(from_sql(row.get(0)?)), from_sql(row.get(1)?));
+    Ok(Place { at_ms, seq })
+}
+
+/// Reads the columns `seq, ts, reply_to IS NULL, event`.
+fn place_and_visibility(row: &Row<'_>) -> Result<(Place, bool), StorageError> {
+    let is_shown = row.get(2)?
+        || matches!(event_rows::kind_of(row.get_ref(3)?)?,
+                    Some(room_event::Kind::Message(reply)) if reply.also_in_room);
+    Ok((place_of(row)?, is_shown))
 }

@@ -17,7 +17,8 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
-use crate::features::bots::linked::{hide_unseen_mentions, known_event, link, with_root};
+use crate::features::bots::linked::{known_event, link, with_root};
+use crate::features::bots::mentions::hide_unseen_mentions;
 use crate::features::bots::{directory, queries, rows};
 use crate::features::messages::message_states;
 use crate::limits;
@@ -146,6 +147,7 @@ fn news_at(
     let target = match &event.kind {
         Some(Kind::Message(message)) if !message.deleted => None,
         Some(Kind::Joined(_) | Kind::Added(_) | Kind::Left(_) | Kind::Removed(_)) => None,
+        Some(Kind::Topic(topic)) if topic.controls.is_none() && !topic.made_private => None,
         Some(Kind::Edited(edited)) => Some(edited.target),
         Some(Kind::Deleted(deleted)) if deleted.expired.is_empty() => Some(deleted.target),
         // A reaction event without an emoji only signals another change, such as new link previews.

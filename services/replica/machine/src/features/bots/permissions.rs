@@ -8,6 +8,7 @@ use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
+use crate::model::rules::{Rule, Rules};
 use crate::permissions::programs::is_bot_with_token;
 use crate::shared::context::Context;
 
@@ -20,7 +21,10 @@ impl Context<'_> {
         let (bot, mut permissions) = (UserId(command.bot), command.permissions);
         permissions.sort_unstable();
         permissions.dedup();
-        let names: Option<Vec<&str>> = permissions.iter().copied().map(audit_name).collect();
+        let names: Option<Vec<&str>> = permissions
+            .iter()
+            .map(|one| audit_name(*one, self.rules))
+            .collect();
         let names = names.ok_or(CommandRefusal::BotStepInvalid)?;
         self.require_role(author, None)?;
         let mut state = rows::state(self.connection, bot)?;
@@ -47,12 +51,15 @@ impl Context<'_> {
 
 /// The permission's name in the audit log. `None` for an unknown permission, which rejects the
 /// command. Older replicas would reject a new permission, so adding one needs a new batch version.
-fn audit_name(permission: i32) -> Option<&'static str> {
+fn audit_name(permission: i32, rules: Rules) -> Option<&'static str> {
     match BotPermission::try_from(permission).ok()? {
         BotPermission::Unspecified => None,
         BotPermission::PublicRooms => Some("public_rooms"),
         BotPermission::People => Some("people"),
         BotPermission::EmailAddresses => Some("email_addresses"),
         BotPermission::ManageRooms => Some("manage_rooms"),
+        BotPermission::NotifyEveryone => {
+            rules.has(Rule::NOTIFYING_BOTS).then_some("notify_everyone")
+        }
     }
 }

@@ -13,11 +13,11 @@ use crate::storage::sql::Sql as _;
 const MS_PER_SECOND: u64 = 1000;
 const MICROS_PER_MS: u128 = 1000;
 
-/// A message's `seq` and time.
-#[derive(Clone, Copy)]
+/// A message's time and `seq`, compared in that order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Place {
-    pub(super) seq: Seq,
     pub(super) at_ms: u64,
+    pub(super) seq: Seq,
 }
 
 /// The message that a `MessageKey` refers to.
@@ -47,7 +47,11 @@ pub(super) fn find(
     Ok(None)
 }
 
-fn message_at(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<Option<Named>> {
+pub(super) fn message_at(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> rusqlite::Result<Option<Named>> {
     connection.find_row(
         "SELECT ts, reply_to, deleted FROM events WHERE room = ?1 AND seq = ?2 AND kind = 1",
         params![room, seq],

@@ -6,7 +6,7 @@
 //!
 //! Must hold: `@here` and groups mention only active members of the room, so that an event reveals no account
 //! that a guest may not see. An edit keeps the members that `@here` originally selected, and lets a bot
-//! mention several members only if the previous text did.
+//! mention several members only if it has the permission or the previous text did.
 //! Tests: tests/suite/features/mentions.rs.
 
 use std::collections::BTreeSet;
@@ -14,7 +14,7 @@ use std::collections::btree_map::{BTreeMap, Entry};
 
 use prost::Message as _;
 use proto::names::AT_SIGNS;
-use proto::v1::{Ids, StoredCalls};
+use proto::v1::{BotPermission, Ids, StoredCalls};
 use rusqlite::{Connection, params};
 
 use crate::features::mentions::blocks;
@@ -26,6 +26,7 @@ use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
+use crate::permissions::bots::is_granted;
 use crate::shared::context::Context;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
@@ -74,7 +75,7 @@ impl Mentioned {
 
 impl Context<'_> {
     /// The mentions of a message that is about to be posted. The caller stores them. Keywords and groups
-    /// count only if `may_call_several` is set.
+    /// count only if `may_call_several` is set, or if the author is a bot that may notify everyone.
     pub(crate) fn mentions_of_new_message(
         &mut self,
         text: Text<'_>,
@@ -83,12 +84,25 @@ impl Context<'_> {
         if !text.body.contains(AT_SIGNS) {
             return Ok(Mentioned::default());
         }
+        let may_call_several = may_call_several || self.is_notifying_bot(text)?;
         self.called_accounts(text, may_call_several, None)
     }
 
+    /// Whether the author is a bot that may notify everyone. A text without `@` reads no row.
+    fn is_notifying_bot(&mut self, text: Text<'_>) -> Result<bool, StorageError> {
+        let role = self.known_account(text.author)?.role;
+        Ok(text.body.contains(AT_SIGNS)
+            && is_granted(
+                self.connection,
+                text.author,
+                role,
+                BotPermission::NotifyEveryone,
+            )?)
+    }
+
     /// Rejects a new message with `@room` or `@here` if the room's settings forbid them. A bot's
-    /// message is rejected only with `calls_room` (see `PostMessage`), because otherwise these
-    /// keywords notify no one.
+    /// message is rejected only with `calls_room` (see `PostMessage`) or the permission to notify
+    /// everyone, because otherwise these keywords notify no one.
     pub(crate) fn require_allowed_mentions(
         &mut self,
         author: UserId,
@@ -103,7 +117,9 @@ impl Context<'_> {
             online: None,
         };
         if self.restricted_mentions(text)?.is_empty()
-            || !calls_room && self.known_account(author)?.role == Role::Bot
+            || !calls_room
+                && self.known_account(author)?.role == Role::Bot
+                && !self.is_notifying_bot(text)?
         {
             return Ok(());
         }
@@ -147,8 +163,11 @@ impl Context<'_> {
                 "SELECT 1 FROM mentions WHERE user = ?1 AND room = ?2 AND seq = ?3",
                 params![to_sql(WHOLE_ROOM), room, message],
             )?;
-        let may_call_several =
-            !is_bot || !self.rules.has(Rule::NO_ROOM_CALL_BY_EDIT) || calls.is_some() || had_room;
+        let may_call_several = !is_bot
+            || !self.rules.has(Rule::NO_ROOM_CALL_BY_EDIT)
+            || calls.is_some()
+            || had_room
+            || self.is_notifying_bot(text)?;
         // An edit may keep a restricted mention, but not add one.
         let is_new = |mention: &Mention| match mention {
             Mention::Here => calls.as_ref().is_none_or(|calls| calls.here.is_none()),

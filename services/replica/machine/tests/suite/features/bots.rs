@@ -21,6 +21,7 @@ fn settings(bot: u64, names: &[&str]) -> ConfigureBot {
     let command = |name: &&str| BotCommand {
         name: (*name).to_owned(),
         description: "Does it".to_owned(),
+        should_escape: false,
     };
     ConfigureBot {
         bot,

@@ -9,6 +9,7 @@ use super::{about, changed, managed_room, submit_as_manager};
 use crate::failure::Failure;
 use crate::methods::{Answer, Call};
 use crate::scopes::MISSING_SCOPE;
+use crate::warnings;
 use frames::BotPermission::ManageRooms;
 use gateway_core::errors::Error;
 use gateway_core::validate;
@@ -82,8 +83,11 @@ pub(crate) async fn set_purpose(call: &Call) -> Answer {
         return store_topic(call, room.id.0, "purpose").await;
     }
     let mut answer = about(call, &room);
-    answer["warning"] = "purpose_not_stored".into();
-    answer["response_metadata"] = json!({"warnings": ["purpose_not_stored"]});
+    warnings::add(
+        &mut answer,
+        "purpose_not_stored",
+        "The room already has a topic, and has no separate purpose.",
+    );
     Ok(answer)
 }
 

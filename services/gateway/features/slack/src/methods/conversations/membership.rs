@@ -14,6 +14,7 @@ use crate::ids;
 use crate::limits::INVITE_PACED_FOR;
 use crate::methods::{Answer, Call};
 use crate::scopes::MISSING_SCOPE;
+use crate::warnings;
 use frames::{BotPermission, RoomSummary};
 
 impl Call {
@@ -36,7 +37,11 @@ pub(crate) async fn join(call: &Call) -> Answer {
     let room = room?;
     if room.joined {
         let mut answer = about(call, &room);
-        answer["warning"] = "already_in_channel".into();
+        warnings::add(
+            &mut answer,
+            "already_in_channel",
+            "The caller is already a member.",
+        );
         return Ok(answer);
     }
     call.join(&room).await?;

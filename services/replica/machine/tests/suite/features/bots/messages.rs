@@ -278,6 +278,12 @@ proptest! {
                 ..request(ANN, GENERAL, IN_ROOM)
             };
             prop_assert_eq!(pages(&team, request).concat(), expected, "{:?}", request);
+
+            let mut by_time: Vec<&RoomEvent> = messages.iter().filter(is_inside).collect();
+            by_time.sort_by_key(|one| (one.timestamp_ms, one.seq));
+            let expected: Vec<u64> = by_time.iter().map(|one| one.seq).collect();
+            let request = ReadMessagesRequest { oldest_first: true, ..request };
+            prop_assert_eq!(pages(&team, request).concat(), expected, "{:?}", request);
         }
     }
 }

@@ -217,6 +217,7 @@ fn finds_the_mentions_that_the_author_can_make() {
         ("@here", Of::Here(true)),
         ("@Ann", Of::User(ANN)),
         ("@channel", Of::Room(true)),
+        ("@design", Of::Group(1)),
     ];
     assert_eq!(spans(&items[0].event, text), expected);
     assert_eq!(spans(&items[2].target, text), expected);

@@ -1,12 +1,12 @@
 //! The permissions that an admin grants to a bot.
 
 use machine::{Caller, ReadRefusal, RoomId, UserId};
-use proto::v1::BotPermission::{EmailAddresses, ManageRooms, People, PublicRooms};
+use proto::v1::BotPermission::{EmailAddresses, ManageRooms, NotifyEveryone, People, PublicRooms};
 use proto::v1::command::Body;
 use proto::v1::read_messages_request::Which;
 use proto::v1::*;
 
-use crate::support::bots::{post_with, request};
+use crate::support::bots::{edit_with, message_of, post_with, request};
 use crate::support::history::GENERAL;
 use crate::support::sign_in::{ADMIN, ANN, BEN, OWNER, Team};
 
@@ -173,6 +173,42 @@ fn a_mention_by_a_permitted_bot_reveals_nobody_to_another_bot() {
             .len()
     };
     assert_eq!((mentions(bot), mentions(other)), (1, 0));
+}
+
+#[test]
+fn a_permitted_bot_notifies_everyone_unless_the_room_restricts_it() {
+    let mut team = Team::new();
+    let room = team.new_room(OWNER, "standup", false);
+    let bot = team.new_bot("Robot", &[room]);
+    let notifies = |team: &Team| {
+        let page = team.read(OWNER, room, Which::InRoom(true));
+        !message_of(&page.messages[0]).mentions.is_empty()
+    };
+    team.posted(bot, post_with(room, "@room", ""));
+    assert!(!notifies(&team));
+
+    team.applied(ADMIN, set(bot, &[NotifyEveryone]));
+    assert_eq!(team.audit()[0].1.detail, "notify_everyone");
+    team.posted(bot, post_with(room, "@room", ""));
+    assert!(notifies(&team));
+    // A streamed message gets its text through edits.
+    let seq = team.posted(bot, post_with(room, "Good morning", ""));
+    team.applied(bot, edit_with(room, seq, "Good morning @room", ""));
+    assert!(notifies(&team));
+
+    let restrict = ChangeRoomControls {
+        room,
+        restrict_mentions: Some(true),
+        ..ChangeRoomControls::default()
+    };
+    team.applied(OWNER, Body::ChangeRoomControls(restrict));
+    assert_eq!(
+        team.send(bot, post_with(room, "@room", "")),
+        Err(RefusalCode::Forbidden)
+    );
+    team.applied(ADMIN, set(bot, &[]));
+    team.posted(bot, post_with(room, "@room", ""));
+    assert!(!notifies(&team));
 }
 
 #[test]
