@@ -209,8 +209,11 @@ test("shows the progress of a large import, which can be stopped, and goes on wh
   await olga.id("confirm").click();
   await expect(olga.id("progress")).toHaveText(/^Uploading\d+%, about \d+ \w+ left$/, { timeout: 60_000 });
   await checkScreen(olga.page, "import-progress", SIZES);
+  // The message appears before Chromium has cancelled the upload, which would complete once the limit is lifted.
+  const cancelled = olga.page.waitForEvent("requestfailed", (request) => request.url().includes("map_bytes"));
   await olga.id("import-stop").press("Enter");
   await expect(result).toContainText("Stopped.");
+  await cancelled;
   await limitUpload(-1);
 
   await start("import");
