@@ -45,7 +45,7 @@ pub(crate) fn routes() -> Routes<Chat> {
     }
 }
 
-fn message_id((room, seq): &(String, String)) -> Result<(RoomId, Seq), Error> {
+pub(crate) fn message_id((room, seq): &(String, String)) -> Result<(RoomId, Seq), Error> {
     Ok((room_id(room)?, Seq(path_id(seq, "message")?)))
 }
 

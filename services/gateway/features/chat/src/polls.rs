@@ -10,16 +10,14 @@ use proto::v1::{self, GetPollRequest, command};
 use serde::Deserialize;
 
 use crate::Chat;
-use crate::messages::posted;
+use crate::messages::{message_id, posted};
 use frames::ids::{Cid, Slot, UserId};
 use frames::{NewPoll, OnlyCid, PollResult, PollVote, Posted};
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::router::accepted;
 use gateway_core::validate;
-use gateway_shared::api::extract::{
-    Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
-};
+use gateway_shared::api::extract::{Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::rooms::room_id;
 
@@ -146,11 +144,12 @@ async fn close(
     submit_and_read(&replicas, cid, body, request).await
 }
 
-fn result_request(user: UserId, (room, seq): &(String, String)) -> Result<GetPollRequest, Error> {
+fn result_request(user: UserId, path: &(String, String)) -> Result<GetPollRequest, Error> {
+    let (room, seq) = message_id(path)?;
     Ok(GetPollRequest {
         user: user.0,
-        room: room_id(room)?.0,
-        seq: path_id(seq, "message")?,
+        room: room.0,
+        seq: seq.0,
         after: 0,
         limit: VOTERS_LISTED_DEFAULT,
     })

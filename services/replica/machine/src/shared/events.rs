@@ -63,6 +63,15 @@ impl Context<'_> {
         Ok(Seq(seq))
     }
 
+    /// Records `rev` as the latest event that concerns the message `seq`.
+    pub(crate) fn set_rev(&self, room: RoomId, seq: Seq, rev: Seq) -> rusqlite::Result<()> {
+        self.connection.run(
+            "INSERT INTO message_states (room, seq, rev, replies) VALUES (?1, ?2, ?3, 0)
+             ON CONFLICT (room, seq) DO UPDATE SET rev = excluded.rev",
+            rusqlite::params![room, seq, rev],
+        )
+    }
+
     /// Stores an event of a user's own stream under the next `user_seq`.
     pub(crate) fn emit_user_event(
         &mut self,

@@ -84,6 +84,37 @@ pub(crate) fn ordered_from(
     }))
 }
 
+/// Splits the room into ranges whose messages are in chronological order, and returns the first and last `seq` of
+/// each, without its early messages. `is_early` gets a message's time and `seq`. No index has the time, because it would
+/// slow down every new message, so each range takes one binary search.
+pub(crate) fn ordered_ranges(
+    connection: &Connection,
+    room: RoomId,
+    head: Seq,
+    is_early: impl Fn(u64, Seq) -> bool,
+) -> rusqlite::Result<Vec<(Seq, Seq)>> {
+    let query = "SELECT ts, seq FROM events INDEXED BY messages_by_room
+         WHERE room = ?1 AND seq BETWEEN ?2 AND ?3 AND kind = 1 AND deleted = 0 ORDER BY seq LIMIT 1";
+    let (mut ranges, mut low) = (Vec::new(), Seq(1));
+    while low <= head {
+        let last = ordered_until(connection, room, low)?.unwrap_or(head);
+        let mut high = Seq(last.0 + 1);
+        while low < high {
+            let middle = Seq(low.0.midpoint(high.0));
+            let found = connection.find_row(query, params![room, middle, last], |row| {
+                Ok((from_sql(row.get(0)?), Seq(from_sql(row.get(1)?))))
+            })?;
+            match found {
+                Some((at_ms, seq)) if is_early(at_ms, seq) => low = Seq(seq.0 + 1),
+                _ => high = middle,
+            }
+        }
+        ranges.push((low, last));
+        low = Seq(last.0 + 1);
+    }
+    Ok(ranges)
+}
+
 /// Above every `seq`.
 const END: Seq = Seq(i64::MAX as u64);
 

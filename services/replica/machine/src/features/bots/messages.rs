@@ -206,23 +206,16 @@ impl<'c> Page<'c> {
                 return Ok(());
             }
         }
-        let is_early = |place| period.begins_after(place) || Some(place) < start;
+        let is_early = |at_ms, seq| {
+            let place = Place { at_ms, seq };
+            period.begins_after(place) || Some(place) < start
+        };
         // The next message of each stretch, with the last `seq` of that stretch.
         let mut next = BTreeMap::new();
-        let mut low = Seq(1);
-        while low <= head {
-            let last = import_runs::ordered_until(self.connection, self.room, low)?.unwrap_or(head);
-            let mut high = Seq(last.0 + 1);
-            while low < high {
-                let middle = Seq(low.0.midpoint(high.0));
-                match self.message_from(middle, last)? {
-                    Some((place, _)) if is_early(place) => low = Seq(place.seq.0 + 1),
-                    _ => high = middle,
-                }
-            }
+        for (low, last) in import_runs::ordered_ranges(self.connection, self.room, head, is_early)?
+        {
             let first = self.message_from(low, last)?;
             next.extend(first.map(|(place, is_shown)| (place, (is_shown, last))));
-            low = Seq(last.0 + 1);
         }
         while let Some((place, (is_shown, last))) = next.pop_first()
             && !period.ends_before(place)

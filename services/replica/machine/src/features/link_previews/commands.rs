@@ -259,12 +259,7 @@ impl Context<'_> {
             ..ReactionEvent::default()
         };
         let rev = self.emit_room_event(room, author, room_event::Kind::ReactionRemoved(changed))?;
-        self.connection.run(
-            "INSERT INTO message_states (room, seq, rev, replies) VALUES (?1, ?2, ?3, 0)
-             ON CONFLICT (room, seq) DO UPDATE SET rev = excluded.rev",
-            params![room, seq, rev],
-        )?;
-        Ok(())
+        Ok(self.set_rev(room, seq, rev)?)
     }
 }
 

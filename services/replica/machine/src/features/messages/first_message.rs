@@ -1,7 +1,4 @@
 //! Finds the first message of a room from a given time on, for "Jump to date".
-//!
-//! No index has the time, because it would slow down every new message. Messages are in chronological order except
-//! where an import begins or ends, so each ordered range takes one binary search.
 //! Tests: tests/suite/features/first_message.rs.
 
 use proto::v1::{FindFirstMessageRequest, FindFirstMessageResponse, room_event};
@@ -28,37 +25,16 @@ impl Reader {
                 Ok(head) => head,
                 Err(refusal) => return Ok(Err(refusal)),
             };
-            let (mut first, mut earliest) = (Seq(1), None);
-            while first <= head {
-                let last = import_runs::ordered_until(connection, room, first)?.unwrap_or(head);
-                let start = start_of(connection, room, (first, last), request.from_ms)?;
-                let found = first_shown(connection, room, (start, last))?;
+            let is_early = |at_ms, _| at_ms < request.from_ms;
+            let mut earliest = None;
+            for range in import_runs::ordered_ranges(connection, room, head, is_early)? {
+                let found = first_shown(connection, room, range)?;
                 earliest = earliest.into_iter().chain(found).min();
-                first = Seq(last.0 + 1);
             }
             Ok(Ok(earliest.map_or(0, |(_, seq)| seq)))
         })?;
         Ok(FindFirstMessageResponse { seq: view.value? })
     }
-}
-
-/// The lowest `seq` of an ordered range that no message older than `from_ms` follows.
-fn start_of(
-    connection: &Connection,
-    room: RoomId,
-    (first, last): (Seq, Seq),
-    from_ms: u64,
-) -> rusqlite::Result<Seq> {
-    let mut statement = connection.prepare_cached(MESSAGES)?;
-    let (mut low, mut high) = (first.0, last.0 + 1);
-    while low < high {
-        let middle = low.midpoint(high);
-        match statement.query(params![room, Seq(middle), last])?.next()? {
-            Some(row) if from_sql(row.get(1)?) < from_ms => low = from_sql(row.get(0)?) + 1,
-            _ => high = middle,
-        }
-    }
-    Ok(Seq(low))
 }
 
 /// The time and `seq` of the range's first message that appears in the room, and not only in a thread.

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use proto::v1::{
     AuditAction, AuditRecord, ClosePoll, Poll, PollTally, ReactionEvent, VoteInPoll, room_event,
 };
-use rusqlite::params;
 
 use crate::features::audit;
 use crate::features::polls::rows::PollId;
@@ -19,7 +18,6 @@ use crate::model::ids::{Seq, UserId, to_sql_saturating};
 use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
 use crate::shared::context::Context;
-use crate::storage::sql::Sql as _;
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
@@ -182,10 +180,6 @@ impl Context<'_> {
             poll: true,
         });
         let rev = self.emit_room_event(room, UserId(0), changed)?;
-        Ok(self.connection.run(
-            "INSERT INTO message_states (room, seq, rev, replies) VALUES (?1, ?2, ?3, 0)
-             ON CONFLICT (room, seq) DO UPDATE SET rev = excluded.rev",
-            params![room, seq, rev],
-        )?)
+        Ok(self.set_rev(room, seq, rev)?)
     }
 }
