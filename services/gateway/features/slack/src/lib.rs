@@ -26,7 +26,7 @@ mod objects;
 mod pace;
 mod references;
 mod responses;
-mod scopes;
+pub mod scopes;
 mod socket;
 pub mod views;
 mod warnings;

@@ -39,6 +39,44 @@ pub(super) fn list(may_write: bool, granted: &[BotPermission]) -> String {
     scopes.join(",")
 }
 
+/// What a list of Slack's scopes means in Chatterbox.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Requested {
+    /// The permissions that the scopes need, in ascending order.
+    pub permissions: Vec<BotPermission>,
+    /// Scopes for features that Chatterbox lacks, in alphabetical order.
+    pub unsupported: Vec<String>,
+}
+
+/// Maps the scopes of a manifest or an OAuth request to permissions. `chat:write` does not grant
+/// `NotifyEveryone`, because nearly every bot requests that scope and few mention everyone.
+pub fn requested<'s>(scopes: impl IntoIterator<Item = &'s str>) -> Requested {
+    let mut found = Requested::default();
+    for scope in scopes {
+        let is_in = |list: &str| list.split(',').any(|known| known == scope);
+        match scope {
+            "channels:read" | "channels:join" | "chat:write.public" => {
+                found.permissions.push(BotPermission::PublicRooms);
+            }
+            "users:read" | "usergroups:read" => found.permissions.push(BotPermission::People),
+            "users:read.email" => found.permissions.push(BotPermission::EmailAddresses),
+            "channels:manage"
+            | "channels:write.invites"
+            | "channels:write.topic"
+            | "groups:write"
+            | "groups:write.invites"
+            | "groups:write.topic" => found.permissions.push(BotPermission::ManageRooms),
+            _ if is_in(READ_SCOPES) || is_in(WRITE_SCOPES) => {}
+            _ => found.unsupported.push(scope.to_owned()),
+        }
+    }
+    found.permissions.sort_unstable();
+    found.permissions.dedup();
+    found.unsupported.sort_unstable();
+    found.unsupported.dedup();
+    found
+}
+
 fn granted_in(news: ListNewsResponse) -> Vec<BotPermission> {
     let state = news.bot.unwrap_or_default();
     state
