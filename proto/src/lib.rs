@@ -4,6 +4,7 @@
 
 #![warn(missing_docs)]
 
+mod bots;
 pub mod health;
 pub mod limits;
 pub mod marks;

@@ -177,6 +177,12 @@ pub const SHORTCUT_NAME_CHARS_MAX: usize = 80;
 /// The slash commands of one bot.
 pub const BOT_COMMANDS_MAX: usize = 25;
 
+/// The OAuth redirect URLs of one bot.
+pub const BOT_REDIRECTS_MAX: usize = 10;
+
+/// The event names that one bot subscribes to.
+pub const BOT_SUBSCRIPTIONS_MAX: usize = 100;
+
 /// The name of a method that a bot has asked for in vain.
 pub const BOT_METHOD_BYTES_MAX: usize = 64;
 

@@ -42,10 +42,11 @@ pub fn batch_version_needed(command: &Command) -> u32 {
             14
         }
         Some(command::Body::ConfigureBot(bot))
-            if bot.commands.iter().any(|one| one.should_escape) =>
+            if bot.subscriptions.is_some() || bot.commands.iter().any(|one| one.should_escape) =>
         {
             14
         }
+        Some(command::Body::SetBotUrls(_)) => 14,
         Some(command::Body::ReportIdentity(_)) => 13,
         Some(command::Body::CreateBot(bot)) if bot.account != 0 => 13,
         Some(command::Body::Import(Import {

@@ -63,9 +63,11 @@ impl Features {
             options.argon2_passes,
         ));
         let sign_in = SignIn::new(auth, &passwords, options, &senders);
-        let jobs = crate::jobs::start(options, replicas, &files, presence, &senders, &sign_in);
         let shutdown = (app.stopping.clone(), app.sockets.clone());
         let slack = Slack::start(auth, options, &files, presence, outgoing.clone(), shutdown);
+        let jobs = crate::jobs::start(
+            options, replicas, &files, presence, &senders, &sign_in, &slack,
+        );
         let bots = Arc::new(slack.clone());
         Arc::new(Self {
             base: BaseState(auth.clone()),

@@ -17,6 +17,8 @@ use gateway_shared::outgoing::{Senders, for_link_previews};
 use gateway_sign_in::SignIn;
 use gateway_sign_in::expiry::ExpiryJob;
 use gateway_sign_in::sync::SyncJob;
+use gateway_slack::Slack;
+use gateway_slack::request_url::job::BotJob;
 
 /// Starts the runner. Without `outgoing` or `mailer`, the kinds that need it are left out.
 pub(crate) fn start(
@@ -26,6 +28,7 @@ pub(crate) fn start(
     presence: &Arc<PresenceService>,
     Senders { mailer, outgoing }: &Senders,
     sign_in: &SignIn,
+    slack: &Slack,
 ) -> Jobs {
     let mut jobs = Jobs::start(replicas.clone());
     jobs.add(ReminderJob::new(replicas));
@@ -35,6 +38,7 @@ pub(crate) fn start(
     if let Some(outgoing) = outgoing {
         jobs.add(PushJob::new(replicas, presence, outgoing, options));
         jobs.add(WebhookJob::new(replicas, outgoing));
+        jobs.add(BotJob::new(slack));
         match for_link_previews(options) {
             Ok(outgoing) => jobs.add(LinkPreviewJob::new(replicas, files, outgoing, options)),
             Err(error) => {

@@ -28,6 +28,10 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
             "set_bot_permissions",
             json!({"bot": c.bot, "permissions": c.permissions}),
         ),
+        Body::SetBotUrls(c) => (
+            "set_bot_urls",
+            json!({"bot": c.bot, "removes": c.urls.is_none(), "new_secrets": c.new_secrets}),
+        ),
         Body::RecordBot(c) => ("record_bot", bot_step(c.step.as_ref())),
         Body::WriteStream(c) => (
             "write_stream",

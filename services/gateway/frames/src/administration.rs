@@ -78,6 +78,7 @@ pub enum AuditAction {
     AccountErased,
     BotConfigured,
     BotPermissionsChanged,
+    BotUrlsChanged,
     /// An action recorded by a newer replica version.
     Other,
 }
@@ -152,6 +153,7 @@ impl AuditAction {
             v1::AuditAction::AccountErased => Self::AccountErased,
             v1::AuditAction::BotConfigured => Self::BotConfigured,
             v1::AuditAction::BotPermissionsChanged => Self::BotPermissionsChanged,
+            v1::AuditAction::BotUrlsChanged => Self::BotUrlsChanged,
             v1::AuditAction::Unspecified => Self::Other,
         }
     }
@@ -214,6 +216,7 @@ pub struct AuditEntry {
     /// Depends on the action: the import source, the SHA-256 of the export manifest, the retention
     /// period in days, or `hold` for a legal hold. For a deleted public room, its name.
     /// For `bot_permissions_changed`, the new permissions, separated by spaces.
+    /// For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub detail: Option<String>,
 }

@@ -4,7 +4,7 @@ use proto::v1;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::UserId;
-use crate::{CommandEntry, ShortcutEntry, is_zero};
+use crate::{BotUrls, CommandEntry, ShortcutEntry, is_zero};
 
 #[cfg(feature = "openapi")]
 use crate::limits;
@@ -33,6 +33,10 @@ pub struct BotEntry {
     pub home: bool,
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub shortcuts: Vec<ShortcutEntry>,
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub subscriptions: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub urls: Option<BotUrls>,
     /// The last 20 unsupported Slack API methods that the bot called.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub unknown_methods: Vec<String>,
@@ -40,8 +44,7 @@ pub struct BotEntry {
     pub troubles: Vec<BotTrouble>,
 }
 
-/// Request body for `PUT /api/v1/bots/{id}`. Replaces the commands and events that the bot receives
-/// through Socket Mode.
+/// Request body for `PUT /api/v1/bots/{id}`. Replaces the commands and events that the bot receives.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ConfigureBot {
@@ -58,6 +61,10 @@ pub struct ConfigureBot {
     /// The bot's shortcuts, at most 10. Unchanged if omitted.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub shortcuts: Option<Vec<ShortcutEntry>>,
+    /// Slack's names of the only events that the bot receives, such as `app_mention` or `message.im`.
+    /// `without_events` still applies. Empty: all events. Unchanged if omitted.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub subscriptions: Option<Vec<String>>,
     /// Clears the bot's `unknown_methods` and `troubles`.
     #[serde(default)]
     pub clear_reports: bool,
@@ -170,6 +177,10 @@ pub enum BotTroubleKind {
     MissedEvents,
     /// A call was rejected because the bot used a name that matches several rooms or users.
     AmbiguousName,
+    /// The bot's events URL did not respond to the URL verification. Its events wait.
+    Unreachable,
+    /// The bot returned an error or timed out four times for one event, which was dropped.
+    RejectsEvents,
 }
 
 impl BotTrouble {
@@ -182,6 +193,8 @@ impl BotTrouble {
             Kind::AnswersItself => BotTroubleKind::AnswersItself,
             Kind::MissedEvents => BotTroubleKind::MissedEvents,
             Kind::AmbiguousName => BotTroubleKind::AmbiguousName,
+            Kind::Unreachable => BotTroubleKind::Unreachable,
+            Kind::RejectsEvents => BotTroubleKind::RejectsEvents,
         };
         let at_ms = trouble.at_ms;
         Some(Self { kind, at_ms })

@@ -18,6 +18,8 @@ pub enum JobKind {
     Reminder,
     LinkPreview,
     Retention,
+    /// Events for bots with a request URL.
+    Bot,
 }
 
 /// The results of a job's latest attempts. Times are in Unix milliseconds.

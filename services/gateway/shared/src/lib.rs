@@ -20,4 +20,5 @@ pub mod rooms;
 pub mod sealed;
 pub mod search;
 pub mod sections;
+pub mod signed;
 pub mod team;

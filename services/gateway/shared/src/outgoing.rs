@@ -2,10 +2,12 @@
 
 pub use outgoing::{Outgoing, Refused};
 
+use reqwest::Url;
 use rustls::ClientConfig;
 
 use crate::mailer::Mailer;
 use gateway_config::Options;
+use gateway_core::errors::Error;
 
 pub fn guard(options: &Options) -> Result<Outgoing, reqwest::Error> {
     Outgoing::new(&options.outgoing_networks, options.proxy())
@@ -21,6 +23,27 @@ pub fn trusting(options: &Options, tls: ClientConfig) -> Result<Outgoing, reqwes
 /// Admins choose the addresses in `outgoing_networks`, but any user chooses a link.
 pub fn for_link_previews(options: &Options) -> Result<Outgoing, reqwest::Error> {
     Outgoing::new(&options.link_preview_networks, options.proxy())
+}
+
+/// Normalises a URL that an admin has typed, and rejects it if the guard would. Errors name the `field`.
+pub async fn allowed_url(
+    outgoing: Option<&Outgoing>,
+    field: &str,
+    typed: &str,
+) -> Result<String, Error> {
+    let url: Url = typed.trim().parse().map_err(|_| {
+        Error::bad_request(format!(
+            "{field}: must be a URL such as https://deploy.example.org/chat"
+        ))
+    })?;
+    if let Some(outgoing) = outgoing {
+        outgoing.check_resolved(&url).await.map_err(|error| {
+            let remedy =
+                "An operator can allow the host by adding its network to outgoing_networks";
+            Error::bad_request(format!("{field}: {error}. {remedy}"))
+        })?;
+    }
+    Ok(url.into())
 }
 
 /// The clients for emails and for requests to other servers.

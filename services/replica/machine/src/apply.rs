@@ -457,6 +457,7 @@ impl Context<'_> {
             }
             command::Body::CreateBot(command) => self.create_bot(author, &command),
             command::Body::SetBotPermissions(command) => self.set_bot_permissions(author, command),
+            command::Body::SetBotUrls(command) => self.set_bot_urls(author, command),
             command::Body::ConfigureBot(command) => self.configure_bot(author, command),
             command::Body::RecordBot(command) => self.record_bot(author, command),
             command::Body::WriteStream(command) => self.write_stream(author, command),

@@ -87,7 +87,9 @@ fn current(body: &Body) -> Policy {
         Body::ReportTokenUse(_) => allow(Anonymous).retain(Retention::None),
 
         // Bots. `wake_jobs` also makes the bots' sockets reload their settings.
-        Body::ConfigureBot(_) | Body::SetBotPermissions(_) => allow(Admins).wake_jobs(),
+        Body::ConfigureBot(_) | Body::SetBotPermissions(_) | Body::SetBotUrls(_) => {
+            allow(Admins).wake_jobs()
+        }
         Body::RecordBot(_) | Body::WriteView(_) => allow(Bots).retain(Recent),
         Body::UseModal(_) => allow(AnyAccount).retain(Recent),
 

@@ -135,6 +135,7 @@ kinds! {
     ExpireMessages = 4,
     EraseAccount = 3,
     SetBotPermissions = 3,
+    SetBotUrls = 2,
     ConfigureBot = 2,
     RecordBot = 3,
     WriteStream = 4,

@@ -29,12 +29,7 @@ pub struct Sleeper {
 
 impl Wakeups {
     pub fn add(&self, user: UserId) -> Arc<Sleeper> {
-        let sleeper = Arc::new(Sleeper {
-            user,
-            rooms: Mutex::default(),
-            has_directory: AtomicBool::default(),
-            wakeup: Arc::default(),
-        });
+        let sleeper = Arc::new(Sleeper::new(user));
         self.sleepers().push(Arc::downgrade(&sleeper));
         sleeper
     }
@@ -64,6 +59,16 @@ impl Wakeups {
 }
 
 impl Sleeper {
+    /// A sleeper that the log does not wake. Its owner calls [`Self::is_concerned`].
+    pub fn new(user: UserId) -> Self {
+        Self {
+            user,
+            rooms: Mutex::default(),
+            has_directory: AtomicBool::default(),
+            wakeup: Arc::default(),
+        }
+    }
+
     /// Waits for a wakeup. Returns at once if one has arrived since the last call.
     pub async fn sleep(&self) {
         self.wakeup.notified().await;
@@ -80,7 +85,8 @@ impl Sleeper {
         }
     }
 
-    fn is_concerned(&self, response: &TailResponse) -> bool {
+    /// Whether this part of the log may have something for the user.
+    pub fn is_concerned(&self, response: &TailResponse) -> bool {
         let rooms = self.rooms();
         let is_followed = |room| rooms.iter().any(|rooms| rooms.binary_search(room).is_ok());
         let has_directory = self.has_directory.load(Ordering::Relaxed);

@@ -79,6 +79,7 @@ pub fn job_name(kind: JobKind) -> &'static str {
         JobKind::Directory => "directory",
         JobKind::Session => "session",
         JobKind::Retention => "retention",
+        JobKind::Bot => "bot",
     }
 }
 

@@ -37,6 +37,7 @@ async fn list(
         (JobKind::Reminder, v1::JobKind::Reminder, true),
         (JobKind::LinkPreview, v1::JobKind::LinkPreview, can_preview),
         (JobKind::Retention, v1::JobKind::Retention, true),
+        (JobKind::Bot, v1::JobKind::Bot, can_request),
     ];
     let jobs = jobs.map(|(kind, stored, enabled)| {
         let status = statuses.iter().find(|status| status.kind() == stored);

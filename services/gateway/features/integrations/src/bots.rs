@@ -1,4 +1,4 @@
-//! The accounts of bots, and what they get through Slack's Socket Mode.
+//! The accounts of bots, and what they get through Slack's API.
 
 use axum::Json;
 use axum::extract::{Path, State};
@@ -12,8 +12,9 @@ use crate::limits::BOT_READS_MAX;
 use crate::programs::slash_commands;
 use frames::ErrorCode::NameTaken;
 use frames::{
-    AccountRole, BotEntry, BotEventKind, BotPermission, BotTrouble, BotsAnswer, CommandEntry,
-    ConfigureBot, CreateBot, PersonEntry, SetBotPermissions, ShortcutEntry, TokenAnswer,
+    AccountRole, BotEntry, BotEventKind, BotPermission, BotTrouble, BotUrls, BotsAnswer,
+    CommandEntry, ConfigureBot, CreateBot, PersonEntry, SetBotPermissions, ShortcutEntry,
+    TokenAnswer,
 };
 use gateway_core::auth::{Auth, Token};
 use gateway_core::errors::Error;
@@ -88,6 +89,8 @@ async fn with_token(
             .permissions()
             .filter_map(BotPermission::from_wire)
             .collect(),
+        subscriptions: state.subscriptions.clone(),
+        urls: state.urls.clone().map(BotUrls::from_wire),
         unknown_methods: state.unknown_methods.clone(),
         troubles: troubles.collect(),
     }))
@@ -164,6 +167,9 @@ async fn configure(
         shortcuts: request.shortcuts.map(|all| v1::BotShortcuts {
             all: all.iter().map(ShortcutEntry::to_wire).collect(),
         }),
+        subscriptions: request
+            .subscriptions
+            .map(|all| v1::BotSubscriptions { all }),
     });
     replicas.submit_once(admin.user.id, body).await?;
     Ok(NoContent)

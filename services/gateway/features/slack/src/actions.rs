@@ -138,7 +138,7 @@ impl Target {
             seq: self.seq,
             ephemeral: self.ephemeral.clone(),
             thread: self.thread,
-            ..call_of(&bot, user, room)
+            ..call_of(&slack, &bot, user, room)
         });
         Actor::bot(slack, bot.bot, bot.name).call(call).await
     }

@@ -13,7 +13,7 @@ use gateway_core::state::Config;
 
 /// Both end with a slash.
 #[derive(Clone, Debug)]
-pub(super) struct Addresses {
+pub(crate) struct Addresses {
     /// Where the bot has reached the chat, which may be inside a private network.
     pub(super) api: String,
     /// Where people open it.
@@ -73,6 +73,9 @@ where
         Ok(Self::new(&parts.headers, is_encrypted, page))
     }
 }
+
+#[cfg(feature = "openapi")]
+impl aide::OperationInput for Addresses {}
 
 #[cfg(test)]
 mod tests {

@@ -123,7 +123,13 @@ async fn open_home(
         event["view"] = for_bot(view);
     }
     let failure = bot
-        .call(interaction(&bot, state.holder, &user, 0, &event))
+        .call(interaction(
+            &bot,
+            slack.calls.inbox(&state),
+            &user,
+            0,
+            &event,
+        ))
         .await?
         .err();
     let mut answer = user.shown_views(Which::Home(bot.id.0)).await?;
@@ -148,7 +154,13 @@ async fn run_shortcut(
     let shortcut = shortcut.ok_or_else(|| Error::no_such("shortcut"))?;
     let call_of = |kind: &str| {
         let payload = json!({"type": kind, "callback_id": shortcut.callback_id});
-        interaction(&bot, state.holder, &user, request.tab, &payload)
+        interaction(
+            &bot,
+            slack.calls.inbox(&state),
+            &user,
+            request.tab,
+            &payload,
+        )
     };
     let call = if shortcut.on_message {
         let missing = || Error::bad_request("a message shortcut needs room and seq");

@@ -5,6 +5,7 @@
 //! socket recognises repetitions.
 
 mod fragments;
+pub(super) mod receipts;
 
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -13,7 +14,7 @@ use content::body::lenient_json;
 use futures_util::future::BoxFuture;
 use proto::v1::record_bot::Step;
 use proto::v1::whisper::Kind;
-use proto::v1::{BotCall, BotInfo, BotProgress, BotReceipt};
+use proto::v1::{BotCall, BotInfo, BotProgress, BotReceipt, BotState};
 use tokio::sync::{broadcast, mpsc};
 use tokio::time::{interval, timeout};
 
@@ -28,8 +29,9 @@ use gateway_core::errors::Error;
 use gateway_shared::bots::{BotCommands, channel_name, commands};
 use gateway_shared::limits::SLASH_COMMAND_TIMEOUT;
 
-#[derive(Default)]
 pub(super) struct Switchboard {
+    /// The inbox among `sockets` that sends calls to request URLs.
+    pub(super) courier: u64,
     /// The sockets of this gateway.
     pub(super) sockets: Inboxes<BotCall>,
     /// The calls whose users wait at this gateway.
@@ -64,6 +66,22 @@ impl<T> Inboxes<T> {
 }
 
 impl Switchboard {
+    pub(super) fn new() -> Self {
+        Self {
+            courier: rand::random_range(1..=u64::MAX),
+            sockets: Inboxes::default(),
+            waiting: Inboxes::default(),
+        }
+    }
+
+    /// The inbox for a bot's calls; 0: the bot is offline.
+    pub(super) fn inbox(&self, state: &BotState) -> u64 {
+        match state.has_request_url() {
+            true => self.courier,
+            false => state.holder,
+        }
+    }
+
     /// Returns what is for another gateway.
     fn deliver(&self, message: Kind) -> Option<Kind> {
         match message {
@@ -78,11 +96,14 @@ impl Switchboard {
 }
 
 /// A call of a user in a room, without its command or action.
-pub(super) fn call_of(bot: &BotInfo, user: &Me, room: &RoomSummary) -> BotCall {
+pub(super) fn call_of(slack: &Slack, bot: &BotInfo, user: &Me, room: &RoomSummary) -> BotCall {
     BotCall {
         id: rand::random(),
         bot: bot.bot,
-        socket: bot.state.as_ref().map_or(0, |state| state.holder),
+        socket: bot
+            .state
+            .as_ref()
+            .map_or(0, |state| slack.calls.inbox(state)),
         user: user.id.0,
         user_name: user.name.clone(),
         room: room.id.0,
@@ -155,7 +176,7 @@ impl Slack {
             command: format!("/{name}"),
             text,
             tab,
-            ..call_of(&bot, user, room)
+            ..call_of(self, &bot, user, room)
         };
         let bot = Actor::bot(self, bot.bot, bot.name);
         let mut answer = CommandAnswer {
@@ -234,6 +255,8 @@ impl Actor {
             }
         });
         Ok(match acknowledged.await {
+            Ok(receipt) if receipt.unreachable => Err(ProgramFailure::Unreachable),
+            Ok(receipt) if receipt.error_status != 0 => Err(ProgramFailure::Refused),
             Ok(receipt) => Ok(receipt),
             Err(_) if has_arrived => Err(ProgramFailure::TimedOut),
             Err(_) => {

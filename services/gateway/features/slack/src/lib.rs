@@ -1,4 +1,4 @@
-//! Slack's Web API and Socket Mode, so that bots for Slack run unchanged: docs/integrate/slack-bots.md.
+//! Slack's Web API, Socket Mode and request URLs, so that bots for Slack run unchanged: docs/integrate/slack-bots.md.
 //!
 //! In: calls, uploads and sockets of bots, and what users ask of them. Out: our own commands and queries, in the
 //! name of the token's account.
@@ -24,7 +24,9 @@ pub mod limits;
 mod methods;
 mod objects;
 mod pace;
+mod recipient;
 mod references;
+pub mod request_url;
 mod responses;
 pub mod scopes;
 mod socket;
@@ -82,7 +84,7 @@ impl SharedState for Slack {
 }
 
 impl Slack {
-    /// Starts the task that receives calls from other gateways. The last two arguments end the sockets.
+    /// Starts the tasks that receive calls. The last two arguments end the sockets.
     pub fn start(
         auth: &Auth,
         config: &Config,
@@ -103,11 +105,12 @@ impl Slack {
             wakeups: Arc::default(),
             key: OnceCell::new(),
             pace: pace::Pace::default(),
-            calls: calls::Switchboard::default(),
+            calls: calls::Switchboard::new(),
             streams: methods::streams::LateEdits::default(),
             images: images::Images::default(),
         }));
         tokio::spawn(slack.clone().receive_relayed(presence.relayed_for_bots()));
+        tokio::spawn(request_url::courier::run(slack.clone()));
         slack
     }
 

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use gateway_core::limits::RELAY_MESSAGE_BYTES_MAX;
+use gateway_shared::jobs::Pace;
 
 /// How long a call repeats a command or a read, for example through a change of leader.
 pub(crate) const OUTAGE_WAIT: Duration = Duration::from_secs(15);
@@ -119,3 +120,19 @@ pub(crate) const TRIGGER_VALIDITY: Duration = Duration::from_secs(30);
 pub(crate) const VIEW_BLOCKS_MAX: usize = 100;
 pub(crate) const VIEW_LABEL_CHARS_MAX: usize = 24;
 pub(crate) const VIEW_METADATA_CHARS_MAX: usize = 3000;
+
+/// The job that sends events to request URLs.
+pub(crate) const BOT_JOB_PACE: Pace = Pace {
+    find_pause: Duration::from_millis(20),
+    // A bot that hangs keeps its permit for two timeouts.
+    parallel_max: 256,
+    timeout: Duration::from_secs(30),
+    retry_pause_min: Duration::from_millis(500),
+    retry_pause_max: Duration::from_secs(15),
+};
+/// The pauses before the three retries of an event, as in Slack.
+pub(crate) const EVENT_RETRY_PAUSES: [Duration; 3] = [
+    Duration::ZERO,
+    Duration::from_secs(60),
+    Duration::from_secs(5 * 60),
+];

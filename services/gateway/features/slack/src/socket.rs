@@ -6,10 +6,6 @@
 //!
 //! [`feed`] reads the events, [`session`] speaks to the bot, and [`window`] knows what has arrived.
 
-mod directory;
-mod echoes;
-mod envelopes;
-mod events;
 mod feed;
 mod requests;
 mod session;
@@ -24,6 +20,7 @@ use proto::v1::record_bot::Step;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
+use std::ops::Deref;
 use std::time::Duration;
 
 use super::Slack;
@@ -31,6 +28,7 @@ use super::actor::{Actor, retrying};
 use super::address::Addresses;
 use super::failure::Failure;
 use super::methods::{Answer, Call};
+use super::recipient::Recipient;
 use gateway_core::errors::Error;
 use gateway_core::limits::SOCKET_READ_BUFFER_BYTES;
 use gateway_core::port::connection_limiter::Proxied;
@@ -56,9 +54,15 @@ impl Content for Ticket {
 struct Connection {
     /// As `BotState.holder`.
     id: u64,
-    bot: Actor,
-    token_hash: [u8; 32],
-    addresses: Addresses,
+    recipient: Recipient,
+}
+
+impl Deref for Connection {
+    type Target = Recipient;
+
+    fn deref(&self) -> &Recipient {
+        &self.recipient
+    }
 }
 
 /// `apps.connections.open`.
@@ -145,9 +149,11 @@ async fn connection(slack: &Slack, ticket: &str) -> Result<Connection, Failure> 
     let caller = slack.auth.identify(token_hash).await?.ok_or_else(expired)?;
     Ok(Connection {
         id: rand::random_range(1..=u64::MAX),
-        bot: Actor::new(slack, &caller.user),
-        token_hash,
-        addresses: Addresses { api, page },
+        recipient: Recipient {
+            bot: Actor::new(slack, &caller.user),
+            token_hash,
+            addresses: Addresses { api, page },
+        },
     })
 }
 

@@ -73,7 +73,10 @@ impl OpenView {
         Ok(Self {
             user,
             bot: Actor::bot(slack, view.bot, found.bot_name),
-            socket: found.socket,
+            socket: match found.has_request_url {
+                true => slack.calls.courier,
+                false => found.socket,
+            },
             layout: Layout::of_payload(&json::content(&view)),
             view,
             stack: found.views,

@@ -13,3 +13,4 @@ mod queries;
 pub(crate) mod rows;
 pub(crate) mod slash_commands;
 mod times;
+mod urls;

@@ -391,6 +391,16 @@ command_refusals! {
     PollEnded = 184, Forbidden, "this poll has ended, so its votes can no longer change";
     PollNotEditable = 185, BadRequest,
         "a poll cannot be edited, because that would change the meaning of its votes: delete it and create a new one";
+    BotUrlsInvalid = 186, BadRequest,
+        "a bot can have {} command URLs and {} redirect URLs, and each URL can have {} bytes",
+        limits::BOT_COMMANDS_MAX, limits::BOT_REDIRECTS_MAX, limits::HOOK_URL_BYTES_MAX;
+    BotNeedsOwner = 187, Forbidden,
+        "this bot can read conversations that you cannot, so only an owner can do this";
+    BotHasRequestUrl = 188, Forbidden,
+        "this bot has a request URL: to use Socket Mode, ask an admin to remove its URLs";
+    BotSubscriptionsInvalid = 189, BadRequest,
+        "subscriptions: at most {} are allowed, each the name of a Slack event such as app_mention or message.im",
+        limits::BOT_SUBSCRIPTIONS_MAX;
     BlockedByPerson = 170, Forbidden,
         "this person does not accept direct messages or invitations from you";
     PersonBlocked = 171, Forbidden, "you have blocked this person: unblock them first";

@@ -143,6 +143,8 @@ impl Rule {
     pub(crate) const NOTIFYING_BOTS: Self = Self(14);
     /// A bot's slash command stores `should_escape`.
     pub(crate) const ESCAPED_COMMANDS: Self = Self(14);
+    /// A bot stores its event subscriptions, and the problems of its request URL.
+    pub(crate) const REQUEST_URLS: Self = Self(14);
 }
 
 /// All rules up to a batch version.

@@ -665,6 +665,7 @@ impl Draw<'_> {
             }
 
             Kind::SetBotPermissions => self.set_bot_permissions(),
+            Kind::SetBotUrls => self.set_bot_urls(),
             Kind::ConfigureBot => self.configure_bot(),
             Kind::RecordBot => self.record_bot(),
             Kind::WriteStream => self.write_stream(),

@@ -4,8 +4,9 @@ use machine::limits::{BLOCKS_BYTES_MAX, MESSAGE_BYTES_MAX};
 use proto::v1::command::Body;
 use proto::v1::record_bot::Step;
 use proto::v1::{
-    BotCommand, BotProgress, BotShortcut, BotShortcuts, BotTrouble, ConfigureBot, OpenBotSocket,
-    RecordBot, SetBotPermissions, UseModal, ViewSubmission, WriteStream, WriteView,
+    BotCommand, BotProgress, BotShortcut, BotShortcuts, BotSubscriptions, BotTrouble, BotUrls,
+    ConfigureBot, OpenBotSocket, RecordBot, SetBotPermissions, SetBotUrls, UseModal,
+    ViewSubmission, WriteStream, WriteView,
 };
 
 use crate::generator::draw::Draw;
@@ -37,6 +38,11 @@ impl Draw<'_> {
                     on_message: self.chance(500),
                 }],
             }),
+            subscriptions: (self.team.version >= 14 && self.chance(300)).then(|| {
+                BotSubscriptions {
+                    all: vec![self.word(&["app_mention", "message.im", "a b"])],
+                }
+            }),
         });
         (self.account(Account::is_admin), body)
     }
@@ -46,6 +52,19 @@ impl Draw<'_> {
         let body = Body::SetBotPermissions(SetBotPermissions {
             bot: self.account(has_token),
             permissions: (0..count).map(|_| self.variant(&[1, 2, 3, 4, 5])).collect(),
+        });
+        (self.account(Account::is_admin), body)
+    }
+
+    pub(super) fn set_bot_urls(&mut self) -> (u64, Body) {
+        let body = Body::SetBotUrls(SetBotUrls {
+            bot: self.account(has_token),
+            urls: self.chance(600).then(|| BotUrls {
+                events: self.word(&["", "https://bot.example/events", "https://bot.example/\n"]),
+                redirects: vec!["https://bot.example/installed".to_owned()],
+                ..BotUrls::default()
+            }),
+            new_secrets: self.chance(300),
         });
         (self.account(Account::is_admin), body)
     }

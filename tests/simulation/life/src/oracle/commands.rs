@@ -91,6 +91,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::DeleteHook(_)
         | Body::RecordTestMail(_)
         | Body::SetBotPermissions(_)
+        | Body::SetBotUrls(_)
         | Body::ConfigureBot(_)
         | Body::CreateBot(_) => is_admin,
         Body::UseModal(modal) => team

@@ -55,6 +55,7 @@ const fn is_recorded(body: &Body) -> bool {
             | Body::CreateBot(_)
             | Body::ConfigureBot(_)
             | Body::SetBotPermissions(_)
+            | Body::SetBotUrls(_)
             | Body::CreateToken(_)
             | Body::SetPicture(_)
             | Body::SetTeamLogo(_)

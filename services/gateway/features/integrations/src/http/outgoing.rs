@@ -4,7 +4,6 @@ use axum::Json;
 use axum::extract::State;
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, command};
-use reqwest::Url;
 
 use crate::Integrations;
 use crate::programs::{hooks, slash_commands};
@@ -15,6 +14,7 @@ use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::api::validate;
+use gateway_shared::outgoing::allowed_url;
 
 pub(super) fn routes() -> Routes<Integrations> {
     api_routes! {
@@ -62,7 +62,7 @@ async fn create(
     };
     let body = command::Body::CreateOutgoingHook(v1::CreateOutgoingHook {
         name: validate::person_name(&request.name)?.to_owned(),
-        url: url(&integrations, &request.url).await?,
+        url: allowed_url(integrations.outgoing.as_ref(), "url", &request.url).await?,
         secret: request.secret,
         command,
         description: request.description.trim().to_owned(),
@@ -92,18 +92,4 @@ fn command_name(typed: &str) -> Result<String, Error> {
         return Err(Error::new(ErrorCode::NameTaken, message));
     }
     Ok(name)
-}
-
-async fn url(integrations: &Integrations, typed: &str) -> Result<String, Error> {
-    let url: Url = typed.trim().parse().map_err(|_| {
-        Error::bad_request("url: must be a URL such as https://deploy.example.org/chat")
-    })?;
-    if let Some(outgoing) = &integrations.outgoing {
-        outgoing.check_resolved(&url).await.map_err(|error| {
-            let remedy =
-                "An operator can allow the host by adding its network to outgoing_networks";
-            Error::bad_request(format!("url: {error}. {remedy}"))
-        })?;
-    }
-    Ok(url.into())
 }

@@ -5,16 +5,14 @@ use std::time::Duration;
 use ops::clock::now_ms;
 use proto::v1::bot_trouble::Kind as Trouble;
 use proto::v1::record_bot::Step;
-use proto::v1::{BotProgress, BotState, ListNewsRequest, ListNewsResponse, NewsItem};
+use proto::v1::{BotProgress, BotState, ListNewsResponse, NewsItem};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::Connection;
-use super::echoes::{Echo, Echoes};
-use super::events::{self, Event};
-use crate::limits::{
-    EVENT_AGE_MAX, EVENTS_PER_READ, PROGRESS_INTERVAL, READ_RETRY_PAUSE, TAKE_OVER_AFTER,
-};
+use crate::limits::{EVENTS_PER_READ, PROGRESS_INTERVAL, READ_RETRY_PAUSE, TAKE_OVER_AFTER};
+use crate::recipient::echoes::Echoes;
+use crate::recipient::events::Event;
 use frames::ids::Slot;
 use gateway_core::replicas::wakeups::Sleeper;
 
@@ -45,15 +43,11 @@ impl Connection {
                     self.bot.report_trouble(Trouble::MissedEvents);
                 }
                 for item in &news.items {
-                    let event = item.event.as_ref().and_then(|linked| linked.event.as_ref());
-                    let echo =
-                        event.map_or(Echo::Delivered, |event| echoes.judge(self.bot.id.0, event));
-                    if echo == Echo::Suspect {
-                        self.bot.report_trouble(Trouble::AnswersItself);
-                    }
-                    let mut events = self.events(item).await;
-                    events.retain(|event| !state.without_events.contains(&event.kind.into()));
-                    for event in events.into_iter().filter(|_| echo == Echo::Delivered) {
+                    let events = match self.is_withheld(item, &mut echoes) {
+                        true => Vec::new(),
+                        false => self.events(item, &state).await,
+                    };
+                    for event in events {
                         let (reply, window_open) = oneshot::channel();
                         session.send(Fed::Waiting(reply)).await.ok()?;
                         window_open.await.ok()?;
@@ -95,19 +89,9 @@ impl Connection {
         let news = self.news(sleeper, Some(before), 1).await?;
         let same = news.items.iter().find(|one| one.position == item.position);
         Some(match same {
-            Some(item) => self.events(item).await,
+            Some(item) => self.events(item, &news.bot.unwrap_or_default()).await,
             None => Vec::new(),
         })
-    }
-
-    /// A new user's `team_join` comes before their `member_joined_channel`.
-    async fn events(&self, item: &NewsItem) -> Vec<Event> {
-        let mut found = Vec::new();
-        if let Some(change) = &item.change {
-            found.extend(self.directory_event(item.position, change).await);
-        }
-        found.extend(events::of(item, self));
-        found
     }
 
     /// `None`: the token is revoked. [`Self::watch_token`] needs two reads to notice that, and a backlog
@@ -155,7 +139,7 @@ impl Connection {
         }
     }
 
-    /// Waits through any outage. `None`: the bot is deactivated.
+    /// Waits through any outage. `None`: the bot is deactivated, or now has a request URL.
     async fn news(
         &self,
         sleeper: &Sleeper,
@@ -163,13 +147,10 @@ impl Connection {
         limit: u32,
     ) -> Option<ListNewsResponse> {
         loop {
-            let request = ListNewsRequest {
-                user: self.bot.id.0,
-                after,
-                limit,
-                since_ms: now_ms().saturating_sub(EVENT_AGE_MAX.as_millis() as u64),
-            };
-            match self.bot.query(request).await {
+            match self.bot.query(self.bot.news_request(after, limit)).await {
+                Ok(news) if news.bot.as_ref().is_some_and(BotState::has_request_url) => {
+                    return None;
+                }
                 Ok(news) => {
                     sleeper.follow(&news.rooms, news.has_directory);
                     return Some(news);

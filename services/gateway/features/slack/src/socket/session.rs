@@ -141,7 +141,7 @@ impl Session<'_> {
         }
     }
 
-    async fn send_event(&mut self, event: super::events::Event) -> Result<(), End> {
+    async fn send_event(&mut self, event: crate::recipient::events::Event) -> Result<(), End> {
         let number = self.window.send(event.kind, Instant::now());
         let envelope = json!({
             "type": "events_api",
@@ -214,7 +214,7 @@ impl Session<'_> {
 
     /// Saves the position first, so that the next socket of the bot gets no event again.
     async fn close(mut self, end: End) {
-        let Connection { id, bot, .. } = self.connection;
+        let (id, bot) = (self.connection.id, &self.connection.bot);
         match end {
             End::Silent if !self.window.is_empty() => bot.report_trouble(Trouble::Unacknowledged),
             End::Floods => bot.report_trouble(Trouble::Floods),
@@ -222,7 +222,7 @@ impl Session<'_> {
             _ => {}
         }
         let (saving, position) = (self.connection, self.window.position);
-        let mut saved = std::pin::pin!(saving.save(position, *id));
+        let mut saved = std::pin::pin!(saving.save(position, id));
         let is_saved = timeout(LAST_ACKS_WAIT, &mut saved).await.is_ok();
         let farewell = async {
             let reason = match end {

@@ -44,6 +44,11 @@ impl Context<'_> {
         {
             return Err(CommandRefusal::ShortcutsInvalid.into());
         }
+        let subscriptions = command
+            .subscriptions
+            .filter(|_| self.rules.has(Rule::REQUEST_URLS))
+            .map(|list| sorted_subscriptions(list.all))
+            .transpose()?;
         self.require_role(author, None)?;
         let bot = UserId(command.bot);
         if !is_bot_with_token(self.connection, bot, self.timestamp.0)? {
@@ -58,6 +63,9 @@ impl Context<'_> {
         };
         if let Some(shortcuts) = shortcuts {
             state.shortcuts = shortcuts.all;
+        }
+        if let Some(subscriptions) = subscriptions {
+            state.subscriptions = subscriptions;
         }
         state.home = command.home.filter(|_| has_views).unwrap_or(state.home);
         if !state.home {
@@ -82,6 +90,11 @@ impl Context<'_> {
         let step = step.ok_or(CommandRefusal::BotStepInvalid)?;
         self.require_role(author, None)?;
         let before = rows::state(self.connection, author)?;
+        if before.has_request_url()
+            && matches!(step, Step::Ticket(_) | Step::Open(_) | Step::TakeOver(_))
+        {
+            return Err(CommandRefusal::BotHasRequestUrl.into());
+        }
         let (mut state, now_ms) = (before.clone(), self.timestamp.0);
         state.tickets.retain(|ticket| ticket.until_ms > now_ms);
         match step {
@@ -127,7 +140,7 @@ impl Context<'_> {
     }
 
     fn advance_bot(&self, state: &mut BotState, progress: BotProgress) -> rusqlite::Result<()> {
-        // Position 0 means that no socket was opened yet. Only `open_socket` sets the first position.
+        // Position 0 means that delivery has not started. A socket or an events URL starts it.
         if state.position > 0 {
             let reached = progress.position.min(newest_position(self.connection)?);
             state.position = state.position.max(reached);
@@ -180,15 +193,31 @@ fn sorted_kinds(mut kinds: Vec<i32>) -> Result<Vec<i32>, CommandRefusal> {
     Ok(kinds)
 }
 
+fn sorted_subscriptions(mut names: Vec<String>) -> Result<Vec<String>, CommandRefusal> {
+    if names.len() > limits::BOT_SUBSCRIPTIONS_MAX || !names.iter().all(|name| is_slack_name(name))
+    {
+        return Err(CommandRefusal::BotSubscriptionsInvalid);
+    }
+    names.sort_unstable();
+    names.dedup();
+    Ok(names)
+}
+
+/// Whether this could be the name of a method or an event.
+fn is_slack_name(name: &str) -> bool {
+    let is_letter = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_');
+    (1..=limits::BOT_METHOD_BYTES_MAX).contains(&name.len()) && name.chars().all(is_letter)
+}
+
 fn is_valid_step(step: &Step, rules: Rules) -> bool {
-    use bot_trouble::Kind::{AmbiguousName, Floods, MissedEvents};
+    use bot_trouble::Kind::{AmbiguousName, Floods, MissedEvents, RejectsEvents, Unreachable};
     match step {
         Step::Ticket(hash) => hash.len() == limits::TOKEN_HASH_BYTES,
         Step::Open(OpenBotSocket { socket, .. }) | Step::TakeOver(socket) => *socket != 0,
         Step::Progress(_) => true,
-        Step::UnknownMethod(name) => {
-            let is_letter = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_');
-            (1..=limits::BOT_METHOD_BYTES_MAX).contains(&name.len()) && name.chars().all(is_letter)
+        Step::UnknownMethod(name) => is_slack_name(name),
+        Step::Trouble(trouble) if matches!(trouble.kind(), Unreachable | RejectsEvents) => {
+            rules.has(Rule::REQUEST_URLS)
         }
         Step::Trouble(trouble) if trouble.kind() == AmbiguousName => rules.has(Rule::EXACT_NAMES),
         Step::Trouble(trouble) => (Floods as i32..=MissedEvents as i32).contains(&trouble.kind),

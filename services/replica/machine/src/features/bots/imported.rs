@@ -55,8 +55,9 @@ impl Context<'_> {
         self.insert_token(bot, &token, parent)?;
         let mut state = rows::state(self.connection, bot)?;
         state.token_issuer = if is_owner { 0 } else { author.0 };
-        // A socket ticket of the previous token must not work again.
+        // The socket tickets and URLs of the previous token must not work again.
         state.tickets.clear();
+        state.urls = None;
         self.store_bot(bot, &state)?;
         self.record(author, AuditAction::BotTokenCreated, audit::about(bot))?;
         Ok(Answer::done())
@@ -112,7 +113,7 @@ fn lacks_token(connection: &Connection, bot: UserId, now_ms: u64) -> rusqlite::R
     Ok(is_imported_bot(connection, bot)? && !is_bot_with_token(connection, bot, now_ms)?)
 }
 
-fn has_room_hidden_from(
+pub(super) fn has_room_hidden_from(
     connection: &Connection,
     bot: UserId,
     admin: UserId,

@@ -30,13 +30,15 @@ impl Reader {
                 return Ok(GetViewsResponse::default());
             };
             let bot = UserId(view.bot);
+            let state = bots::rows::state(connection, bot)?;
             Ok(GetViewsResponse {
                 views: match view.tab {
                     Some(tab) => views.stack(UserId(view.user), tab)?,
                     None => vec![view],
                 },
                 bot_name: connection.value("SELECT name FROM accounts WHERE id = ?1", [bot])?,
-                socket: bots::rows::state(connection, bot)?.holder,
+                socket: state.holder,
+                has_request_url: state.has_request_url(),
             })
         })
     }

@@ -130,6 +130,7 @@ change_team             OA
 delete_hook             OA
 create_bot              OA
 set_bot_permissions     OA
+set_bot_urls            OA
 configure_bot           OA
 record_bot              b
 record_test_mail        OA

@@ -159,6 +159,7 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::ExpireMessages(_) => "expire_messages",
         Body::EraseAccount(_) => "erase_account",
         Body::SetBotPermissions(_) => "set_bot_permissions",
+        Body::SetBotUrls(_) => "set_bot_urls",
         Body::ConfigureBot(_) => "configure_bot",
         Body::RecordBot(_) => "record_bot",
         Body::WriteStream(_) => "write_stream",
@@ -555,6 +556,10 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         Body::SetBotPermissions(SetBotPermissions {
             bot: PROGRAM,
             permissions: Vec::new(),
+        }),
+        Body::SetBotUrls(proto::v1::SetBotUrls {
+            bot: PROGRAM,
+            ..Default::default()
         }),
         Body::ConfigureBot(ConfigureBot {
             bot: PROGRAM,

@@ -8,7 +8,7 @@ use proto::v1::{BotEventKind, DirectoryChange};
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
-use super::Connection;
+use super::Recipient;
 use super::events::Event;
 use crate::ids::{self, Ts};
 use crate::limits::READ_RETRY_PAUSE;
@@ -17,9 +17,9 @@ use frames::RoomKind;
 use gateway_core::convert;
 use gateway_core::errors::Error;
 
-impl Connection {
+impl Recipient {
     /// Waits through any outage. `None`: the bot cannot see the user or room.
-    pub(super) async fn directory_event(
+    pub(crate) async fn directory_event(
         &self,
         position: u64,
         change: &DirectoryChange,

@@ -1,11 +1,11 @@
-//! Builds the Socket Mode envelope for a call.
+//! Builds the Socket Mode envelope for a call. A request URL gets its payload.
 
 use content::payload::text;
 use ops::clock::now_ms;
 use proto::v1::BotCall;
 use serde_json::{Value, json};
 
-use super::Connection;
+use super::Recipient;
 use super::events::Event;
 use crate::failure::Failure;
 use crate::ids::{self, Channel, TEAM, Ts};
@@ -14,13 +14,13 @@ use crate::responses::{Occasion, ResponseUrl};
 use crate::views::trigger::Trigger;
 use gateway_shared::team::team_domain;
 
-pub(super) const ID_PREFIX: &str = "call-";
+pub(crate) const ID_PREFIX: &str = "call-";
 
-pub(super) async fn of(connection: &Connection, call: &BotCall) -> Result<Value, Failure> {
-    let bot = &connection.bot;
+pub(crate) async fn of(recipient: &Recipient, call: &BotCall) -> Result<Value, Failure> {
+    let bot = &recipient.bot;
     let is_command = !call.command.is_empty();
     let (kind, mut payload) = match serde_json::from_str::<Value>(&call.text) {
-        _ if is_command => ("slash_commands", command(connection, call).await?),
+        _ if is_command => ("slash_commands", command(recipient, call).await?),
         Ok(mut event) if event["type"] == "app_home_opened" => {
             event["event_ts"] = now_ts();
             let (id, second) = (format!("Ev{}H", call.id), now_ms() / 1000);
@@ -37,7 +37,7 @@ pub(super) async fn of(connection: &Connection, call: &BotCall) -> Result<Value,
             )
         }
         Ok(payload @ Value::Object(_)) => {
-            ("interactive", interaction(connection, call, payload).await?)
+            ("interactive", interaction(recipient, call, payload).await?)
         }
         _ => return Err(Failure::invalid("the call has no payload")),
     };
@@ -53,7 +53,7 @@ pub(super) async fn of(connection: &Connection, call: &BotCall) -> Result<Value,
         if call.room != 0 {
             let mut occasion = Occasion::of(call);
             occasion.ts = text(&payload["message"], "ts");
-            payload["response_url"] = response_url(connection, occasion).await?;
+            payload["response_url"] = response_url(recipient, occasion).await?;
         }
     }
     payload["api_app_id"] = ids::app(bot.id.0).into();
@@ -67,9 +67,9 @@ pub(super) async fn of(connection: &Connection, call: &BotCall) -> Result<Value,
     }))
 }
 
-async fn command(connection: &Connection, call: &BotCall) -> Result<Value, Failure> {
-    let channel = channel_id(connection, call).await?;
-    let domain = team_domain(&connection.bot.slack.replicas).await?;
+async fn command(recipient: &Recipient, call: &BotCall) -> Result<Value, Failure> {
+    let channel = channel_id(recipient, call).await?;
+    let domain = team_domain(&recipient.bot.slack.replicas).await?;
     Ok(json!({
         "command": call.command,
         "text": call.text,
@@ -84,14 +84,14 @@ async fn command(connection: &Connection, call: &BotCall) -> Result<Value, Failu
 }
 
 async fn interaction(
-    connection: &Connection,
+    recipient: &Recipient,
     call: &BotCall,
     mut payload: Value,
 ) -> Result<Value, Failure> {
     if !call.interaction {
         payload["type"] = "block_actions".into();
     }
-    let domain = team_domain(&connection.bot.slack.replicas).await?;
+    let domain = team_domain(&recipient.bot.slack.replicas).await?;
     let name = &call.user_name;
     payload["team"] = json!({"id": TEAM, "domain": domain});
     payload["user"] =
@@ -108,12 +108,12 @@ async fn interaction(
             if let Some(room) = ids::number(&text(target, "channel_id"), "CD") {
                 let mut occasion = Occasion::of(call);
                 occasion.room = room;
-                target["response_url"] = response_url(connection, occasion).await?;
+                target["response_url"] = response_url(recipient, occasion).await?;
             }
         }
     }
     if call.room != 0 {
-        add_message(connection, call, &mut payload).await?;
+        add_message(recipient, call, &mut payload).await?;
     }
     add_text_defaults(&mut payload);
     Ok(payload)
@@ -137,11 +137,11 @@ fn add_text_defaults(value: &mut Value) {
 
 /// Reads the message as the bot, so that an interaction reveals nothing that the bot could not read.
 async fn add_message(
-    connection: &Connection,
+    recipient: &Recipient,
     call: &BotCall,
     payload: &mut Value,
 ) -> Result<(), Failure> {
-    let channel = channel_id(connection, call).await?;
+    let channel = channel_id(recipient, call).await?;
     payload["channel"] = json!({"id": channel, "name": call.room_name});
     let mut container = json!({
         "type": "message",
@@ -150,11 +150,11 @@ async fn add_message(
         "message_ts": call.ephemeral,
     });
     if call.seq != 0 {
-        let message = connection
+        let message = recipient
             .bot
             .message(call.room, ids::by_seq(call.seq))
             .await?;
-        let message = objects::message(&message, &connection.addresses);
+        let message = objects::message(&message, &recipient.addresses);
         container["message_ts"] = message["ts"].clone();
         if let Some(thread) = message.get("thread_ts") {
             container["thread_ts"] = thread.clone();
@@ -168,15 +168,15 @@ async fn add_message(
     Ok(())
 }
 
-async fn channel_id(connection: &Connection, call: &BotCall) -> Result<String, Failure> {
-    let room = connection.bot.room(&ids::room(call.room)).await?;
+async fn channel_id(recipient: &Recipient, call: &BotCall) -> Result<String, Failure> {
+    let room = recipient.bot.room(&ids::room(call.room)).await?;
     Ok(Channel::of(&room).id())
 }
 
-async fn response_url(connection: &Connection, occasion: Occasion) -> Result<Value, Failure> {
-    let key = connection.bot.slack.key().await?;
-    let token = key.seal(&ResponseUrl(connection.token_hash, occasion))?;
-    Ok(format!("{}slack/response/{token}", connection.addresses.api).into())
+async fn response_url(recipient: &Recipient, occasion: Occasion) -> Result<Value, Failure> {
+    let key = recipient.bot.slack.key().await?;
+    let token = key.seal(&ResponseUrl(recipient.token_hash, occasion))?;
+    Ok(format!("{}slack/response/{token}", recipient.addresses.api).into())
 }
 
 fn now_ts() -> Value {

@@ -11,7 +11,7 @@ use proto::v1::room_event::Kind;
 use crate::limits::{ECHO_PAUSE, ECHOES_MAX};
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Echo {
+pub(crate) enum Echo {
     Delivered,
     Withheld,
     /// The same, for the first message of a row.
@@ -27,16 +27,16 @@ struct Row {
 }
 
 #[derive(Debug)]
-pub(super) struct Echoes {
+pub(crate) struct Echoes {
     rows: HashMap<u64, Row>,
     opened_ms: u64,
-    /// The events of others from before the socket was opened, less the bot's own messages since. It answers
+    /// The events of others from before the bot came online, less the bot's own messages since. It answers
     /// them in one go, which is no loop.
     unanswered: u64,
 }
 
 impl Echoes {
-    pub(super) fn new(opened_ms: u64) -> Self {
+    pub(crate) fn new(opened_ms: u64) -> Self {
         Self {
             rows: HashMap::new(),
             opened_ms,
@@ -44,7 +44,7 @@ impl Echoes {
         }
     }
 
-    pub(super) fn judge(&mut self, bot: u64, event: &RoomEvent) -> Echo {
+    pub(crate) fn judge(&mut self, bot: u64, event: &RoomEvent) -> Echo {
         if event.author != bot {
             self.unanswered += u64::from(event.timestamp_ms < self.opened_ms);
             self.rows.remove(&event.room);

@@ -3,10 +3,10 @@
 use content::mrkdwn::escaped;
 use content::tones::slack_name;
 use proto::v1::room_event::Kind;
-use proto::v1::{BotEventKind, LinkedEvent, NewsItem, mention_span};
+use proto::v1::{BotEventKind, BotState, LinkedEvent, NewsItem, mention_span};
 use serde_json::{Value, json};
 
-use super::Connection;
+use super::Recipient;
 use crate::ids;
 use crate::ids::{Channel, TEAM, Ts};
 use crate::objects;
@@ -14,13 +14,13 @@ use frames::RoomKind;
 
 /// The payload of an envelope.
 #[derive(Debug)]
-pub(super) struct Event {
-    pub(super) kind: BotEventKind,
-    pub(super) payload: Value,
+pub(crate) struct Event {
+    pub(crate) kind: BotEventKind,
+    pub(crate) payload: Value,
 }
 
 impl Event {
-    pub(super) fn new(kind: BotEventKind, bot: u64, id: &str, second: u64, inner: &Value) -> Self {
+    pub(crate) fn new(kind: BotEventKind, bot: u64, id: &str, second: u64, inner: &Value) -> Self {
         let payload = json!({
             "type": "event_callback",
             "token": "",
@@ -42,8 +42,23 @@ impl Event {
         Self { kind, payload }
     }
 
-    pub(super) fn id(&self) -> &Value {
+    pub(crate) fn id(&self) -> &Value {
         &self.payload["event_id"]
+    }
+
+    pub(crate) fn is_subscribed(&self, state: &BotState) -> bool {
+        let inner = &self.payload["event"];
+        let kind = inner["type"].as_str().unwrap_or_default();
+        let name = match (kind, inner["channel_type"].as_str()) {
+            ("message", Some("channel")) => "message.channels",
+            ("message", Some("group")) => "message.groups",
+            ("message", Some("im")) => "message.im",
+            ("message", Some("mpim")) => "message.mpim",
+            _ => kind,
+        };
+        let names = &state.subscriptions;
+        !state.without_events.contains(&self.kind.into())
+            && (names.is_empty() || names.iter().any(|one| one == name || one == kind))
     }
 }
 
@@ -59,11 +74,11 @@ fn add_channel(message: &mut Value, channel: Channel) {
 }
 
 /// A mention is two events, as in Slack.
-pub(super) fn of(item: &NewsItem, connection: &Connection) -> Vec<Event> {
+pub(crate) fn of(item: &NewsItem, recipient: &Recipient) -> Vec<Event> {
     let Some(event) = item.event.as_ref().and_then(|linked| linked.event.as_ref()) else {
         return Vec::new();
     };
-    let bot = connection.bot.id.0;
+    let bot = recipient.bot.id.0;
     let kind = match item.room_kind() {
         proto::v1::RoomKind::Direct => RoomKind::Direct,
         proto::v1::RoomKind::Private => RoomKind::Private,
@@ -82,14 +97,14 @@ pub(super) fn of(item: &NewsItem, connection: &Connection) -> Vec<Event> {
         let id = format!("Ev{}X{}T{second}{suffix}", event.room, event.seq);
         Event::new(kind, bot, &id, second, &inner)
     };
-    let events = inner(item, channel, connection).unwrap_or_default();
+    let events = inner(item, channel, recipient).unwrap_or_default();
     events.into_iter().map(wrapped).collect()
 }
 
 fn inner(
     item: &NewsItem,
     channel: Channel,
-    connection: &Connection,
+    recipient: &Recipient,
 ) -> Option<Vec<(BotEventKind, Value)>> {
     let linked = item.event.as_ref()?;
     let event = linked.event.as_ref()?;
@@ -97,7 +112,7 @@ fn inner(
     let target = || {
         Some(objects::message(
             item.target.as_ref()?,
-            &connection.addresses,
+            &recipient.addresses,
         ))
     };
     let message = |mut message: Value| {
@@ -118,7 +133,7 @@ fn inner(
         (BotEventKind::Member, inner)
     };
     let mention = |shown: &Value| {
-        let bot = connection.bot.id.0;
+        let bot = recipient.bot.id.0;
         let names_bot = |text: &LinkedEvent| {
             text.mentions
                 .iter()
@@ -138,7 +153,7 @@ fn inner(
     };
     Some(match event.kind.as_ref()? {
         Kind::Message(_) => {
-            let posted = message(objects::message(linked, &connection.addresses));
+            let posted = message(objects::message(linked, &recipient.addresses));
             let mention = mention(&posted.1);
             [posted].into_iter().chain(mention).collect()
         }

@@ -1,0 +1,111 @@
+//! Sets the request URLs and OAuth redirect URLs of a bot.
+//!
+//! Must hold: an admin cannot use them to read conversations that the bot already has without that admin.
+//! Tests: tests/suite/features/bots/urls.rs.
+
+use std::collections::BTreeSet;
+
+use proto::v1::{AuditAction, AuditRecord, BotUrls, SetBotUrls};
+
+use crate::features::audit;
+use crate::features::bots::imported::has_room_hidden_from;
+use crate::features::bots::rows;
+use crate::features::bots::slash_commands::{is_plain, require_slash_command};
+use crate::limits;
+use crate::model::applied::Answer;
+use crate::model::error::CommandError;
+use crate::model::ids::UserId;
+use crate::model::refusal::CommandRefusal;
+use crate::model::roles::Role;
+use crate::permissions::programs::{is_bot_with_token, is_imported_bot};
+use crate::shared::context::Context;
+
+impl Context<'_> {
+    pub(crate) fn set_bot_urls(
+        &mut self,
+        author: UserId,
+        command: SetBotUrls,
+    ) -> Result<Answer, CommandError> {
+        command.urls.iter().try_for_each(require_valid)?;
+        self.require_role(author, None)?;
+        let (bot, now_ms) = (UserId(command.bot), self.timestamp.0);
+        if !is_bot_with_token(self.connection, bot, now_ms)? {
+            return Err(CommandRefusal::NoSuchBot.into());
+        }
+        if command.urls.is_some() {
+            self.require_bot_manager(author, bot)?;
+        }
+        let before = rows::state(self.connection, bot)?;
+        let secrets_ms = match &before.urls {
+            Some(old) if command.new_secrets => now_ms.max(old.secrets_ms + 1),
+            Some(old) => old.secrets_ms,
+            None => now_ms,
+        };
+        let mut state = before.clone();
+        state.urls = command.urls.map(|urls| BotUrls {
+            secrets_ms,
+            admin: author.0,
+            ..urls
+        });
+        if state.has_request_url() {
+            state.holder = 0;
+            state.tickets.clear();
+        }
+        if state.position == 0 && state.urls.iter().any(|urls| !urls.events.is_empty()) {
+            state.position = rows::newest_position(self.connection)?;
+        }
+        if state != before {
+            self.store_bot(bot, &state)?;
+            let changed = AuditRecord {
+                detail: state.urls.as_ref().map(hosts).unwrap_or_default(),
+                ..audit::about(bot)
+            };
+            self.record(author, AuditAction::BotUrlsChanged, changed)?;
+        }
+        Ok(Answer::done())
+    }
+
+    /// Rejects an admin who would gain access to conversations by acting as the bot. Owners are exempt,
+    /// because they can export every room.
+    pub(crate) fn require_bot_manager(
+        &mut self,
+        admin: UserId,
+        bot: UserId,
+    ) -> Result<(), CommandError> {
+        let state = rows::state(self.connection, bot)?;
+        let is_allowed = if self.known_account(admin)?.role == Role::Owner {
+            true
+        } else if is_imported_bot(self.connection, bot)? {
+            // A later import can add conversations, and then revokes only this admin's access.
+            state.token_issuer == admin.0
+        } else {
+            state.urls.is_some_and(|urls| urls.admin == admin.0)
+                || !has_room_hidden_from(self.connection, bot, admin)?
+        };
+        is_allowed
+            .then_some(())
+            .ok_or_else(|| CommandRefusal::BotNeedsOwner.into())
+    }
+}
+
+fn require_valid(urls: &BotUrls) -> Result<(), CommandRefusal> {
+    for command in &urls.command_urls {
+        require_slash_command(&command.name, "")?;
+    }
+    let others = urls.redirects.iter().chain([&urls.server]);
+    let mut all = urls.request_urls().chain(others.map(String::as_str));
+    let is_valid = urls.command_urls.len() <= limits::BOT_COMMANDS_MAX
+        && urls.redirects.len() <= limits::BOT_REDIRECTS_MAX
+        && all.all(|url| url.len() <= limits::HOOK_URL_BYTES_MAX && is_plain(url));
+    is_valid.then_some(()).ok_or(CommandRefusal::BotUrlsInvalid)
+}
+
+/// For the audit log. The rest of a URL can contain a secret.
+fn hosts(urls: &BotUrls) -> String {
+    let redirects = urls.redirects.iter().map(String::as_str);
+    let hosts = urls.request_urls().chain(redirects).filter_map(|url| {
+        let authority = url.split('/').nth(2)?;
+        authority.rsplit('@').next()
+    });
+    Vec::from_iter(hosts.collect::<BTreeSet<_>>()).join(" ")
+}
