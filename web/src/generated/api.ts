@@ -176,7 +176,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -192,7 +192,7 @@ export interface components {
             author: components["schemas"]["Person"];
             /** @description Whether an operator performed the action from the command line. */
             by_operator?: boolean;
-            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. For a deleted public room, its name.  For `bot_permissions_changed`, the new permissions, separated by spaces. */
+            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. For a deleted public room, its name.  For `bot_permissions_changed`, the new permissions, separated by spaces.  For `bot_urls_changed`, the hosts of the new URLs, separated by spaces. */
             detail?: string;
             /** @description The name of the affected custom emoji. */
             emoji?: string;
@@ -359,9 +359,11 @@ export interface components {
             shortcuts?: components["schemas"]["ShortcutEntry"][];
             /** @description When the bot last opened a Socket Mode connection. */
             socket_opened_ms?: number;
+            subscriptions?: string[];
             troubles?: components["schemas"]["BotTrouble"][];
             /** @description The last 20 unsupported Slack API methods that the bot called. */
             unknown_methods?: string[];
+            urls?: components["schemas"]["BotUrls"];
             /** @description See the same field in `SessionEntry`. */
             used_ms?: number;
             without_events?: components["schemas"]["BotEventKind"][];
@@ -376,6 +378,15 @@ export interface components {
          * @enum {string}
          */
         BotPermission: "public_rooms" | "people" | "email_addresses" | "manage_rooms" | "notify_everyone";
+        /** @description The credentials of a bot with URLs. */
+        BotSecrets: {
+            client_id: string;
+            client_secret: string;
+            /** @description The key of `X-Slack-Signature`. */
+            signing_secret: string;
+            /** @description The `token` field of each request, which older bots check instead of the signature. */
+            verification_token: string;
+        };
         /** @description A problem detected with a bot. */
         BotTrouble: {
             /** @description When the problem last occurred, to within ten minutes. */
@@ -383,10 +394,34 @@ export interface components {
             kind: components["schemas"]["BotTroubleKind"];
         };
         /**
-         * @description `floods`: The bot exceeded its write rate limit, and calls were rejected. `unacknowledged`: The bot left 100 consecutive events unacknowledged, or stopped reading its socket. `answers_itself`: The bot posted 50 consecutive messages in a room. It does not receive its own messages until  that streak ends. `missed_events`: The bot was offline for more than 7 days and missed the older events. `ambiguous_name`: A call was rejected because the bot used a name that matches several rooms or users.
+         * @description `floods`: The bot exceeded its write rate limit, and calls were rejected. `unacknowledged`: The bot left 100 consecutive events unacknowledged, or stopped reading its socket. `answers_itself`: The bot posted 50 consecutive messages in a room. It does not receive its own messages until  that streak ends. `missed_events`: The bot was offline for more than 7 days and missed the older events. `ambiguous_name`: A call was rejected because the bot used a name that matches several rooms or users. `unreachable`: The bot's events URL did not respond to the URL verification. Its events wait. `rejects_events`: The bot returned an error or timed out four times for one event, which was dropped.
          * @enum {string}
          */
-        BotTroubleKind: "floods" | "unacknowledged" | "answers_itself" | "missed_events" | "ambiguous_name";
+        BotTroubleKind: "floods" | "unacknowledged" | "answers_itself" | "missed_events" | "ambiguous_name" | "unreachable" | "rejects_events";
+        /** @description The URLs of a Slack bot. With any request URL, the bot receives HTTP requests and cannot use Socket Mode. */
+        BotUrls: {
+            /** @description Request URLs by slash command. The leading slash is optional. */
+            command_urls?: {
+                [key: string]: string;
+            };
+            /** @description The request URL for slash commands that are not in `command_urls`. */
+            commands?: string;
+            /** @description The request URL for events. */
+            events?: string;
+            /** @description The request URL for buttons, shortcuts and modals. */
+            interactions?: string;
+            /** @description The request URL for the options of external selects. The default is `interactions`. */
+            options?: string;
+            /** @description The redirect URLs for OAuth, at most 10. */
+            redirects?: string[];
+            /** @description The URL at which the bot reaches Chatterbox, for `response_url`. The default is `public_url`, or  else the URL of the request that saves these settings. */
+            server?: string;
+        };
+        /** @description The result of a URL verification. */
+        BotVerification: {
+            /** @description What failed, in English. Omitted if the bot returned the challenge. */
+            error?: string;
+        };
         /** @description Response to `GET /api/v1/bots`. */
         BotsAnswer: {
             bots: components["schemas"]["BotEntry"][];
@@ -697,7 +732,7 @@ export interface components {
             /** @description See the same field in `SignUp`. */
             secret?: string | null;
         };
-        /** @description Request body for `PUT /api/v1/bots/{id}`. Replaces the commands and events that the bot receives  through Socket Mode. */
+        /** @description Request body for `PUT /api/v1/bots/{id}`. Replaces the commands and events that the bot receives. */
         ConfigureBot: {
             /** @description Clears the bot's `unknown_methods` and `troubles`. */
             clear_reports?: boolean;
@@ -723,6 +758,8 @@ export interface components {
                  */
                 type: "global" | "message";
             }[] | null;
+            /** @description Slack's names of the only events that the bot receives, such as `app_mention` or `message.im`.  `without_events` still applies. Empty: all events. Unchanged if omitted. */
+            subscriptions?: string[] | null;
             /** @description The event types that the bot does not receive. */
             without_events?: ("message" | "mention" | "reaction" | "member")[];
         };
@@ -1653,10 +1690,10 @@ export interface components {
             succeeded_ms?: number;
         };
         /**
-         * @description A background job that one gateway runs for the whole cluster.
+         * @description A background job that one gateway runs for the whole cluster. `bot`: Events for bots with a request URL.
          * @enum {string}
          */
-        JobKind: "push" | "mail" | "webhook" | "reminder" | "link_preview" | "retention";
+        JobKind: "push" | "mail" | "webhook" | "reminder" | "link_preview" | "retention" | "bot";
         /** @description Response to `GET /api/v1/jobs`. */
         JobsAnswer: {
             jobs: components["schemas"]["JobEntry"][];
@@ -3258,6 +3295,27 @@ export interface components {
         SetBotPermissions: {
             permissions: ("public_rooms" | "people" | "email_addresses" | "manage_rooms" | "notify_everyone")[];
         };
+        /** @description Request body for `PUT /api/v1/bots/{id}/urls`. Replaces all URLs. */
+        SetBotUrls: {
+            /** @description Request URLs by slash command. The leading slash is optional. */
+            command_urls?: {
+                [key: string]: string;
+            };
+            /** @description The request URL for slash commands that are not in `command_urls`. */
+            commands?: string;
+            /** @description The request URL for events. */
+            events?: string;
+            /** @description The request URL for buttons, shortcuts and modals. */
+            interactions?: string;
+            /** @description Replaces the bot's secrets. The previous ones stop working at once. */
+            new_secrets?: boolean;
+            /** @description The request URL for the options of external selects. The default is `interactions`. */
+            options?: string;
+            /** @description The redirect URLs for OAuth, at most 10. */
+            redirects?: string[];
+            /** @description The URL at which the bot reaches Chatterbox, for `response_url`. The default is `public_url`, or  else the URL of the request that saves these settings. */
+            server?: string;
+        };
         /** @description Request body for `PUT /api/v1/me/email`. */
         SetEmail: {
             email: string;
@@ -4103,8 +4161,11 @@ export type BlockedAnswer = components["schemas"]["BlockedAnswer"];
 export type BotEntry = components["schemas"]["BotEntry"];
 export type BotEventKind = components["schemas"]["BotEventKind"];
 export type BotPermission = components["schemas"]["BotPermission"];
+export type BotSecrets = components["schemas"]["BotSecrets"];
 export type BotTrouble = components["schemas"]["BotTrouble"];
 export type BotTroubleKind = components["schemas"]["BotTroubleKind"];
+export type BotUrls = components["schemas"]["BotUrls"];
+export type BotVerification = components["schemas"]["BotVerification"];
 export type BotsAnswer = components["schemas"]["BotsAnswer"];
 export type ButtonBlockElement = components["schemas"]["ButtonBlockElement"];
 export type ButtonStyle = components["schemas"]["ButtonStyle"];
@@ -4375,6 +4436,7 @@ export type ServerFrame = components["schemas"]["ServerFrame"];
 export type SessionEntry = components["schemas"]["SessionEntry"];
 export type SessionsAnswer = components["schemas"]["SessionsAnswer"];
 export type SetBotPermissions = components["schemas"]["SetBotPermissions"];
+export type SetBotUrls = components["schemas"]["SetBotUrls"];
 export type SetEmail = components["schemas"]["SetEmail"];
 export type SetLanguage = components["schemas"]["SetLanguage"];
 export type SetLegalHold = components["schemas"]["SetLegalHold"];
