@@ -1522,6 +1522,15 @@ export interface components {
             /** @description Empty if the entry belongs to no room. */
             room: string;
         };
+        /** @description Request body for `PUT /api/v1/bots/{id}/manifest` and `POST /api/v1/bot-manifests/preview`. */
+        ImportManifest: {
+            /** @description Where the bot runs. It replaces the scheme, host and port of the manifest's URLs. Without  it, no URL is imported. */
+            base_url?: string;
+            /** @description Returns the report, and changes nothing. */
+            dry_run?: boolean;
+            /** @description The text of the manifest, in JSON or YAML. */
+            manifest: string;
+        };
         ImportMatched: {
             /** @description The name in the export. */
             from: string;
@@ -1942,6 +1951,23 @@ export interface components {
         MakeRoomPrivate: {
             /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
+        };
+        /** @description The bot's settings after the import, and what the import skips. */
+        ManifestReport: {
+            /** @description False for a dry run or a preview. */
+            applied: boolean;
+            commands: components["schemas"]["CommandEntry"][];
+            home: boolean;
+            /** @description The bot's name in the manifest. An import does not rename a bot. */
+            name: string;
+            permissions: components["schemas"]["BotPermission"][];
+            /** @description Present if the import has saved URLs. */
+            secrets?: components["schemas"]["BotSecrets"];
+            shortcuts: components["schemas"]["ShortcutEntry"][];
+            skipped: components["schemas"]["SkippedItem"][];
+            /** @description The events that the bot receives. If there are none, the import turns off all event types. */
+            subscriptions: string[];
+            urls: components["schemas"]["BotUrls"];
         };
         /** @description Request body for `POST /api/v1/rooms/{room}/read`. */
         MarkRoomRead: {
@@ -3528,6 +3554,11 @@ export interface components {
              */
             what: "silent";
         };
+        /**
+         * @description `needs_base_url`: The request has no `base_url`. `command_taken`: Another bot or integration has the command. `invalid_command`: The name is invalid or repeated. `long_description`: The command is imported, with the first 100 characters of its description. `invalid_shortcut`: The name, type or callback ID is invalid, or the callback ID is repeated. `unsupported_feature`: An unsupported or unknown field. `user_event`: A bot receives no events on behalf of users. `user_scope`: A bot gets no user tokens.
+         * @enum {string}
+         */
+        SkipReason: "too_many_redirects" | "built_in_command" | "too_many_commands" | "too_many_shortcuts" | "unsupported_event" | "unsupported_scope" | "needs_base_url" | "command_taken" | "invalid_command" | "long_description" | "invalid_shortcut" | "unsupported_feature" | "user_event" | "user_scope";
         /** @description A request or other work in a slot was skipped, because it failed in the same way on a  majority of the replicas. */
         SkippedClusterEvent: {
             slot: number;
@@ -3536,6 +3567,12 @@ export interface components {
              * @enum {string}
              */
             what: "skipped";
+        };
+        /** @description A part of a manifest that is not imported. */
+        SkippedItem: {
+            /** @description The URL, event, scope, command or shortcut, or the path of the manifest's field. */
+            name: string;
+            reason: components["schemas"]["SkipReason"];
         };
         /** @description A position in the replicated log. */
         Slot: number;
@@ -4270,6 +4307,7 @@ export type ImageBlock = components["schemas"]["ImageBlock"];
 export type ImageBlockElement = components["schemas"]["ImageBlockElement"];
 export type ImportFailure = components["schemas"]["ImportFailure"];
 export type ImportFinding = components["schemas"]["ImportFinding"];
+export type ImportManifest = components["schemas"]["ImportManifest"];
 export type ImportMatched = components["schemas"]["ImportMatched"];
 export type ImportProgress = components["schemas"]["ImportProgress"];
 export type ImportRenamed = components["schemas"]["ImportRenamed"];
@@ -4312,6 +4350,7 @@ export type MailInvitation = components["schemas"]["MailInvitation"];
 export type MailInvitationAnswer = components["schemas"]["MailInvitationAnswer"];
 export type MakeClaimLinks = components["schemas"]["MakeClaimLinks"];
 export type MakeRoomPrivate = components["schemas"]["MakeRoomPrivate"];
+export type ManifestReport = components["schemas"]["ManifestReport"];
 export type MarkRoomRead = components["schemas"]["MarkRoomRead"];
 export type MarkThreadRead = components["schemas"]["MarkThreadRead"];
 export type Me = components["schemas"]["Me"];
@@ -4459,7 +4498,9 @@ export type SignInWithPasskey = components["schemas"]["SignInWithPasskey"];
 export type SignUp = components["schemas"]["SignUp"];
 export type SignUpMode = components["schemas"]["SignUpMode"];
 export type SilentClusterEvent = components["schemas"]["SilentClusterEvent"];
+export type SkipReason = components["schemas"]["SkipReason"];
 export type SkippedClusterEvent = components["schemas"]["SkippedClusterEvent"];
+export type SkippedItem = components["schemas"]["SkippedItem"];
 export type Slot = components["schemas"]["Slot"];
 export type SlotAnswer = components["schemas"]["SlotAnswer"];
 export type SlotCopy = components["schemas"]["SlotCopy"];

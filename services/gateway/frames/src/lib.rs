@@ -25,6 +25,7 @@ pub mod ids;
 mod jobs;
 mod later;
 pub mod limits;
+mod manifests;
 mod notification_settings;
 mod people;
 mod pictures;
@@ -67,6 +68,7 @@ pub use http::{
 };
 pub use jobs::*;
 pub use later::*;
+pub use manifests::*;
 pub use notification_settings::{
     ChangeNotifications, NotificationLevel, NotificationPreferences, NotificationSettings,
     NotificationsAnswer, PushKeys, SetEmail, SetLanguage, SubscribePush, TestPushAnswer,

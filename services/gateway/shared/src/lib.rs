@@ -3,6 +3,7 @@
 pub mod api;
 pub mod bots;
 pub mod cluster_key;
+pub mod command_names;
 pub mod cooldown;
 pub mod credentials;
 pub mod fetch;

@@ -112,6 +112,7 @@ pub(crate) fn json_routes() -> Routes<Features> {
         .mount(gateway_sign_in::routes(), |all| &all.sign_in)
         .mount(gateway_slack::actions::routes(), |all| &all.slack)
         .mount(gateway_slack::apps::routes(), |all| &all.slack)
+        .mount(gateway_slack::manifest::routes(), |all| &all.slack)
         .mount(gateway_slack::request_url::settings::routes(), |all| {
             &all.slack
         })

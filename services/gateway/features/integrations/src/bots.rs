@@ -9,7 +9,6 @@ use proto::v1::{self, BotInfo, BotState, command};
 
 use crate::Integrations;
 use crate::limits::BOT_READS_MAX;
-use crate::programs::slash_commands;
 use frames::ErrorCode::NameTaken;
 use frames::{
     AccountRole, BotEntry, BotEventKind, BotPermission, BotTrouble, BotUrls, BotsAnswer,
@@ -23,6 +22,7 @@ use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::api::validate;
 use gateway_shared::bots::{commands, list};
+use gateway_shared::command_names;
 use gateway_shared::credentials::tokens::parent_hash;
 
 pub(crate) fn routes() -> Routes<Integrations> {
@@ -144,8 +144,8 @@ async fn configure(
     JsonBody(mut request): JsonBody<ConfigureBot>,
 ) -> Result<NoContent, Error> {
     let command = |entry: CommandEntry| {
-        let name = slash_commands::name(&entry.name);
-        if slash_commands::is_built_in(&name) {
+        let name = command_names::normalised(&entry.name);
+        if command_names::is_built_in(&name) {
             let message = format!("commands: /{name} is built in; choose another name");
             return Err(Error::new(NameTaken, message));
         }

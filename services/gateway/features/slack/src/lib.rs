@@ -21,6 +21,7 @@ mod ids;
 pub mod images;
 mod inputs;
 pub mod limits;
+pub mod manifest;
 mod methods;
 mod objects;
 mod pace;

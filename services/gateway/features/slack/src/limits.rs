@@ -136,3 +136,10 @@ pub(crate) const EVENT_RETRY_PAUSES: [Duration; 3] = [
     Duration::from_secs(60),
     Duration::from_secs(5 * 60),
 ];
+
+/// The nesting of a YAML manifest. Workflows, its deepest part, need about ten levels.
+pub(crate) const MANIFEST_DEPTH_MAX: usize = 32;
+/// The values of a YAML manifest. Aliases count each time, so a short text cannot expand without bounds.
+pub(crate) const MANIFEST_NODES_MAX: usize = 20_000;
+/// The text in those values.
+pub(crate) const MANIFEST_TEXT_BYTES_MAX: usize = 1024 * 1024;

@@ -20,6 +20,7 @@ use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE};
 use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::bots;
+use gateway_shared::command_names;
 use gateway_shared::rooms::{room_id, writable};
 
 pub(super) fn routes() -> Routes<Integrations> {
@@ -64,7 +65,7 @@ async fn run(
     }
     let text = text.trim();
     let (name, text) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
-    let name = slash_commands::name(name);
+    let name = command_names::normalised(name);
     let program = slash_commands::find(&integrations, &name).await?;
     let room = writable(&integrations.replicas, caller.user.id, room).await?;
     // Otherwise any member could post through a bot that is allowed to.

@@ -6,7 +6,7 @@ use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, command};
 
 use crate::Integrations;
-use crate::programs::{hooks, slash_commands};
+use crate::programs::hooks;
 use frames::ids::{RoomId, UserId};
 use frames::{CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer};
 use gateway_core::errors::Error;
@@ -14,6 +14,7 @@ use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::api::validate;
+use gateway_shared::command_names;
 use gateway_shared::outgoing::allowed_url;
 
 pub(super) fn routes() -> Routes<Integrations> {
@@ -83,11 +84,11 @@ async fn create(
 }
 
 fn command_name(typed: &str) -> Result<String, Error> {
-    let name = slash_commands::name(typed);
+    let name = command_names::normalised(typed);
     if name.is_empty() {
         return Err(Error::bad_request("command: is missing"));
     }
-    if slash_commands::is_built_in(&name) {
+    if command_names::is_built_in(&name) {
         let message = format!("command: /{name} is built in; choose another name");
         return Err(Error::new(ErrorCode::NameTaken, message));
     }

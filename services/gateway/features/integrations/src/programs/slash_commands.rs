@@ -16,19 +16,6 @@ use gateway_shared::bots::channel_name;
 use gateway_shared::limits::{HOOK_WAIT_MAX, SLASH_COMMAND_TIMEOUT};
 use gateway_shared::team::team_domain;
 
-/// The commands of the page that a team cannot replace. A test compares them with
-/// `web/src/features/slash-commands/commands.ts`.
-const BUILT_IN: [&str; 6] = ["invite", "me", "remind", "shrug", "status", "topic"];
-
-/// `/Deploy`, as keyboards of phones write it, is `deploy`.
-pub(crate) fn name(typed: &str) -> String {
-    typed.trim().trim_start_matches('/').to_ascii_lowercase()
-}
-
-pub(crate) fn is_built_in(name: &str) -> bool {
-    BUILT_IN.contains(&name)
-}
-
 /// The program that answers a slash command.
 pub(crate) enum Program {
     /// The hook includes its secret.
@@ -149,26 +136,5 @@ fn kind(failure: &Failure) -> ProgramFailure {
         Failure::TimedOut => ProgramFailure::TimedOut,
         Failure::Status(..) => ProgramFailure::Refused,
         Failure::Broken | Failure::Unreadable => ProgramFailure::Unreadable,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn knows_the_commands_of_the_page() {
-        let path = "../../../../web/src/features/slash-commands/commands.ts";
-        let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
-        let page = std::fs::read_to_string(path).expect("the page");
-        let list = |start: &str| -> Vec<&str> {
-            let list = page.split_once(start).expect("a list").1;
-            let list = list.split_once("= [").expect("its start").1;
-            let list = list.split_once(']').expect("its end").0;
-            list.split('"').skip(1).step_by(2).collect()
-        };
-        let mut names = list("const COMMANDS");
-        names.retain(|name| !list("const REPLACEABLE").contains(name));
-        assert_eq!(names, BUILT_IN);
     }
 }
