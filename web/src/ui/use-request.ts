@@ -9,8 +9,11 @@ import { RequestCancelled } from "../core/sync/requests.ts";
 import { announce } from "./announcer.tsx";
 import { reasonOf } from "./attempt.ts";
 
-/** `texts`: replace the general message of an error, to name what the dialog expects. */
-export function useRequest(texts: Partial<Record<ErrorCode, string>> = {}) {
+/**
+ * `texts`: replace the general message of an error, to name what the dialog expects. A function receives the
+ * server's message, which is in English.
+ */
+export function useRequest(texts: Partial<Record<ErrorCode, string | ((message: string) => string)>> = {}) {
   const busy = useSignal(false);
   const failure = useSignal<string | undefined>(undefined);
   const is_open = useRef(true);
@@ -34,7 +37,8 @@ export function useRequest(texts: Partial<Record<ErrorCode, string>> = {}) {
       if (is_open.current) then(result);
     } catch (error) {
       if (error instanceof RequestCancelled) return;
-      refuse((error instanceof RequestFailed ? texts[error.code] : undefined) ?? reasonOf(error));
+      const text = error instanceof RequestFailed ? texts[error.code] : undefined;
+      refuse(typeof text === "function" ? text((error as Error).message) : (text ?? reasonOf(error)));
     } finally {
       busy.value = false;
     }

@@ -1,4 +1,4 @@
-// The form for what a bot gets through Socket Mode: its slash commands, shortcuts, Home tab and events.
+// The form for what a bot receives: its slash commands, shortcuts, Home tab and events.
 
 import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
@@ -16,7 +16,7 @@ import { announce } from "../../ui/announcer.tsx";
 import { IconButton, SubmitButton } from "../../ui/buttons.tsx";
 import { Field } from "../../ui/field.tsx";
 import { CloseIcon } from "../../ui/icons.tsx";
-import { CheckField } from "../../ui/labelled-controls.tsx";
+import { CheckField, TextAreaField } from "../../ui/labelled-controls.tsx";
 import { tell } from "../../ui/toast.tsx";
 import { Failure } from "../../ui/failure.tsx";
 import { useUnsaved } from "../../ui/unsaved.ts";
@@ -40,10 +40,12 @@ export function BotSettings({ bot, close }: { bot: BotEntry; close(): void }) {
   const shortcutRows = useSignal<readonly ShortcutEntry[]>(bot.shortcuts ?? []);
   const home = useSignal(bot.home === true);
   const without = useSignal<readonly BotEventKind[]>(bot.without_events ?? []);
+  const subscribed = useSignal((bot.subscriptions ?? []).join(", "));
   /** Mistakes are not shown while a name is typed for the first time. */
   const wasSubmitted = useSignal(false);
   const { form, saved } = useUnsaved();
   const { busy, failure, send } = useRequest({
+    bad_request: text.rejected,
     name_taken: text.taken,
     not_found: text.gone,
     overloaded: administration.value.settings.upgrading,
@@ -71,8 +73,9 @@ export function BotSettings({ bot, close }: { bot: BotEntry; close(): void }) {
       return;
     }
     const settings = { commands, shortcuts, home: home.value, without_events: [...without.value] };
+    const subscriptions = subscribed.value.split(/[\s,]+/).filter((name) => name !== "");
     void send(
-      () => configureBot(bot.id, { ...settings, clear_reports: false }),
+      () => configureBot(bot.id, { ...settings, subscriptions, clear_reports: false }),
       () => {
         // The admin will try the new commands at once.
         known_commands.value = undefined;
@@ -138,6 +141,16 @@ export function BotSettings({ bot, close }: { bot: BotEntry; close(): void }) {
             }}
           />
         ))}
+        <TextAreaField
+          label={text.subscriptions}
+          hint={text.subscriptionsHint}
+          testid="bot-subscriptions"
+          rows={2}
+          value={subscribed.value}
+          onInput={({ currentTarget }) => {
+            subscribed.value = currentTarget.value;
+          }}
+        />
       </fieldset>
       <Failure of={failure} />
       <div class="dialog-actions">

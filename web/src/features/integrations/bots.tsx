@@ -1,8 +1,5 @@
 // The programs that take part like members, and the user's own access tokens.
 
-import { useSignal } from "@preact/signals";
-import { useRef } from "preact/hooks";
-
 import type { BotEntry } from "../../generated/api.ts";
 import { changePerson } from "../../core/http/accounts.ts";
 import { bots } from "../../core/http/administration.ts";
@@ -21,13 +18,22 @@ import { useLoaded, useRequest } from "../../ui/use-request.ts";
 import { BotPermissions, describePermissions } from "./bot-permissions.tsx";
 import { BotReports } from "./bot-reports.tsx";
 import { BotSettings } from "./bot-settings.tsx";
+import { BotUrlsForm } from "./bot-urls.tsx";
+import { ManifestImport } from "./manifest-import.tsx";
+import { requestUrls } from "./request-urls.ts";
+import { usePanel } from "./use-panel.tsx";
 
 export function Bots() {
   const text = administration.value.bots;
   const { found, failure, reload } = useLoaded(bots);
+  const manifest = usePanel({ testid: "bot-from-manifest", text: botWords.value.manifest.create }, reload);
   return (
     <>
       <NewBot onCreated={reload} />
+      <div class="bot-from-manifest">
+        {manifest.button}
+        {manifest.isOpen && <ManifestImport reload={reload} close={manifest.close} />}
+      </div>
       <Failure of={failure} />
       {found.value?.length === 0 && <p class="hint">{text.none}</p>}
       <ul class="browse-list" data-testid="bots">
@@ -42,16 +48,18 @@ export function Bots() {
 function Bot({ bot, reload }: { bot: BotEntry; reload(): void }) {
   const text = administration.value.bots;
   const { failure, send } = useRequest();
-  const { socketOpened, neverConnected, settings, settingsOf } = botWords.value;
+  const own = botWords.value;
+  const granting = administration.value.botPermissions;
   // The use of a token is recorded some minutes late, but a connection at once.
   const used_ms = Math.max(bot.used_ms ?? 0, bot.socket_opened_ms ?? 0) || undefined;
-  const isEditing = useSignal(false);
-  const opener = useRef<HTMLButtonElement>(null);
-  const isGranting = useSignal(false);
-  const permissionsOpener = useRef<HTMLButtonElement>(null);
-  // The button that has the focus is about to disappear.
-  const changed = () => {
-    opener.current?.focus();
+  const { name } = bot;
+  const settings = usePanel({ testid: "bot-settings", text: own.settings, label: own.settingsOf(name) }, reload);
+  const permissions = usePanel({ testid: "bot-permissions", text: granting.title, label: granting.of(name) }, reload);
+  const urls = usePanel({ testid: "bot-urls", text: own.urls.title, label: own.urls.of(name) }, reload);
+  const manifest = usePanel({ testid: "bot-manifest", text: own.manifest.open, label: own.manifest.of(name) }, reload);
+  const cleared = () => {
+    // The button that has the focus is about to disappear.
+    settings.focus();
     reload();
   };
   const deactivate = () =>
@@ -63,8 +71,8 @@ function Bot({ bot, reload }: { bot: BotEntry; reload(): void }) {
         <span class="browse-members">
           {allWords.value.people.account.since(shortDate(bot.created_ms))} · {lastUse(used_ms)}
         </span>
-        <span class="browse-members" data-testid="bot-socket">
-          {bot.socket_opened_ms ? socketOpened(shortDate(bot.socket_opened_ms)) : neverConnected}
+        <span class="browse-members bot-mode" data-testid="bot-socket">
+          {describeMode(bot)}
           {bot.commands && ` · ${bot.commands.map(({ name }) => `/${name}`).join(", ")}`}
         </span>
         {bot.permissions && (
@@ -74,32 +82,10 @@ function Bot({ bot, reload }: { bot: BotEntry; reload(): void }) {
         )}
       </span>
       <span class="bot-buttons">
-        <button
-          ref={opener}
-          type="button"
-          class="button button-small"
-          data-testid="bot-settings"
-          aria-label={settingsOf(bot.name)}
-          aria-expanded={isEditing.value}
-          onClick={() => {
-            isEditing.value = !isEditing.value;
-          }}
-        >
-          {settings}
-        </button>
-        <button
-          ref={permissionsOpener}
-          type="button"
-          class="button button-small"
-          data-testid="bot-permissions"
-          aria-label={administration.value.botPermissions.of(bot.name)}
-          aria-expanded={isGranting.value}
-          onClick={() => {
-            isGranting.value = !isGranting.value;
-          }}
-        >
-          {administration.value.botPermissions.title}
-        </button>
+        {settings.button}
+        {permissions.button}
+        {urls.button}
+        {manifest.button}
         <ConfirmButton
           action={text.remove}
           testid="bot-deactivate"
@@ -110,26 +96,18 @@ function Bot({ bot, reload }: { bot: BotEntry; reload(): void }) {
         />
       </span>
       <Failure of={failure} />
-      {isEditing.value && (
-        <BotSettings
-          bot={bot}
-          close={() => {
-            isEditing.value = false;
-            changed();
-          }}
-        />
-      )}
-      {isGranting.value && (
-        <BotPermissions
-          bot={bot}
-          close={() => {
-            isGranting.value = false;
-            permissionsOpener.current?.focus();
-            reload();
-          }}
-        />
-      )}
-      <BotReports bot={bot} cleared={changed} />
+      {settings.isOpen && <BotSettings bot={bot} close={settings.close} />}
+      {permissions.isOpen && <BotPermissions bot={bot} close={permissions.close} />}
+      {urls.isOpen && <BotUrlsForm bot={bot} reload={reload} close={urls.close} />}
+      {manifest.isOpen && <ManifestImport bot={bot} reload={reload} close={manifest.close} />}
+      <BotReports bot={bot} cleared={cleared} />
     </li>
   );
+}
+
+function describeMode(bot: BotEntry): string {
+  const text = botWords.value;
+  const urls = requestUrls(bot.urls);
+  if (urls.length > 0) return text.urls.mode(urls.join(", "));
+  return bot.socket_opened_ms ? text.socketOpened(shortDate(bot.socket_opened_ms)) : text.neverConnected;
 }
