@@ -180,6 +180,9 @@ pub const BOT_COMMANDS_MAX: usize = 25;
 /// The OAuth redirect URLs of one bot.
 pub const BOT_REDIRECTS_MAX: usize = 10;
 
+/// The random bytes behind a bot's secrets.
+pub const BOT_SEED_BYTES: usize = 16;
+
 /// The event names that one bot subscribes to.
 pub const BOT_SUBSCRIPTIONS_MAX: usize = 100;
 

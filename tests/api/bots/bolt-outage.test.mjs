@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { arrival, eventually, upTo } from "../../support/waiting.mjs";
-import { BoltProcess, SDKS } from "./src/bolt-process.mjs";
-import { botEntry, botInRoom, newBot, newRoom, startTeam } from "./src/bots.mjs";
+import { BoltProcess, MODES, useHttp } from "./src/bolt-process.mjs";
+import { botInRoom, newBot, newRoom, startTeam, troublesOf } from "./src/bots.mjs";
 import { say } from "./src/conversation.mjs";
 import { eventId } from "./src/ids.mjs";
 
@@ -17,12 +17,14 @@ const RECONNECT_PATIENCE_MS = 180_000;
 const team = await startTeam({ replicas: 3, gateways: 2 });
 const { owner, cluster } = team;
 
-/** A room with a bot for each SDK, and a function that starts their apps. */
+/** A room with a bot for each SDK and mode, and a function that starts their apps. */
 async function logbooks(t) {
-  const bots = [await newBot(team), await newBot(team)];
+  const bots = [];
+  for (const { isHttp } of MODES)
+    bots.push(isHttp ? await useHttp(team, await newBot(team)) : await newBot(team));
   const room = await newRoom(team, bots);
   const start = (sdk, index) => BoltProcess.start(t, team, bots[index], `apps/logbook.${sdk.extension}`);
-  return { bots, room, start: () => Promise.all(SDKS.map(start)) };
+  return { bots, room, start: () => Promise.all(MODES.map(start)) };
 }
 
 const handled = (app, text) => arrival(app.records, (record) => record.text === text, RECONNECT_PATIENCE_MS);
@@ -51,8 +53,8 @@ test("bots that were stopped for a minute handle all of 1,000 messages in order"
     await handled(app, "after");
     // The app may have been killed before its acknowledgement of "before" was stored.
     const records = app.records.slice(app.records[0].text === "before" ? 1 : 0, -1);
-    assert.deepEqual(records, sent, SDKS[index].name);
-    assert.equal((await botEntry(team, bots[index])).troubles, undefined);
+    assert.deepEqual(records, sent, MODES[index].name);
+    assert.deepEqual(await troublesOf(team, bots[index]), MODES[index].isHttp ? ["unreachable"] : []);
   }
 });
 
@@ -64,6 +66,8 @@ test("running bots reconnect by themselves, and can tell repetitions by the even
     // These do not wait, so the processes die while events are on their way.
     const killed = [
       number === 50 && cluster.leader().then((leader) => cluster.kill(leader)),
+      // Either gateway may be the one that sends to request URLs.
+      number === 100 && cluster.kill("gateway-2"),
       number === 150 && cluster.kill("gateway-1"),
     ];
     const said = await say(owner, room, `message ${number}`);
@@ -73,7 +77,7 @@ test("running bots reconnect by themselves, and can tell repetitions by the even
   for (const [index, app] of apps.entries()) {
     await handled(app, "message 200");
     const distinct = new Map(app.records.map((record) => [JSON.stringify(record), record]));
-    assert.deepEqual([...distinct.values()], sent, SDKS[index].name);
+    assert.deepEqual([...distinct.values()], sent, MODES[index].name);
   }
 });
 

@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
 import { arrival, eventually, upTo } from "../../support/waiting.mjs";
-import { BoltProcess, SDKS } from "./src/bolt-process.mjs";
+import { BoltProcess, MODES, SDKS, useHttp } from "./src/bolt-process.mjs";
 import { botEntry, botInRoom, configure, newPerson, startTeam } from "./src/bots.mjs";
 import { ephemerals, runCommand, say, sees, seesEphemeral, sendClick } from "./src/conversation.mjs";
 import { filled, SHORTCUTS } from "./src/views.mjs";
@@ -24,10 +24,13 @@ for (const { name, extension } of SDKS) {
     const reply = await sees(owner, room, ({ author }) => author.id === bot.id);
     assert.deepEqual([reply.body, reply.reply_to], [`Hello, @${owner.name}\u2063!`, seq]);
   });
+}
 
+for (const { name, extension, isHttp } of MODES) {
   test(name, async (t) => {
     const other = await newPerson(team);
     const { bot, room } = await botInRoom(team, other);
+    if (isHttp) await useHttp(team, bot);
     await BoltProcess.start(t, team, bot, `apps/harbour.${extension}`);
     const ask = async (wish) => (await say(owner, room, `@${bot.name} ${wish}`)).seq;
 
@@ -114,7 +117,7 @@ for (const { name, extension } of SDKS) {
       assert.deepEqual(echoes, ["echo 1", "echo 1!", "echo 2", "echo 2!"]);
     });
 
-    await t.test("gives the admin nothing to mend", async () => {
+    await t.test("causes no problem report", async () => {
       const { troubles, unknown_methods } = await botEntry(team, bot);
       assert.deepEqual([troubles, unknown_methods], [undefined, undefined]);
     });

@@ -2,11 +2,12 @@
 
 import { App } from "@slack/bolt";
 
-const app = new App({
-  token: process.env.SLACK_BOT_TOKEN,
-  appToken: process.env.SLACK_APP_TOKEN,
-  socketMode: true,
-});
+const {
+  SLACK_BOT_TOKEN: token,
+  SLACK_APP_TOKEN: appToken,
+  SLACK_SIGNING_SECRET: signingSecret,
+} = process.env;
+const app = new App(signingSecret ? { token, signingSecret } : { token, appToken, socketMode: true });
 
 app.event("app_mention", async ({ event, client, say, sayStream, setStatus }) => {
   const { channel, ts, user } = event;
@@ -52,4 +53,4 @@ app.action("book", async ({ ack, action, body, respond }) => {
   await respond({ text: `<@${body.user.id}> has berth ${action.value}`, replace_original: true });
 });
 
-await app.start();
+await app.start({ host: "127.0.0.1", port: process.env.PORT });

@@ -56,4 +56,7 @@ def book(ack, action, body, respond):
     respond(f"<@{body['user']['id']}> has berth {action['value']}", replace_original=True)
 
 
-SocketModeHandler(app, os.environ["SLACK_APP_TOKEN"]).start()
+if "SLACK_SIGNING_SECRET" in os.environ:
+    app.start(int(os.environ["PORT"]), http_server_logger_enabled=False)
+else:
+    SocketModeHandler(app, os.environ["SLACK_APP_TOKEN"]).start()

@@ -2,14 +2,15 @@
 
 import { App } from "@slack/bolt";
 
-const app = new App({
-  token: process.env.SLACK_BOT_TOKEN,
-  appToken: process.env.SLACK_APP_TOKEN,
-  socketMode: true,
-});
+const {
+  SLACK_BOT_TOKEN: token,
+  SLACK_APP_TOKEN: appToken,
+  SLACK_SIGNING_SECRET: signingSecret,
+} = process.env;
+const app = new App(signingSecret ? { token, signingSecret } : { token, appToken, socketMode: true });
 
 app.message(async ({ body, message }) => {
   console.log(JSON.stringify({ id: body.event_id, text: message.text }));
 });
 
-await app.start();
+await app.start({ host: "127.0.0.1", port: process.env.PORT });

@@ -16,5 +16,8 @@ def note(body, message):
     print(json.dumps({"id": body["event_id"], "text": message["text"]}))
 
 
-# The handler has threads too, and the server sends the next event if an acknowledgement is late.
-SocketModeHandler(app, os.environ["SLACK_APP_TOKEN"], concurrency=1).start()
+if "SLACK_SIGNING_SECRET" in os.environ:
+    app.start(int(os.environ["PORT"]), http_server_logger_enabled=False)
+else:
+    # The handler has threads too, and the server sends the next event if an acknowledgement is late.
+    SocketModeHandler(app, os.environ["SLACK_APP_TOKEN"], concurrency=1).start()

@@ -1,4 +1,4 @@
-// Runs an app on one of Slack's SDKs, which gets nothing but three environment variables.
+// Runs an app on one of Slack's SDKs, which gets nothing but environment variables.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -7,8 +7,9 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
 
+import { reservePorts } from "../../../support/cluster.mjs";
 import { eventually } from "../../../support/waiting.mjs";
-import { botEntry } from "./bots.mjs";
+import { botEntry, setUrls } from "./bots.mjs";
 import { PYTHON } from "./python.mjs";
 
 const SUITE = path.resolve(import.meta.dirname, "..");
@@ -17,6 +18,17 @@ export const SDKS = [
   { name: "Bolt for Python", extension: "py" },
   { name: "Bolt for JavaScript", extension: "mjs" },
 ];
+
+/** Each SDK in Socket Mode and in HTTP mode. */
+export const MODES = SDKS.flatMap((sdk) => [sdk, { ...sdk, name: `${sdk.name} over HTTP`, isHttp: true }]);
+
+/** Gives the bot a request URL, so that its apps start in HTTP mode. Returns the bot. */
+export async function useHttp(team, bot, urls) {
+  const port = await reservePorts();
+  const url = `http://127.0.0.1:${port}/slack/events`;
+  const secrets = await setUrls(team, bot, { events: url, interactions: url, commands: url, ...urls });
+  return Object.assign(bot, { port, secrets });
+}
 
 /** Node.js looks for packages beside a file, and the examples of the manual have none there. */
 const command = (file) =>
@@ -30,14 +42,16 @@ export class BoltProcess {
   /** Its other lines. */
   log = [];
 
-  /** Returns once the app has opened its socket. It is killed at the end of the test. `file`: from tests/api/bots. */
+  /** Returns once the app is connected or listens. It is killed at the end of the test. `file`: from tests/api/bots. */
   static async start(t, team, bot, file) {
     // Without this address an SDK would call Slack.
     assert.match(bot.api, /^http:\/\/localhost:\d+\/slack\/api\/$/);
     const env = {
       SLACK_API_URL: bot.api,
       SLACK_BOT_TOKEN: `xoxb-${bot.token}`,
-      SLACK_APP_TOKEN: `xapp-${bot.token}`,
+      ...(bot.secrets
+        ? { SLACK_SIGNING_SECRET: bot.secrets.signing_secret, PORT: bot.port }
+        : { SLACK_APP_TOKEN: `xapp-${bot.token}` }),
     };
     return BoltProcess.spawn(t, team, bot, ...command(path.resolve(SUITE, file)), { cwd: SUITE, env });
   }
@@ -59,7 +73,9 @@ export class BoltProcess {
       for (const line of app.log.filter((one) => /error|exception|failed/i.test(one))) t.diagnostic(line);
     });
     await eventually(async () => {
-      assert.notEqual((await botEntry(team, bot)).socket_opened_ms, before, app.log.join("\n"));
+      const log = app.log.join("\n");
+      if (bot.secrets) assert.deepEqual(await team.owner.ok("POST", `/bots/${bot.id}/urls/verify`), {}, log);
+      else assert.notEqual((await botEntry(team, bot)).socket_opened_ms, before, log);
     });
     return app;
   }

@@ -9,7 +9,9 @@ import { SlackClient } from "./slack-client.mjs";
 
 /** People use the last gateway and bots use the first, so their traffic crosses both. */
 export async function startTeam(options) {
-  const team = await Team.start({ ...options, owner: null });
+  const own = (cluster) => (typeof options?.env === "function" ? options.env(cluster) : options?.env);
+  const env = (cluster) => ({ CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1/32", ...own(cluster) });
+  const team = await Team.start({ ...options, env, owner: null });
   team.owner = await newPerson(team);
   return team;
 }
@@ -56,6 +58,11 @@ export async function personalClient(team, person, scope) {
 export function configure(team, bot, { commands = [], ...settings }) {
   const entries = commands.map((name) => ({ name, description: `Runs ${name}` }));
   return team.owner.ok("PUT", `/bots/${bot.id}`, { cid: undefined, commands: entries, ...settings });
+}
+
+/** Replaces the bot's URLs, and returns its secrets. */
+export function setUrls(team, bot, urls) {
+  return team.owner.ok("PUT", `/bots/${bot.id}/urls`, { cid: undefined, ...urls });
 }
 
 /** Replaces the bot's permissions. @param {string[]} permissions */

@@ -53,7 +53,9 @@ impl<T> Inboxes<T> {
 
     /// Returns the message if there is no such queue here. A full queue drops it, and it is sent again.
     fn deliver(&self, id: u64, message: T) -> Option<T> {
-        let Some(sender) = self.all().get(&id).cloned() else {
+        // A user may retry at another gateway, so the queue of a finished call must not swallow the receipt.
+        let sender = self.all().get(&id).cloned();
+        let Some(sender) = sender.filter(|sender| !sender.is_closed()) else {
             return Some(message);
         };
         drop(sender.try_send(message));

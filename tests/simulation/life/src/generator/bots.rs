@@ -62,6 +62,7 @@ impl Draw<'_> {
             urls: self.chance(600).then(|| BotUrls {
                 events: self.word(&["", "https://bot.example/events", "https://bot.example/\n"]),
                 redirects: vec!["https://bot.example/installed".to_owned()],
+                seed: self.bytes(16),
                 ..BotUrls::default()
             }),
             new_secrets: self.chance(300),

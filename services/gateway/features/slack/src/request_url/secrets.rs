@@ -1,4 +1,4 @@
-//! Derives a bot's secrets from the cluster's key, so that the log contains none of them.
+//! Derives a bot's secrets from its seed and the cluster's key.
 
 use data_encoding::HEXLOWER;
 use proto::v1::BotUrls;
@@ -13,8 +13,8 @@ const SECRET_BYTES: usize = 16;
 
 pub(crate) async fn of(slack: &Slack, bot: u64, urls: &BotUrls) -> Result<BotSecrets, Error> {
     let key = slack.key().await?;
-    let from = [bot.to_be_bytes(), urls.secrets_ms.to_be_bytes()].concat();
-    let derive = |purpose| HEXLOWER.encode(&key.derive(purpose, &from).as_ref()[..SECRET_BYTES]);
+    let derive =
+        |purpose| HEXLOWER.encode(&key.derive(purpose, &urls.seed).as_ref()[..SECRET_BYTES]);
     Ok(BotSecrets {
         signing_secret: derive("signing secret of a bot"),
         verification_token: derive("verification token of a bot"),

@@ -3,7 +3,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
-use proto::limits::BOT_COMMANDS_MAX;
+use proto::limits::{BOT_COMMANDS_MAX, BOT_SEED_BYTES};
 use proto::v1::{self, command};
 use reqwest::Url;
 
@@ -116,6 +116,7 @@ pub(crate) async fn validate(
         commands: request_url("commands", &typed.commands).await?,
         command_urls,
         server,
+        seed: rand::random::<[u8; BOT_SEED_BYTES]>().to_vec(),
         ..Default::default()
     })
 }

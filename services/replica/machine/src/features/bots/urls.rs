@@ -36,14 +36,10 @@ impl Context<'_> {
             self.require_bot_manager(author, bot)?;
         }
         let before = rows::state(self.connection, bot)?;
-        let secrets_ms = match &before.urls {
-            Some(old) if command.new_secrets => now_ms.max(old.secrets_ms + 1),
-            Some(old) => old.secrets_ms,
-            None => now_ms,
-        };
+        let kept = before.urls.as_ref().filter(|_| !command.new_secrets);
         let mut state = before.clone();
         state.urls = command.urls.map(|urls| BotUrls {
-            secrets_ms,
+            seed: kept.map_or(urls.seed, |old| old.seed.clone()),
             admin: author.0,
             ..urls
         });
@@ -94,7 +90,8 @@ fn require_valid(urls: &BotUrls) -> Result<(), CommandRefusal> {
     }
     let others = urls.redirects.iter().chain([&urls.server]);
     let mut all = urls.request_urls().chain(others.map(String::as_str));
-    let is_valid = urls.command_urls.len() <= limits::BOT_COMMANDS_MAX
+    let is_valid = urls.seed.len() == limits::BOT_SEED_BYTES
+        && urls.command_urls.len() <= limits::BOT_COMMANDS_MAX
         && urls.redirects.len() <= limits::BOT_REDIRECTS_MAX
         && all.all(|url| url.len() <= limits::HOOK_URL_BYTES_MAX && is_plain(url));
     is_valid.then_some(()).ok_or(CommandRefusal::BotUrlsInvalid)

@@ -5,6 +5,7 @@
 mod messages;
 mod news;
 mod permissions;
+mod urls;
 
 use machine::{Caller, Machine, Reader, Role, UserId, limits, snapshot};
 use proto::v1::command::Body;
