@@ -112,7 +112,7 @@ export function ManifestImport({ bot, reload, close }: ManifestImportProps): VNo
       onSubmit={submit}
     >
       {!isDone && (
-        <fieldset>
+        <fieldset class="manifest-source">
           <TextAreaField
             label={text.label}
             hint={text.hint}
