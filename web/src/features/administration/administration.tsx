@@ -1,7 +1,8 @@
 // Everything about the team in one place, for owners and admins.
 
 import { useSignal } from "@preact/signals";
-import type { ComponentType } from "preact";
+import type { ComponentType, VNode } from "preact";
+import { Suspense } from "preact/compat";
 import { useEffect } from "preact/hooks";
 
 import { administration } from "../../core/i18n/administration/words.ts";
@@ -17,9 +18,9 @@ import { Retention } from "../import-export/retention.tsx";
 import { Hooks } from "../integrations/hooks.tsx";
 import { SectionsDialog } from "../../ui/sections-dialog.tsx";
 import { useLeaving } from "../../ui/leaving.tsx";
+import { onDemand } from "../../ui/on-demand.ts";
 import { UnsavedForms } from "../../ui/unsaved.ts";
 import { AuditLog } from "./audit-log.tsx";
-import { Bots } from "../integrations/bots.tsx";
 import { Delivery } from "./delivery.tsx";
 import { Groups } from "../groups/groups.tsx";
 import { Invitations } from "../invitations/invitations.tsx";
@@ -38,6 +39,17 @@ interface SectionProps {
   close(): void;
   show(section: SectionName): void;
 }
+
+// Too large for the byte limit of a first visit. `loadAll` has already run when this line does, and so omits it.
+const BotsOnUse: ComponentType<{ fallback: VNode }> = onDemand(
+  () => import("../integrations/bots.tsx"),
+  "Bots",
+);
+const Bots = () => (
+  <Suspense fallback={null}>
+    <BotsOnUse fallback={<p class="hint hint-error">{words.value.recovery.notLoaded}</p>} />
+  </Suspense>
+);
 
 const SECTIONS: Record<SectionName, [group: keyof Texts["groups"], view: ComponentType<SectionProps>]> = {
   overview: ["team", Overview],
