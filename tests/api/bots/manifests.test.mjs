@@ -221,7 +221,7 @@ test("a rejected import names the cause and changes nothing", async () => {
   const admin = await newPerson(team);
   assert.equal((await send(bot, valid, { dry_run: true }, admin)).status, 403);
   await owner.ok("PATCH", `/people/${admin.id}`, { role: "admin" });
-  await newRoom(team, [bot], { kind: "private" });
+  await newRoom(team, [bot], { private: true });
   assert.equal(
     (await send(bot, valid, { base_url: BASE }, admin)).status,
     403,
