@@ -47,6 +47,7 @@ pub fn batch_version_needed(command: &Command) -> u32 {
             14
         }
         Some(command::Body::SetBotUrls(_)) => 14,
+        Some(command::Body::AuthorizeBot(_) | command::Body::InstallBot(_)) => 14,
         Some(command::Body::ReportIdentity(_)) => 13,
         Some(command::Body::CreateBot(bot)) if bot.account != 0 => 13,
         Some(command::Body::Import(Import {

@@ -176,7 +176,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -782,6 +782,19 @@ export interface components {
             /** @description The Chatterbox password, or the password of a linked LDAP account. */
             password?: string | null;
         };
+        /** @description What an admin is asked to allow. */
+        ConsentAnswer: {
+            bot: components["schemas"]["UserId"];
+            /** @description The URL that tells the bot that the admin has declined. */
+            cancel_url: string;
+            name: string;
+            /** @description The permissions that the bot will have, including any that it already has. */
+            permissions: components["schemas"]["BotPermission"][];
+            /** @description The URL that will receive the authorization code. */
+            redirect_uri: string;
+            /** @description The requested scopes that Chatterbox does not support. */
+            unsupported_scopes: string[];
+        };
         /** @description A line of small text and icons. */
         ContextBlock: {
             elements: components["schemas"]["BlockElement"][];
@@ -1329,6 +1342,20 @@ export interface components {
             t: "gap";
             /** @description The last missing event. */
             to: components["schemas"]["Seq"];
+        };
+        /** @description The parameters of a bot's authorization URL: the query of `GET /api/v1/oauth/consent`, and the request  body for `POST /api/v1/oauth/consent`. */
+        GrantConsent: {
+            client_id: string;
+            /** @description One of the bot's redirect URLs, or a path below one. Defaults to the first redirect URL. */
+            redirect_uri?: string;
+            /** @description Slack's bot scopes, separated by commas or spaces. */
+            scope?: string;
+            /** @description Passed back to the bot unchanged. */
+            state?: string;
+        };
+        GrantConsentAnswer: {
+            /** @description The redirect URL with `code` and `state`. Request it to finish the installation. */
+            url: string;
         };
         /** @description Response to `POST /api/v1/groups`. */
         GroupAnswer: {
@@ -4234,6 +4261,7 @@ export type CommandsAnswer = components["schemas"]["CommandsAnswer"];
 export type CompleteSignIn = components["schemas"]["CompleteSignIn"];
 export type ConfigureBot = components["schemas"]["ConfigureBot"];
 export type ConfirmSession = components["schemas"]["ConfirmSession"];
+export type ConsentAnswer = components["schemas"]["ConsentAnswer"];
 export type ContextBlock = components["schemas"]["ContextBlock"];
 export type ControlsEvent = components["schemas"]["ControlsEvent"];
 export type CopyState = components["schemas"]["CopyState"];
@@ -4286,6 +4314,8 @@ export type FollowClientFrame = components["schemas"]["FollowClientFrame"];
 export type FollowThread = components["schemas"]["FollowThread"];
 export type ForgotPassword = components["schemas"]["ForgotPassword"];
 export type GapServerFrame = components["schemas"]["GapServerFrame"];
+export type GrantConsent = components["schemas"]["GrantConsent"];
+export type GrantConsentAnswer = components["schemas"]["GrantConsentAnswer"];
 export type GroupAnswer = components["schemas"]["GroupAnswer"];
 export type GroupEntry = components["schemas"]["GroupEntry"];
 export type GroupLoss = components["schemas"]["GroupLoss"];

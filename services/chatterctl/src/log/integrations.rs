@@ -32,6 +32,8 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
             "set_bot_urls",
             json!({"bot": c.bot, "removes": c.urls.is_none(), "new_secrets": c.new_secrets}),
         ),
+        Body::AuthorizeBot(c) => ("authorize_bot", json!({"bot": c.bot})),
+        Body::InstallBot(c) => ("install_bot", json!({"bot": c.bot})),
         Body::RecordBot(c) => ("record_bot", bot_step(c.step.as_ref())),
         Body::WriteStream(c) => (
             "write_stream",

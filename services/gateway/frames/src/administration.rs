@@ -79,6 +79,7 @@ pub enum AuditAction {
     BotConfigured,
     BotPermissionsChanged,
     BotUrlsChanged,
+    BotAuthorized,
     /// An action recorded by a newer replica version.
     Other,
 }
@@ -154,6 +155,7 @@ impl AuditAction {
             v1::AuditAction::BotConfigured => Self::BotConfigured,
             v1::AuditAction::BotPermissionsChanged => Self::BotPermissionsChanged,
             v1::AuditAction::BotUrlsChanged => Self::BotUrlsChanged,
+            v1::AuditAction::BotAuthorized => Self::BotAuthorized,
             v1::AuditAction::Unspecified => Self::Other,
         }
     }

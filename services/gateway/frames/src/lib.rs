@@ -27,6 +27,7 @@ mod later;
 pub mod limits;
 mod manifests;
 mod notification_settings;
+mod oauth;
 mod people;
 mod pictures;
 mod polls;
@@ -74,6 +75,7 @@ pub use notification_settings::{
     NotificationsAnswer, PushKeys, SetEmail, SetLanguage, SubscribePush, TestPushAnswer,
     TestPushResult,
 };
+pub use oauth::*;
 pub use people::*;
 pub use pictures::*;
 pub use polls::*;

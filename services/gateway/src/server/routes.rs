@@ -113,6 +113,7 @@ pub(crate) fn json_routes() -> Routes<Features> {
         .mount(gateway_slack::actions::routes(), |all| &all.slack)
         .mount(gateway_slack::apps::routes(), |all| &all.slack)
         .mount(gateway_slack::manifest::routes(), |all| &all.slack)
+        .mount(gateway_slack::oauth::consent::routes(), |all| &all.slack)
         .mount(gateway_slack::request_url::settings::routes(), |all| {
             &all.slack
         })

@@ -456,6 +456,8 @@ impl Context<'_> {
                 self.create_imported_bot_token(author, &command)
             }
             command::Body::CreateBot(command) => self.create_bot(author, &command),
+            command::Body::AuthorizeBot(command) => self.authorize_bot(author, command),
+            command::Body::InstallBot(command) => self.install_bot(author, command),
             command::Body::SetBotPermissions(command) => self.set_bot_permissions(author, command),
             command::Body::SetBotUrls(command) => self.set_bot_urls(author, command),
             command::Body::ConfigureBot(command) => self.configure_bot(author, command),

@@ -386,6 +386,12 @@ pub const DELIVERY_CLAIM_MS_MAX: u32 = 60_000;
 pub const BOT_TICKET_MS: u64 = 60_000;
 /// Unused socket tickets per bot. Slack allows the same number of sockets.
 pub const BOT_TICKETS_MAX: usize = 10;
+/// How long an OAuth authorization code is valid, as in Slack.
+pub const BOT_CONSENT_MS: u64 = 10 * 60_000;
+/// Unused authorization codes per bot. They are part of the bot's row, which is rewritten often.
+pub const BOT_CONSENTS_MAX: usize = 5;
+/// The scopes of a consent. All supported scopes together are shorter.
+pub const BOT_SCOPE_BYTES_MAX: usize = 1024;
 /// Unsupported API methods that are recorded per bot and shown to admins.
 pub const BOT_UNKNOWN_METHODS_MAX: usize = 20;
 /// Events or messages that are examined for one page of a bot's query: tens of milliseconds at most.

@@ -90,6 +90,8 @@ fn current(body: &Body) -> Policy {
         Body::ConfigureBot(_) | Body::SetBotPermissions(_) | Body::SetBotUrls(_) => {
             allow(Admins).wake_jobs()
         }
+        Body::AuthorizeBot(_) => allow(Admins).wake_jobs(),
+        Body::InstallBot(_) => allow(Anonymous),
         Body::RecordBot(_) | Body::WriteView(_) => allow(Bots).retain(Recent),
         Body::UseModal(_) => allow(AnyAccount).retain(Recent),
 

@@ -135,6 +135,8 @@ kinds! {
     ExpireMessages = 4,
     EraseAccount = 3,
     SetBotPermissions = 3,
+    AuthorizeBot = 3,
+    InstallBot = 3,
     SetBotUrls = 2,
     ConfigureBot = 2,
     RecordBot = 3,

@@ -34,6 +34,8 @@ pub(crate) struct Team {
     /// The bots of deleted webhooks. A second deletion does not deactivate them again.
     pub(crate) deleted_hooks: BTreeSet<u64>,
     pub(crate) bot_permissions: BTreeMap<u64, Vec<BotPermission>>,
+    /// For each bot with an unused OAuth code, the admin who gave consent.
+    pub(crate) consents: BTreeMap<u64, u64>,
     /// The bot of each slash command.
     pub(crate) slash_commands: BTreeMap<String, u64>,
     /// The bytes of each stream, by the room and the `seq` of its message.

@@ -5,9 +5,9 @@ use proto::Query;
 use proto::names::{Ambiguous, Target, slack_id};
 use proto::v1::read_messages_request::Which;
 use proto::v1::{
-    GetPeopleRequest, LinkedEvent, ListPeopleRequest, ListRoomsRequest, MessageKey, OpenDirectRoom,
-    Outcome, ReadMessagesRequest, ReadMessagesResponse, RecordBot, Selection, bot_trouble, command,
-    outcome, record_bot,
+    GetPeopleRequest, GetSettingsRequest, LinkedEvent, ListPeopleRequest, ListRoomsRequest,
+    MessageKey, OpenDirectRoom, Outcome, ReadMessagesRequest, ReadMessagesResponse, RecordBot,
+    Selection, bot_trouble, command, outcome, record_bot,
 };
 use tokio::time::Instant;
 use uuid::Uuid;
@@ -167,6 +167,15 @@ impl Actor {
                     .to_owned(),
             };
             Failure::new(NO_CHANNEL, remedy)
+        })
+    }
+
+    pub(super) async fn team_name(&self) -> Result<String, Error> {
+        let name = self.query(GetSettingsRequest::default()).await?.team;
+        Ok(if name.is_empty() {
+            "Chatterbox".to_owned()
+        } else {
+            name
         })
     }
 

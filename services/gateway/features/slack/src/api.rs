@@ -15,6 +15,7 @@ use super::address::Addresses;
 use super::arguments::Arguments;
 use super::failure::Failure;
 use super::methods::{self, Access, Call};
+use super::oauth::exchange;
 use super::scopes::{self, MISSING_SCOPE};
 use super::warnings;
 use frames::TokenScope;
@@ -34,6 +35,10 @@ pub(super) async fn call(
     let arguments = Arguments::read(&query.unwrap_or_default(), content_type, body).await?;
     if method == methods::TEST {
         return Ok(success(json!({})));
+    }
+    if method == exchange::METHOD {
+        let answer = exchange::run(&slack, header(header::AUTHORIZATION), &arguments).await?;
+        return Ok(([(header::CACHE_CONTROL, "no-store")], success(answer)).into_response());
     }
     let caller = identify(&slack, header(header::AUTHORIZATION), &arguments).await?;
     let may_write = caller.user.scope != Some(TokenScope::Read);

@@ -23,6 +23,7 @@ mod inputs;
 pub mod limits;
 pub mod manifest;
 mod methods;
+pub mod oauth;
 mod objects;
 mod pace;
 mod recipient;
@@ -146,6 +147,7 @@ pub fn api_routes(state: &Slack) -> Router {
         .route("/slack/api/{method}", call.clone())
         // Some clients add a slash to an address that has one.
         .route("/slack/api//{method}", call)
+        .route("/slack/oauth/v2/authorize", get(oauth::consent::authorize))
         .route("/slack/response/{token}", post(responses::receive))
         .with_state(state.clone())
 }

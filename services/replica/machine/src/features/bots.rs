@@ -8,6 +8,7 @@ mod linked;
 mod mentions;
 mod messages;
 mod news;
+mod oauth;
 mod permissions;
 mod queries;
 pub(crate) mod rows;

@@ -401,6 +401,7 @@ command_refusals! {
     BotSubscriptionsInvalid = 189, BadRequest,
         "subscriptions: at most {} are allowed, each the name of a Slack event such as app_mention or message.im",
         limits::BOT_SUBSCRIPTIONS_MAX;
+    BotCodeUnknown = 190, NotFound, "this authorization code is unknown, used or expired";
     BlockedByPerson = 170, Forbidden,
         "this person does not accept direct messages or invitations from you";
     PersonBlocked = 171, Forbidden, "you have blocked this person: unblock them first";
@@ -460,7 +461,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=189).collect();
+        let expected: Vec<u64> = (1..=190).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -469,7 +470,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 186] {
+        for unknown in [0, 191] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

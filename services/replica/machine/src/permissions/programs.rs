@@ -4,6 +4,8 @@
 //! webhooks that were stored under older rules.
 //! Tests: tests/suite/features/webhooks/rights.rs.
 
+use prost::Message as _;
+use proto::v1::BotState;
 use rusqlite::{Connection, params};
 
 use crate::model::ids::{UserId, from_sql};
@@ -11,8 +13,8 @@ use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
 
 /// Whether the account belongs to an integration: a bot with a token, the bot of a webhook or slash command,
-/// or a service account. Such an account has no password, and its only session is the token that it was
-/// created with. Otherwise an admin could sign in to it and read its private rooms unnoticed.
+/// or a service account. Such an account has no password, and its only sessions are its
+/// tokens. Otherwise an admin could sign in to it and read its private rooms unnoticed.
 ///
 /// The role alone is not enough to decide. Before batch version 12, an admin could give a webhook's bot
 /// another role. And in the first release, an integration signed up like a user and was then given the bot
@@ -40,8 +42,8 @@ pub(crate) fn is_program(connection: &Connection, user: UserId) -> rusqlite::Res
     Ok(is_bot_without_first_password && !joined_at_sign_up(connection, user)?)
 }
 
-/// Whether a stored session may be used. An integration can use only the token that it was created with. An
-/// imported bot is created without a token, and only `CreateBot` can give it one.
+/// Whether a stored session may be used. An integration can use only the token that it was created with, and
+/// that of its OAuth installation. An imported bot is created without a token, and gets one by `CreateBot`.
 pub(crate) fn is_valid_session(
     connection: &Connection,
     user: UserId,
@@ -50,12 +52,19 @@ pub(crate) fn is_valid_session(
     if !is_program(connection, user)? || is_imported_bot(connection, user)? {
         return Ok(true);
     }
-    connection.exists(
+    let is_first = connection.exists(
         "SELECT 1 FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
          CROSS JOIN accounts a ON a.id = s.user
          WHERE s.token_hash = ?1 AND s.created_slot = a.created_slot",
         [token_hash],
-    )
+    )?;
+    if is_first {
+        return Ok(true);
+    }
+    let query = "SELECT state FROM bots WHERE user = ?1";
+    let state: Option<Vec<u8>> = connection.find_row(query, [user], |row| row.get(0))?;
+    let state = state.and_then(|state| BotState::decode(state.as_slice()).ok());
+    Ok(state.is_some_and(|state| state.installed_token_hash == token_hash))
 }
 
 /// Whether an import has created the account as a bot.

@@ -666,6 +666,8 @@ impl Draw<'_> {
 
             Kind::SetBotPermissions => self.set_bot_permissions(),
             Kind::SetBotUrls => self.set_bot_urls(),
+            Kind::AuthorizeBot => self.authorize_bot(),
+            Kind::InstallBot => self.install_bot(),
             Kind::ConfigureBot => self.configure_bot(),
             Kind::RecordBot => self.record_bot(),
             Kind::WriteStream => self.write_stream(),

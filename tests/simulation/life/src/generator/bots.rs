@@ -4,13 +4,13 @@ use machine::limits::{BLOCKS_BYTES_MAX, MESSAGE_BYTES_MAX};
 use proto::v1::command::Body;
 use proto::v1::record_bot::Step;
 use proto::v1::{
-    BotCommand, BotProgress, BotShortcut, BotShortcuts, BotSubscriptions, BotTrouble, BotUrls,
-    ConfigureBot, OpenBotSocket, RecordBot, SetBotPermissions, SetBotUrls, UseModal,
-    ViewSubmission, WriteStream, WriteView,
+    AuthorizeBot, BotCommand, BotConsent, BotProgress, BotShortcut, BotShortcuts, BotSubscriptions,
+    BotTrouble, BotUrls, ConfigureBot, InstallBot, OpenBotSocket, RecordBot, SetBotPermissions,
+    SetBotUrls, UseModal, ViewSubmission, WriteStream, WriteView,
 };
 
 use crate::generator::draw::Draw;
-use crate::team::{Account, Purpose};
+use crate::team::{Account, GATEWAY, Purpose};
 
 fn has_token(account: &Account) -> bool {
     account.purpose == Purpose::Bot
@@ -68,6 +68,32 @@ impl Draw<'_> {
             new_secrets: self.chance(300),
         });
         (self.account(Account::is_admin), body)
+    }
+
+    pub(super) fn authorize_bot(&mut self) -> (u64, Body) {
+        let count = self.random.index(3);
+        let body = Body::AuthorizeBot(AuthorizeBot {
+            bot: self.account(has_token),
+            // All codes are the same, so that an exchange finds its consent.
+            consent: Some(BotConsent {
+                code_hash: self.bytes(32),
+                redirect_hash: self.bytes(32),
+                scope: self.word(&["", "chat:write,commands"]),
+                ..BotConsent::default()
+            }),
+            permissions: (0..count).map(|_| self.variant(&[1, 2, 3, 4, 5])).collect(),
+        });
+        (self.account(Account::is_admin), body)
+    }
+
+    pub(super) fn install_bot(&mut self) -> (u64, Body) {
+        let bots: Vec<u64> = self.team.consents.keys().copied().collect();
+        let body = Body::InstallBot(InstallBot {
+            bot: self.id(&bots),
+            code_hash: self.bytes(32),
+            token_hash: self.hash(),
+        });
+        (self.or_anybody(GATEWAY), body)
     }
 
     pub(super) fn record_bot(&mut self) -> (u64, Body) {

@@ -92,8 +92,13 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::RecordTestMail(_)
         | Body::SetBotPermissions(_)
         | Body::SetBotUrls(_)
+        | Body::AuthorizeBot(_)
         | Body::ConfigureBot(_)
         | Body::CreateBot(_) => is_admin,
+        Body::InstallBot(install) => {
+            let admin = team.consents.get(&install.bot);
+            author == GATEWAY && admin.is_some_and(|admin| team.is(*admin, Account::is_admin))
+        }
         Body::UseModal(modal) => team
             .views
             .iter()

@@ -154,6 +154,15 @@ impl Team {
                 self.mails.insert(claim.user, now_ms);
             }
             (Body::RenewLease(lease), _) => self.learn_lease(lease, now_ms),
+            (Body::AuthorizeBot(consent), _) => {
+                self.consents.insert(consent.bot, author);
+                let granted = self.bot_permissions.entry(consent.bot).or_default();
+                granted.extend(consent.permissions());
+            }
+            (Body::InstallBot(install), _) => {
+                self.consents.remove(&install.bot);
+                self.secrets.push((install.bot, install.token_hash.clone()));
+            }
             (Body::SetBotPermissions(set), _) => {
                 self.bot_permissions
                     .insert(set.bot, set.permissions().collect());
@@ -240,6 +249,7 @@ impl Team {
             Body::CreateAccount(new) => (&new.token_hash, None),
             Body::CreateSession(new) => (&new.token_hash, None),
             Body::StartSession(new) => (&new.token_hash, None),
+            Body::InstallBot(new) => (&new.token_hash, None),
             Body::CreateToken(new) => (&new.token_hash, Some(&new.parent_hash)),
             Body::CreateBot(new) => (&new.token_hash, Some(&new.parent_hash)),
             _ => return,

@@ -56,6 +56,8 @@ const fn is_recorded(body: &Body) -> bool {
             | Body::ConfigureBot(_)
             | Body::SetBotPermissions(_)
             | Body::SetBotUrls(_)
+            | Body::AuthorizeBot(_)
+            | Body::InstallBot(_)
             | Body::CreateToken(_)
             | Body::SetPicture(_)
             | Body::SetTeamLogo(_)

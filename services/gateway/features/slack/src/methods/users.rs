@@ -1,7 +1,7 @@
 //! Who the caller is, its team, and the people that it can see.
 
 use proto::limits::PEOPLE_REQUESTED_MAX;
-use proto::v1::{FindPersonRequest, GetEmailAddressesRequest, GetSettingsRequest};
+use proto::v1::{FindPersonRequest, GetEmailAddressesRequest};
 use serde_json::{Value, json};
 
 use super::{Answer, Call};
@@ -15,19 +15,10 @@ use frames::{AccountRole, BotPermission, PersonEntry};
 use gateway_core::errors::Error;
 use gateway_shared::team::domain;
 
-async fn team_name(call: &Call) -> Result<String, Failure> {
-    let name = call.actor.query(GetSettingsRequest::default()).await?.team;
-    Ok(if name.is_empty() {
-        "Chatterbox".to_owned()
-    } else {
-        name
-    })
-}
-
 pub(super) async fn auth_test(call: &Call) -> Answer {
     let mut answer = json!({
         "url": call.addresses.page,
-        "team": team_name(call).await?,
+        "team": call.actor.team_name().await?,
         "team_id": TEAM,
         "user": call.actor.name,
         "user_id": ids::user(call.actor.id.0),
@@ -40,7 +31,7 @@ pub(super) async fn auth_test(call: &Call) -> Answer {
 }
 
 pub(super) async fn team_info(call: &Call) -> Answer {
-    let name = team_name(call).await?;
+    let name = call.actor.team_name().await?;
     let mut icon = objects::icons(&[34, 44, 68, 88, 102, 132, 230], &call.addresses);
     icon["image_default"] = true.into();
     Ok(json!({"team": {

@@ -225,6 +225,6 @@ fn is_valid_step(step: &Step, rules: Rules) -> bool {
 }
 
 /// Drops the oldest items, which are at the front, until no more than `most` remain.
-fn keep_newest<T>(list: &mut Vec<T>, most: usize) {
+pub(super) fn keep_newest<T>(list: &mut Vec<T>, most: usize) {
     list.drain(..list.len().saturating_sub(most));
 }

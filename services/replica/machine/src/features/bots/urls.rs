@@ -50,6 +50,9 @@ impl Context<'_> {
         if state.position == 0 && state.urls.iter().any(|urls| !urls.events.is_empty()) {
             state.position = rows::newest_position(self.connection)?;
         }
+        if state.urls.is_none() {
+            self.revoke_installation(bot)?;
+        }
         if state != before {
             self.store_bot(bot, &state)?;
             let changed = AuditRecord {

@@ -84,8 +84,8 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    /// Revokes one bot token that would let an admin read what is about to be imported into this room, and
-    /// returns whether there was one. `joining` lists the accounts that are about to become members.
+    /// Revokes one bot's tokens if they would let an admin read what is about to be imported into this room, and
+    /// returns whether it did. `joining` lists the accounts that are about to become members.
     pub(super) fn revoke_exposing_token(
         &mut self,
         importer: UserId,
@@ -99,9 +99,12 @@ impl Context<'_> {
             if (joining.contains(&bot.0) || self.cache.is_member(self.connection, room, bot)?)
                 && !self.cache.is_member(self.connection, room, issuer)?
             {
+                self.revoke_installation(bot)?;
                 let query = "SELECT min(token_hash) FROM sessions WHERE user = ?1";
-                let hash: Vec<u8> = self.connection.value(query, [bot])?;
-                self.end_session(bot, &hash)?;
+                let hash: Option<Vec<u8>> = self.connection.value(query, [bot])?;
+                if let Some(hash) = hash {
+                    self.end_session(bot, &hash)?;
+                }
                 self.record(
                     importer,
                     AuditAction::TokenRevoked,

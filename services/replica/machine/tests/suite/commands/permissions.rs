@@ -131,6 +131,8 @@ delete_hook             OA
 create_bot              OA
 set_bot_permissions     OA
 set_bot_urls            OA
+authorize_bot           OA
+install_bot             -
 configure_bot           OA
 record_bot              b
 record_test_mail        OA
@@ -466,6 +468,7 @@ fn denies_everything_to_deactivated_accounts() {
                             | Body::ClaimMail(_)
                             | Body::ClaimDelivery(_)
                             | Body::ReportTokenUse(_)
+                            | Body::InstallBot(_)
                             | Body::SendReminder(_)
                             | Body::SendScheduled(_)
                             | Body::RenewLease(_)

@@ -4,6 +4,7 @@
 
 mod messages;
 mod news;
+mod oauth;
 mod permissions;
 mod urls;
 
@@ -340,7 +341,7 @@ fn keeps_the_newest_reports_and_refuses_malformed_steps() {
         unknown_method("<b>"),
         unknown_method(&"m".repeat(limits::BOT_METHOD_BYTES_MAX + 1)),
         trouble(0),
-        trouble(6),
+        trouble(8),
     ] {
         let answer = team.send(bot, body.clone());
         assert_eq!(answer, Err(RefusalCode::BadRequest), "{body:?}");

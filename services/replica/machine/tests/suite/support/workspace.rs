@@ -160,6 +160,8 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::EraseAccount(_) => "erase_account",
         Body::SetBotPermissions(_) => "set_bot_permissions",
         Body::SetBotUrls(_) => "set_bot_urls",
+        Body::AuthorizeBot(_) => "authorize_bot",
+        Body::InstallBot(_) => "install_bot",
         Body::ConfigureBot(_) => "configure_bot",
         Body::RecordBot(_) => "record_bot",
         Body::WriteStream(_) => "write_stream",
@@ -561,6 +563,16 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
             bot: PROGRAM,
             ..Default::default()
         }),
+        Body::AuthorizeBot(proto::v1::AuthorizeBot {
+            bot: PROGRAM,
+            consent: Some(proto::v1::BotConsent {
+                code_hash: token(fresh),
+                redirect_hash: token(0),
+                ..Default::default()
+            }),
+            permissions: Vec::new(),
+        }),
+        Body::InstallBot(proto::v1::InstallBot::default()),
         Body::ConfigureBot(ConfigureBot {
             bot: PROGRAM,
             ..ConfigureBot::default()
