@@ -66,7 +66,8 @@ const VISIBLE = {
 /** The other Slack methods: writes, and reads that return no marker. They are probed all the same. */
 const OTHER_SLACK_METHODS = `
   api.test apps.connections.open assistant.threads.setStatus assistant.threads.setSuggestedPrompts
-  assistant.threads.setTitle auth.test bots.info chat.appendStream chat.delete chat.deleteScheduledMessage
+  assistant.threads.setTitle auth.test bookmarks.add bookmarks.edit bookmarks.list bookmarks.remove
+  bots.info dialog.open rtm.connect chat.appendStream chat.delete chat.deleteScheduledMessage
   chat.getPermalink chat.postEphemeral chat.postMessage chat.scheduleMessage chat.startStream
   chat.stopStream chat.update conversations.archive conversations.create conversations.invite
   conversations.join conversations.kick conversations.leave conversations.members conversations.open

@@ -164,7 +164,7 @@ test("a token with the scope read reads, and can call no method that writes", as
   const { bot, room, channel } = await botInRoom(team);
   const { ts } = await say(owner, room, "look, but do not touch");
   const group = await owner.ok("POST", "/groups", { name: team.newName("readers") });
-  const lookups = { bot: bot.botId, query: "look", usergroup: slackId("S", group.id) };
+  const lookups = { channel_id: channel, bot: bot.botId, query: "look", usergroup: slackId("S", group.id) };
   const reader = await personalClient(team, owner, "read");
   const before = await owner.events(room);
   const fields = { channel, ts, timestamp: ts, message_ts: ts, text: "hi", name: "eyes", user: owner.user };

@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 
 use self::directory::Directory;
 pub(super) use self::external::{options, suggestion};
+pub(super) use self::typed::is_url;
 use super::actor::Actor;
 use frames::ErrorCode::NotFound;
 use frames::{BlockField, BlockFieldKind as Kind, BlockValues};

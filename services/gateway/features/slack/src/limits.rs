@@ -87,6 +87,9 @@ pub(crate) const TAKE_OVER_AFTER: Duration = Duration::from_secs(15);
 /// Frames of a bot in one second. Each event in flight needs one.
 pub(crate) const FRAMES_PER_SECOND_MAX: u32 = 10_000;
 
+/// Messages and typing indicators of an RTM socket that wait for their turn.
+pub(crate) const RTM_FRAMES_QUEUED_MAX: usize = 64;
+
 /// A bot's own messages in a row in one room, after which it gets no more of them.
 pub(crate) const ECHOES_MAX: u32 = 50;
 /// A pause that ends such a row.

@@ -1,7 +1,8 @@
 //! The methods of the Web API. A test writes their table into the manual.
 
 pub(super) mod assistant;
-mod chat;
+mod bookmarks;
+pub(super) mod chat;
 mod conversations;
 mod directory;
 mod files;
@@ -81,6 +82,15 @@ methods! {
     "assistant.threads.setTitle", Bot, assistant::set_title, "channel_id thread_ts title",
         "Shows the title in the thread as an ephemeral message.";
     "auth.test", Read, users::auth_test, "", "";
+    "bookmarks.add", Bot, bookmarks::add, "channel_id type title link emoji",
+        "Posts the link as a message and pins it, because rooms have no bookmarks bar. `type` must be `link`. \
+         Bookmarks count towards the limit on pinned messages.";
+    "bookmarks.edit", Bot, bookmarks::edit, "channel_id bookmark_id title link emoji",
+        "Edits the message of the bot's own bookmark.";
+    "bookmarks.list", Read, bookmarks::in_channel, "channel_id",
+        "Omits bookmarks whose message has been unpinned.";
+    "bookmarks.remove", Bot, bookmarks::remove, "channel_id bookmark_id",
+        "Deletes the message of the bot's own bookmark.";
     "bots.info", Read, users::bot_info, "bot", "";
     "chat.appendStream", Bot, streams::append, "channel ts markdown_text chunks",
         "Only `markdown_text` chunks are shown. Other chunks cause the warning `chunks_ignored`.";
@@ -137,6 +147,8 @@ methods! {
         "A bot needs **Manage rooms**.";
     "conversations.unarchive", Write, management::unarchive, "channel",
         "A bot needs **Manage rooms** and must have created the room.";
+    "dialog.open", Bot, views::open_dialog, "trigger_id dialog",
+        "Shows the [legacy dialog](slack-views.md#legacy-dialogs) as a modal.";
     "emoji.list", Read, directory::emoji, "", "Lists custom emoji. Downloading an image requires the token.";
     "files.completeUploadExternal", Write, files::complete,
         "files channel_id channels initial_comment blocks thread_ts",
@@ -160,6 +172,8 @@ methods! {
     "reactions.add", Write, marks::react, "channel timestamp name", "";
     "reactions.get", Read, marks::reactions, "channel timestamp", "";
     "reactions.remove", Write, marks::unreact, "channel timestamp name", "";
+    "rtm.connect", Bot, connect_rtm, "",
+        "See [Legacy RTM API](slack-rtm.md). The returned URL is valid for one connection and expires after a minute.";
     "search.messages", Read, search::messages, "query count page sort",
         "Searches the caller's rooms with [Chatterbox's syntax](../use/search.md), and finds at most 500 \
          messages. They are newest first unless you pass `sort=score`, which is the default in Slack. \
@@ -189,6 +203,14 @@ methods! {
     "views.publish", Bot, views::publish, "user_id view hash", "An admin must turn on the bot's Home tab.";
     "views.push", Bot, views::push, "trigger_id view", "";
     "views.update", Bot, views::update, "view_id external_id view hash", "";
+}
+
+async fn connect_rtm(call: &Call) -> Answer {
+    let team = users::team_info(call).await?["team"].take();
+    let mut answer = socket::issue_url(call, true).await?;
+    answer["self"] = json!({"id": super::ids::user(call.actor.id.0), "name": call.actor.name});
+    answer["team"] = json!({"id": team["id"], "name": team["name"], "domain": team["domain"]});
+    Ok(answer)
 }
 
 impl Call {

@@ -10,10 +10,10 @@ use gateway_core::errors::Error;
 
 pub(super) const MISSING_SCOPE: &str = "missing_scope";
 
-const READ_SCOPES: &str = "app_mentions:read,channels:history,channels:read,emoji:read,files:read,\
-    groups:history,groups:read,im:history,im:read,mpim:history,mpim:read,pins:read,reactions:read,\
+const READ_SCOPES: &str = "app_mentions:read,bookmarks:read,channels:history,channels:read,emoji:read,\
+    files:read,groups:history,groups:read,im:history,im:read,mpim:history,mpim:read,pins:read,reactions:read,\
     search:read,team:read,usergroups:read,users.profile:read,users:read";
-const WRITE_SCOPES: &str = "assistant:write,chat:write,chat:write.customize,commands,\
+const WRITE_SCOPES: &str = "assistant:write,bookmarks:write,chat:write,chat:write.customize,commands,\
     connections:write,files:write,im:write,mpim:write,pins:write,reactions:write";
 
 /// The label on the admin page, and the scopes. Errors name the first scope.

@@ -8,6 +8,7 @@
 
 mod feed;
 mod requests;
+mod rtm;
 mod session;
 mod window;
 
@@ -42,6 +43,8 @@ struct Ticket {
     /// The handshake of Python's client does not tell.
     api: String,
     page: String,
+    #[serde(default)]
+    is_rtm: bool,
 }
 
 impl Content for Ticket {
@@ -55,6 +58,8 @@ struct Connection {
     /// As `BotState.holder`.
     id: u64,
     recipient: Recipient,
+    /// The bot uses the legacy RTM API instead of Socket Mode.
+    is_rtm: bool,
 }
 
 impl Deref for Connection {
@@ -67,10 +72,16 @@ impl Deref for Connection {
 
 /// `apps.connections.open`.
 pub(super) async fn open(call: &Call) -> Answer {
+    issue_url(call, false).await
+}
+
+/// Also serves `rtm.connect`.
+pub(super) async fn issue_url(call: &Call, is_rtm: bool) -> Answer {
     let ticket = Ticket {
         token_hash: call.caller.token_hash,
         api: call.addresses.api.clone(),
         page: call.addresses.page.clone(),
+        is_rtm,
     };
     let ticket = retrying(|| call.actor.slack.key()).await?.seal(&ticket)?;
     call.actor
@@ -143,12 +154,14 @@ async fn connection(slack: &Slack, ticket: &str) -> Result<Connection, Failure> 
             token_hash,
             api,
             page,
+            is_rtm,
         },
         _,
     ) = slack.key().await?.open(ticket).ok_or_else(expired)?;
     let caller = slack.auth.identify(token_hash).await?.ok_or_else(expired)?;
     Ok(Connection {
         id: rand::random_range(1..=u64::MAX),
+        is_rtm,
         recipient: Recipient {
             bot: Actor::new(slack, &caller.user),
             token_hash,

@@ -3,6 +3,7 @@
 //! Must hold: views are in the replicated state, so any gateway can continue a form. User input is only relayed to
 //! the bot, and is never stored. A client gets a view's layout but never its JSON, which has `private_metadata`.
 
+pub(crate) mod dialog;
 pub mod http;
 pub(crate) mod json;
 mod submission;

@@ -51,7 +51,7 @@ pub(super) fn convert(action: &Value, field: &BlockField, typed: &str) -> Result
     value.ok_or_else(|| format!("Enter {expected}."))
 }
 
-fn is_url(text: &str) -> bool {
+pub(crate) fn is_url(text: &str) -> bool {
     let is_web = |url: reqwest::Url| matches!(url.scheme(), "http" | "https");
     !text.contains(char::is_whitespace) && text.parse().is_ok_and(is_web)
 }

@@ -48,7 +48,7 @@ impl Call {
     }
 }
 
-pub(super) async fn post(call: &Call) -> Answer {
+pub(crate) async fn post(call: &Call) -> Answer {
     let Call {
         actor, arguments, ..
     } = call;
@@ -152,7 +152,7 @@ pub(super) async fn permalink(call: &Call) -> Answer {
     Ok(json!({"channel": channel.id(), "permalink": permalink}))
 }
 
-pub(super) async fn set_status(call: &Call) -> Answer {
+pub(crate) async fn set_status(call: &Call) -> Answer {
     let Call {
         actor, arguments, ..
     } = call;

@@ -122,16 +122,22 @@ pub(super) async fn unpin(call: &Call) -> Answer {
 
 pub(super) async fn pins(call: &Call) -> Answer {
     let channel = Channel::of(&call.room().await?);
+    let found = pinned(call, channel).await?;
+    let items: Vec<Value> = found.iter().map(|one| item(call, channel, one)).collect();
+    Ok(json!({ "items": items }))
+}
+
+pub(super) async fn pinned(call: &Call, channel: Channel) -> Result<Vec<LinkedEvent>, Failure> {
     let mut request = ReadMessagesRequest {
         limit: BOT_PAGE_MAX as u32,
         ..call.actor.reading(channel.room, Which::Pinned(true))
     };
-    let mut items = Vec::new();
+    let mut messages = Vec::new();
     loop {
         let found = call.actor.query(request).await?;
-        items.extend(found.messages.iter().map(|one| item(call, channel, one)));
+        messages.extend(found.messages);
         if found.next == 0 {
-            return Ok(json!({ "items": items }));
+            return Ok(messages);
         }
         request.cursor = found.next;
     }

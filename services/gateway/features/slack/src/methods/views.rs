@@ -1,4 +1,4 @@
-//! `views.*`: modals and Home tabs.
+//! `views.*`: modals and Home tabs. Also the legacy `dialog.open`.
 
 use proto::v1::WriteView;
 use proto::v1::get_views_request::Which;
@@ -9,6 +9,7 @@ use super::{Answer, Call};
 use crate::actor::retrying;
 use crate::failure::Failure;
 use crate::ids;
+use crate::views::dialog;
 use crate::views::json::for_bot;
 use crate::views::trigger::Trigger;
 use crate::views::write::{HASH_CONFLICT, NOT_FOUND};
@@ -55,8 +56,35 @@ pub(super) async fn update(call: &Call) -> Answer {
     Ok(json!({"view": for_bot(&updated)}))
 }
 
+pub(super) async fn open_dialog(call: &Call) -> Answer {
+    let Call {
+        actor, arguments, ..
+    } = call;
+    let missing = |word| move |failure: Failure| failure.renamed("invalid_arguments", word);
+    let trigger = arguments
+        .required("trigger_id")
+        .map_err(missing("missing_trigger"))?;
+    let dialog = arguments
+        .object("dialog")
+        .map_err(missing("missing_dialog"))?;
+    let modal =
+        dialog::to_modal(&dialog).map_err(|error| Failure::new("validation_errors", error))?;
+    let opened = async {
+        let (target, room) = Trigger::exchange(actor, &trigger).await?;
+        actor.open_dialog(target, room, &modal).await
+    };
+    opened.await.map(|_| json!({})).map_err(|failure| {
+        failure
+            .renamed("invalid_trigger_id", "invalid_trigger")
+            .renamed("expired_trigger_id", "trigger_expired")
+            .renamed("exchanged_trigger_id", "trigger_exchanged")
+            .renamed("view_too_large", "validation_errors")
+    })
+}
+
 async fn triggered(call: &Call) -> Result<WriteView, Failure> {
-    Trigger::exchange(&call.actor, &call.arguments.required("trigger_id")?).await
+    let id = call.arguments.required("trigger_id")?;
+    Ok(Trigger::exchange(&call.actor, &id).await?.0)
 }
 
 async fn create(call: &Call, mode: Mode, target: WriteView) -> Answer {

@@ -42,19 +42,26 @@ pub(crate) async fn of(recipient: &Recipient, call: &BotCall) -> Result<Value, F
         _ => return Err(Failure::invalid("the call has no payload")),
     };
     let is = |types: &[&str]| is_command || types.contains(&text(&payload, "type").as_str());
-    let accepts_response = is(&["view_submission", "block_suggestion"]);
-    if is(&[
+    let accepts_response = is(&[
+        "view_submission",
+        "block_suggestion",
+        "dialog_submission",
+        "dialog_suggestion",
+    ]);
+    let ends_dialog = is(&["dialog_submission", "dialog_cancellation"]);
+    let has_trigger = is(&[
         "view_submission",
         "block_actions",
         "shortcut",
         "message_action",
-    ]) {
+    ]);
+    if has_trigger {
         payload["trigger_id"] = bot.slack.key().await?.seal(&Trigger::of(call))?.into();
-        if call.room != 0 {
-            let mut occasion = Occasion::of(call);
-            occasion.ts = text(&payload["message"], "ts");
-            payload["response_url"] = response_url(recipient, occasion).await?;
-        }
+    }
+    if call.room != 0 && (has_trigger || ends_dialog) {
+        let mut occasion = Occasion::of(call);
+        occasion.ts = text(&payload["message"], "ts");
+        payload["response_url"] = response_url(recipient, occasion).await?;
     }
     payload["api_app_id"] = ids::app(bot.id.0).into();
     // Slack's deprecated verification token. Some frameworks require the field.

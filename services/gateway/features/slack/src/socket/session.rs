@@ -14,12 +14,14 @@ use tokio::time::{Instant, sleep_until, timeout};
 use super::Connection;
 use super::feed::Fed;
 use super::requests::Requests;
+use super::rtm::{self, Rtm};
 use super::window::Window;
 use crate::ids;
 use crate::limits::{
     BUSY_PING_INTERVAL, DECLINED_EVENTS_MAX, FRAMES_PER_SECOND_MAX, LAST_ACKS_WAIT, PING_INTERVAL,
     SILENCE_MAX,
 };
+use crate::recipient::events::Event;
 use gateway_core::limits::CLOSE_TIMEOUT;
 use gateway_core::limits::token_bucket::{Rate, TokenBucket};
 
@@ -27,6 +29,9 @@ const FRAME_RATE: Rate = Rate {
     burst: FRAMES_PER_SECOND_MAX,
     per_second: FRAMES_PER_SECOND_MAX as f64,
 };
+
+/// Distinguishes the ping after an RTM event from the periodic ping.
+const RTM_PING_PREFIX: &str = "event-";
 
 /// Why a session ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +49,8 @@ struct Session<'c> {
     socket: WebSocket,
     connection: &'c Connection,
     requests: &'c Requests<'c>,
+    /// Set if the bot uses the legacy RTM API instead of Socket Mode.
+    rtm: Option<Rtm>,
     window: Window,
     /// The position of the last event that was fed. Other positions are not worth a write to the log.
     last_news: u64,
@@ -68,6 +75,9 @@ pub(super) async fn run(
         socket,
         connection,
         requests: &requests,
+        rtm: connection
+            .is_rtm
+            .then(|| Rtm::start(connection, request.clone())),
         window: Window::default(),
         last_news: 0,
         positions,
@@ -81,7 +91,8 @@ pub(super) async fn run(
         _ = connection.feed(feed) => End::TokenEnded,
         () = connection.watch_token() => End::TokenEnded,
         () = connection.save_positions(announced) => End::Closed,
-        () = requests.receive(calls, request) => End::Closed,
+        // RTM has no frames for commands and clicks, so the user is told that the bot is unreachable.
+        () = requests.receive(calls, request), if !connection.is_rtm => End::Closed,
     };
     tracing::info!(bot = %connection.bot.id, ?end, "a bot's socket closed");
     session.close(end).await;
@@ -117,7 +128,11 @@ impl Session<'_> {
             };
             let ping_at = self.pinged + interval;
             tokio::select! {
-                frame = self.socket.recv() => self.receive(frame)?,
+                frame = self.socket.recv() => {
+                    if let Some(reply) = self.receive(frame)? {
+                        self.send_json(&reply).await?;
+                    }
+                }
                 Some(envelope) = requested.recv() => self.send_json(&envelope).await?,
                 Some(fed) = fed.recv(), if next.is_none() => match fed {
                     Fed::Waiting(feed) => next = Some(feed),
@@ -141,7 +156,10 @@ impl Session<'_> {
         }
     }
 
-    async fn send_event(&mut self, event: crate::recipient::events::Event) -> Result<(), End> {
+    async fn send_event(&mut self, event: Event) -> Result<(), End> {
+        if self.rtm.is_some() {
+            return self.send_rtm_event(&event).await;
+        }
         let number = self.window.send(event.kind, Instant::now());
         let envelope = json!({
             "type": "events_api",
@@ -152,6 +170,17 @@ impl Session<'_> {
             "payload": event.payload,
         });
         self.send_json(&envelope).await
+    }
+
+    /// The pong has the ping's payload, and acknowledges the event.
+    async fn send_rtm_event(&mut self, event: &Event) -> Result<(), End> {
+        let Some(frame) = rtm::frame(event, self.connection.bot.id.0) else {
+            return Ok(());
+        };
+        let number = self.window.send(event.kind, Instant::now());
+        self.send_json(frame).await?;
+        self.send(Message::Ping(format!("{RTM_PING_PREFIX}{number}").into()))
+            .await
     }
 
     /// A client may acknowledge an envelope of its last socket on this one.
@@ -168,7 +197,11 @@ impl Session<'_> {
         self.send(Message::Ping(since_ms.into())).await
     }
 
-    fn receive(&mut self, frame: Option<Result<Message, axum::Error>>) -> Result<(), End> {
+    /// Returns the reply to send, if any.
+    fn receive(
+        &mut self,
+        frame: Option<Result<Message, axum::Error>>,
+    ) -> Result<Option<Value>, End> {
         self.frames
             .take(FRAME_RATE, Instant::now())
             .map_err(|_| End::Floods)?;
@@ -177,16 +210,22 @@ impl Session<'_> {
             None | Some(Err(_) | Ok(Message::Close(_))) => return Err(End::Closed),
             Some(Ok(Message::Ping(_))) => {}
             Some(Ok(Message::Pong(payload))) => {
-                let since_ms = str::from_utf8(&payload)
-                    .ok()
-                    .and_then(|text| text.parse().ok());
-                let since = since_ms.map_or(Duration::ZERO, Duration::from_millis);
+                let payload = str::from_utf8(&payload).unwrap_or_default();
+                if let Some(Ok(number)) = payload.strip_prefix(RTM_PING_PREFIX).map(str::parse) {
+                    self.window.acknowledge(number);
+                }
+                let since = payload
+                    .parse()
+                    .map_or(Duration::ZERO, Duration::from_millis);
                 let pinged = self.started + since.min(self.pinged - self.started);
                 self.answered = self.answered.max(pinged);
                 self.window.was_there(pinged);
             }
             Some(Ok(frame)) => {
                 let frame: Value = serde_json::from_slice(&frame.into_data()).unwrap_or_default();
+                if let Some(rtm) = &self.rtm {
+                    return Ok(rtm.receive(frame));
+                }
                 let envelope = frame["envelope_id"].as_str().unwrap_or_default();
                 match envelope
                     .strip_prefix(&self.envelope_prefix())
@@ -200,7 +239,7 @@ impl Session<'_> {
         if self.window.declined > declined.max(DECLINED_EVENTS_MAX - 1) {
             self.connection.bot.report_trouble(Trouble::Unacknowledged);
         }
-        Ok(())
+        Ok(None)
     }
 
     async fn send_json(&mut self, frame: &Value) -> Result<(), End> {
@@ -225,13 +264,17 @@ impl Session<'_> {
         let mut saved = std::pin::pin!(saving.save(position, id));
         let is_saved = timeout(LAST_ACKS_WAIT, &mut saved).await.is_ok();
         let farewell = async {
-            let reason = match end {
-                End::Stopping => "refresh_requested",
-                End::TokenEnded => "link_disabled",
+            let frame = match (end, self.rtm.is_some()) {
+                (End::Stopping, true) => json!({"type": "goodbye"}),
+                (End::Stopping, false) => {
+                    json!({"type": "disconnect", "reason": "refresh_requested"})
+                }
+                (End::TokenEnded, false) => {
+                    json!({"type": "disconnect", "reason": "link_disabled"})
+                }
                 _ => return self.socket.close().await.map_err(|_| End::Closed),
             };
-            self.send_json(&json!({"type": "disconnect", "reason": reason}))
-                .await?;
+            self.send_json(&frame).await?;
             self.socket.close().await.map_err(|_| End::Closed)
         };
         drop(timeout(CLOSE_TIMEOUT, farewell).await);

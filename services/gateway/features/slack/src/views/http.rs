@@ -67,7 +67,7 @@ async fn close(
         .filter(|one| all || one.id == open.view.id);
     if let Some(view) = closed.find(|one| content(one)["notify_on_close"] == true) {
         let payload = json!({"type": "view_closed", "view": for_bot(view), "is_cleared": all});
-        let (bot, call) = (open.bot.clone(), open.call(tab, &payload));
+        let (bot, call) = (open.bot.clone(), open.modal_call(tab, &payload).await?);
         // The user does not wait for the bot to close a modal.
         tokio::spawn(async move { bot.call(call).await });
     }
@@ -107,7 +107,8 @@ async fn options(
     let open = OpenView::find(&slack, &caller.user, &id).await?;
     let control = inputs::control(&open.layout.controls, &request.id)?;
     let payload = open.with_view(inputs::suggestion(control, &request.query)?);
-    let response = open.bot.call(open.call(0, &payload)).await?;
+    let response = open.bot.call(open.modal_call(0, &payload).await?).await?;
+    let response = response.map(|receipt| open.modal_receipt(receipt));
     inputs::options(&open.user, open.view.bot, control, response)
         .await
         .map(Json)

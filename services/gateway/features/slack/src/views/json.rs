@@ -19,8 +19,17 @@ use gateway_blocks::Layout;
 use gateway_core::convert;
 
 /// Validates a bot's view, and returns the content to store. `kind` is `modal` or `home`.
-pub(super) async fn prepare(bot: &Actor, view: &Value, kind: &str) -> Result<String, Failure> {
+/// `dialog_room` is set for a legacy dialog.
+pub(super) async fn prepare(
+    bot: &Actor,
+    view: &Value,
+    kind: &str,
+    dialog_room: Option<u64>,
+) -> Result<String, Failure> {
     let mut content = validated(view, kind).map_err(Failure::invalid)?;
+    if let Some(room) = dialog_room {
+        content[super::dialog::ROOM] = room.into();
+    }
     add_ids(&mut content, "");
     let names = references::names(bot, &content).await?;
     add_names(&mut content, &mut |id| names.get(id).cloned());

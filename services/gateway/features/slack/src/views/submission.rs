@@ -74,6 +74,7 @@ impl OpenView {
         let targets = self.postable(user, state.response_rooms).await?;
         let mut payload = json!({"type": "view_submission", "view": for_bot(&self.view), "response_urls": targets});
         payload["view"]["state"]["values"] = state.values;
+        let call = self.modal_call(0, &payload).await?;
 
         let attempt = ViewSubmission {
             call: id,
@@ -92,11 +93,12 @@ impl OpenView {
         let call = BotCall {
             id,
             socket: first.socket,
-            ..self.call(0, &payload)
+            ..call
         };
         match self.bot.call(call).await? {
             Ok(receipt) if receipt.too_large => Ok(Outcome::Failed(ProgramFailure::Unreadable)),
             Ok(receipt) => {
+                let receipt = self.modal_receipt(receipt);
                 let response: Value = serde_json::from_str(&receipt.payload).unwrap_or_default();
                 self.apply(&response, first.hash).await
             }

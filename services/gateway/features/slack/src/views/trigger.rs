@@ -17,6 +17,8 @@ pub(crate) struct Trigger {
     user: u64,
     tab: u32,
     until_ms: u64,
+    #[serde(default)]
+    room: u64,
 }
 
 impl sealed::Content for Trigger {
@@ -31,23 +33,26 @@ impl Trigger {
             bot: call.bot,
             user: call.user,
             tab: call.tab,
+            room: call.room,
             until_ms: now_ms() + TRIGGER_VALIDITY.as_millis() as u64,
         }
     }
 
     /// Returns a command with the user, the tab, and the nonce that makes the trigger single-use.
-    pub(crate) async fn exchange(bot: &Actor, id: &str) -> Result<WriteView, Failure> {
+    /// Also returns the room of the interaction, or 0.
+    pub(crate) async fn exchange(bot: &Actor, id: &str) -> Result<(WriteView, u64), Failure> {
         let opened = retrying(|| bot.slack.key()).await?.open::<Self>(id);
         let own = opened.filter(|(trigger, _)| trigger.bot == bot.id.0);
         let remedy = "use the trigger_id of an interaction that this bot has just received";
         let (trigger, nonce) = own.ok_or_else(|| Failure::new("invalid_trigger_id", remedy))?;
         trigger.require_unexpired(now_ms())?;
-        Ok(WriteView {
+        let target = WriteView {
             user: trigger.user,
             tab: trigger.tab,
             trigger: Some(nonce),
             ..WriteView::default()
-        })
+        };
+        Ok((target, trigger.room))
     }
 
     fn require_unexpired(&self, now_ms: u64) -> Result<(), Failure> {

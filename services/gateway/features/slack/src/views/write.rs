@@ -25,16 +25,9 @@ impl Actor {
         target: WriteView,
         view: &Value,
     ) -> Result<BotView, Failure> {
-        // JavaScript clients need an id below 2^53.
-        let id = (rand::random::<u64>() >> 12) + 1;
-        let new = BotView {
-            id,
-            bot: self.id.0,
-            user: target.user,
-            tab: (mode != Mode::Publish).then_some(target.tab),
-            ..BotView::default()
-        };
-        let mut written = self.write_view(mode, target, new, view).await?;
+        let new = self.new_view(mode, &target);
+        let id = new.id;
+        let mut written = self.write_view(mode, target, new, view, None).await?;
         let which = match mode {
             Mode::Publish => Which::Home(written.user),
             Mode::Push => Which::Id(id),
@@ -51,6 +44,29 @@ impl Actor {
         Ok(written)
     }
 
+    /// Opens the modal for a legacy dialog that was triggered in `room`.
+    pub(crate) async fn open_dialog(
+        &self,
+        target: WriteView,
+        room: u64,
+        modal: &Value,
+    ) -> Result<BotView, Failure> {
+        let new = self.new_view(Mode::Open, &target);
+        self.write_view(Mode::Open, target, new, modal, Some(room))
+            .await
+    }
+
+    fn new_view(&self, mode: Mode, target: &WriteView) -> BotView {
+        BotView {
+            // JavaScript clients need an id below 2^53.
+            id: (rand::random::<u64>() >> 12) + 1,
+            bot: self.id.0,
+            user: target.user,
+            tab: (mode != Mode::Publish).then_some(target.tab),
+            ..BotView::default()
+        }
+    }
+
     pub(crate) async fn update_view(
         &self,
         old: BotView,
@@ -62,7 +78,7 @@ impl Actor {
             expected_hash,
             ..WriteView::default()
         };
-        self.write_view(Mode::Update, target, old, view).await
+        self.write_view(Mode::Update, target, old, view, None).await
     }
 
     async fn write_view(
@@ -71,6 +87,7 @@ impl Actor {
         target: WriteView,
         mut stored: BotView,
         view: &Value,
+        dialog_room: Option<u64>,
     ) -> Result<BotView, Failure> {
         let kind = stored.tab.map_or("home", |_| "modal");
         // A bot that finds its view by the external id need not repeat the id in each update.
@@ -78,7 +95,7 @@ impl Actor {
         if view.is_object() && view["external_id"].is_null() {
             view["external_id"] = stored.external_id.as_str().into();
         }
-        stored.content = json::prepare(self, &view, kind).await?;
+        stored.content = json::prepare(self, &view, kind, dialog_room).await?;
         stored.hash = rand::random();
         let command = WriteView {
             mode: mode.into(),
