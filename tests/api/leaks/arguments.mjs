@@ -66,6 +66,7 @@ const required = (scene) => ({
   method: "users.conversations",
   dialect: "markdown",
   format: "slack",
+  manifest: "display_information: {name: probe}",
   fault: "pause",
   on: true,
   away: true,
