@@ -201,6 +201,8 @@ const SPECIAL = {
   "PATCH /team": () => [{ call_url: "" }],
   "POST /me/confirm": () => [{ password: PASSWORD }],
   "POST /me/tokens": () => [{ scope: "read" }],
+  // A real import would remove the commands and the Home tab that other probes need.
+  "PUT /bots/{id}/manifest": () => [{ dry_run: true }],
   "POST /invitations": () => [{ uses: 1 }],
   "POST /outgoing-hooks": ({ room }) => [{ room }],
   "PUT /me/push": ({ team }) => [team.receivers.subscription()],
