@@ -77,6 +77,16 @@ async function revoke({ team, person }, client) {
   await (await signIn(team, person)).ok("DELETE", `/me/sessions/${sessions.find((one) => one.current).id}`);
 }
 
+/** Installs a bot by OAuth, and returns a client with the new token. @type {(team: Team, bot: Json) => Promise<Json>} */
+async function install(team, bot) {
+  const urls = { redirects: ["https://bot.example.org/"] };
+  const { client_id, client_secret } = await team.owner.ok("PUT", `/bots/${bot.id}/urls`, urls);
+  const { url } = await team.owner.ok("POST", "/oauth/consent", { client_id });
+  const code = new URL(url).searchParams.get("code");
+  const { body } = await bot.http("POST", "/slack/api/oauth.v2.access", { client_id, client_secret, code });
+  return team.withToken(body.access_token);
+}
+
 /** @param {Scene} scene */
 async function signInWithSso(scene) {
   const { team } = scene;
@@ -333,6 +343,15 @@ export const ROUNDS = [
           scene.clients.bot = await newBot(scene.team, scene.clients.token);
         },
         lose: (scene) => revoke(scene, scene.clients.token),
+      },
+      {
+        name: "an OAuth token, after the next installation",
+        readers: ["bot"],
+        hidden: EVERYTHING,
+        async prepare(scene) {
+          scene.clients.bot = await install(scene.team, await newBot(scene.team, scene.team.owner));
+        },
+        lose: ({ team, clients }) => install(team, clients.bot),
       },
       {
         name: "a deleted webhook",

@@ -9,7 +9,7 @@ import { lastTrigger } from "../core/http/triggers.ts";
 import { words } from "../core/i18n/language.ts";
 import { openList } from "../ui/navigation/open-list.ts";
 import { inSidebar } from "../core/store/overview.ts";
-import { openRoom, showRoom } from "../ui/navigation/route.ts";
+import { oauthLink, openRoom, showRoom } from "../ui/navigation/route.ts";
 import { team } from "../core/store/session.ts";
 import { blocking, closeDialog, dialog, homeRoom, inspecting, openDialog, panel, shown_image } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
@@ -44,6 +44,7 @@ const Administration = onDemand(
   "Administration",
 );
 const ConfirmBlock = onDemand(() => import("../features/blocking/controls.tsx"), "ConfirmBlock");
+const Consent = onDemand(() => import("../features/bot-installation/consent.tsx"), "Consent", { preloaded: false });
 const BrowseRooms = onDemand(() => import("../features/rooms/browse-rooms.tsx"), "BrowseRooms");
 const CustomEmoji = onDemand(() => import("../features/emoji/custom-emoji.tsx"), "CustomEmoji");
 const ImageViewer = onDemand(() => import("../features/files/image-viewer.tsx"), "ImageViewer");
@@ -74,6 +75,10 @@ function LoadingDialog({ close }: { close(): void }) {
       <FocusSink />
     </Dialog>
   );
+}
+
+function closeConsent(): void {
+  oauthLink.value = undefined;
 }
 
 export function Shell() {
@@ -159,6 +164,9 @@ export function Shell() {
       <Tabs />
       <ClusterPopover />
       <Suspense fallback={null}>{modalTab !== undefined && <AppModal key={modalTab} tab={modalTab} />}</Suspense>
+      <Suspense fallback={null}>
+        {oauthLink.value !== undefined && <Consent key={oauthLink.value} link={oauthLink.value} close={closeConsent} />}
+      </Suspense>
       <Suspense key={dialogsKey} fallback={<LoadingDialog close={closeAll} />}>
         {dialog.value === "palette" && <Palette close={closeDialog} />}
         {dialog.value === "new-room" && <NewRoom close={closeDialog} />}

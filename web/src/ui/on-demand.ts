@@ -13,15 +13,16 @@ const files: (() => Promise<unknown>)[] = [];
 /**
  * A component whose file is loaded when it is shown for the first time, or by `loadAll`. Once it is
  * loaded, it is shown at once: what is typed after a shortcut must not end up in the message field.
+ * `loadAll` omits a file that is not `preloaded`.
  */
-export function onDemand<File, Name extends keyof File>(load: () => Promise<File>, name: Name) {
+export function onDemand<File, Name extends keyof File>(load: () => Promise<File>, name: Name, { preloaded = true } = {}) {
   let loaded: File[Name] | undefined;
   const loadPart = async () => {
     const file = await withTexts(load());
     loaded = file[name];
     return loaded;
   };
-  files.push(loadPart);
+  if (preloaded) files.push(loadPart);
   const Loading = lazy(async () => ({
     // The placeholder replaces any component: it uses `close` or `fallback`, if there is one.
     default: (await loadPart().catch(reloadOnce)) ?? (NotLoaded as unknown as File[Name]),

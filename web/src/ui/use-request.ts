@@ -54,9 +54,9 @@ export function useRequest(texts: Partial<Record<ErrorCode, string | ((message: 
 }
 
 /** Sends `request` when the component appears, and again on `reload`. `found` is the latest answer. */
-export function useLoaded<Answer>(request: () => Promise<Answer>) {
+export function useLoaded<Answer>(request: () => Promise<Answer>, texts?: Partial<Record<ErrorCode, string>>) {
   const found = useSignal<Answer | undefined>(undefined);
-  const { busy, failure, send } = useRequest();
+  const { busy, failure, send } = useRequest(texts);
   const reload = () =>
     void send(request, (answer) => {
       found.value = answer;

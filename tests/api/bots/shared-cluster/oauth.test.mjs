@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { eventually } from "../../../support/waiting.mjs";
-import { botEntry, deactivate, newBot, newPerson, newRoom, permit } from "../src/bots.mjs";
-import { allow, setUrls } from "../src/oauth.mjs";
+import { botEntry, deactivate, newBot, newPerson, newRoom, permit, setUrls } from "../src/bots.mjs";
+import { allow } from "../src/oauth.mjs";
 import { SlackClient } from "../src/slack-client.mjs";
 import { team } from "./team.mjs";
 
@@ -14,7 +14,7 @@ const CALLBACK = "https://bot.example.org/callback";
 
 async function installableBot() {
   const bot = await newBot(team);
-  const { client_id, client_secret } = await setUrls(owner, bot, { redirects: [CALLBACK] });
+  const { client_id, client_secret } = await setUrls(team, bot, { redirects: [CALLBACK] });
   const code = async (fields, admin = owner) =>
     (await allow(admin, { client_id, ...fields })).searchParams.get("code");
   return { bot, client_id, client_secret, code };

@@ -1,9 +1,4 @@
-// Sets a bot up for OAuth, and gives consent without a browser.
-
-/** Returns the bot's secrets. */
-export function setUrls(admin, bot, urls) {
-  return admin.ok("PUT", `/bots/${bot.id}/urls`, { cid: undefined, ...urls });
-}
+// Gives consent to an OAuth installation without a browser.
 
 /** Allows an installation, and returns the URL to which the browser would go. */
 export async function allow(admin, parameters) {

@@ -42,6 +42,9 @@ export const invitation = secretOf("invitation");
 /** The secret of a link that sets a new password. */
 export const passwordLink = secretOf("password");
 
+/** The request of a bot that waits for an admin's consent to its installation. */
+export const oauthLink = secretOf("oauth");
+
 arrival.subscribe(({ place }) => {
   const route = parse(place);
   batch(() => {
