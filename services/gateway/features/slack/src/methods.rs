@@ -273,7 +273,8 @@ mod tests {
         const UPDATE: &str = "UPDATE=1 cargo test -p gateway-slack";
         let mut wanted = format!(
             "<!-- Generated: {UPDATE} -->\n\n# Supported Slack API methods\n\n\
-             A [Slack bot](slack-bots.md) can call `{TEST}` and the methods below at `/slack/api/METHOD`. Other methods return\n\
+             A [Slack bot](slack-bots.md) can call `{TEST}`, [`oauth.v2.access`](slack-oauth.md)\n\
+             and the methods below at `/slack/api/METHOD`. Other methods return\n\
              `unknown_method`. Other arguments are [ignored](#ignored-arguments). Names in bold are\n\
              [permissions](slack-bots.md#scopes-and-permissions) that an admin grants.\n\n\
              | Method | Required token | Arguments | Notes |\n|---|---|---|---|\n"
