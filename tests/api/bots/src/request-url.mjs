@@ -21,7 +21,12 @@ export class RequestUrl {
 
   /** A new bot in a new room, with a path for each kind of request. */
   static async start(t, team) {
-    const app = Object.assign(new RequestUrl(), await botInRoom(team));
+    return RequestUrl.serve(t, team, await botInRoom(team));
+  }
+
+  /** The same for an existing `bot`. */
+  static async serve(t, team, fields) {
+    const app = Object.assign(new RequestUrl(), fields, { clock: team.clock ?? Date });
     const server = createServer((request, response) => app.#handle(request, response));
     await once(server.listen(0, "127.0.0.1"), "listening");
     t.after(async () => {
@@ -42,7 +47,12 @@ export class RequestUrl {
     const payload = json === undefined ? form : JSON.parse(json);
     const timestamp = { "x-slack-request-timestamp": Number(headers["x-slack-request-timestamp"]) };
     const signingSecret = this.secrets.signing_secret;
-    const isSigned = isValidSlackRequest({ signingSecret, body, headers: { ...headers, ...timestamp } });
+    const isSigned = isValidSlackRequest({
+      nowMilliseconds: this.clock.now(),
+      signingSecret,
+      body,
+      headers: { ...headers, ...timestamp },
+    });
     const status = isSigned ? this.outage : 401;
     let reply = { status, body: status ? undefined : payload.challenge };
     if (payload.type === "url_verification") this.verifications += 1;

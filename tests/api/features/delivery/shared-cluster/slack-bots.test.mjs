@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { slackId } from "../../../bots/src/ids.mjs";
+import { RequestUrl } from "../../../bots/src/request-url.mjs";
 import { assertFields, assertStarts, column, expectStatus, soon } from "../../src/checks.mjs";
 import { expectAdminOnly, postJson, slackApi } from "../../src/steps.mjs";
 import { waitForMessage } from "../src/arrivals.mjs";
@@ -114,4 +115,17 @@ test("passes a slash command and a click to the bot", async (t) => {
   assertStarts(await postJson(click.response_url, { replace_original: true, text: "Shipped" }), "200");
   assertFields(await waitForMessage(ann, room, "Shipped"), { seq: shown.seq, blocks: undefined });
   await expectStatus(ann, 404, `POST /rooms/${room.id}/actions`, action);
+});
+
+test("sends events and commands to a request URL", async (t) => {
+  const { scene, room, account } = await start(t);
+  const app = await RequestUrl.serve(t, team, { bot: account });
+  await scene.post("over HTTP");
+  assert.ok((await app.event("over HTTP")).isSigned);
+
+  const name = `ship${account.id}`;
+  await expectStatus(owner, 204, `PUT /bots/${account.id}`, { commands: [{ name, description: "" }] });
+  app.respond = ({ payload }) => ({ body: `Shipping ${payload.text}` });
+  const answer = await expectStatus(owner, 200, `POST /rooms/${room.id}/commands`, { text: `/${name} v2` });
+  assert.equal(answer.text, "Shipping v2");
 });
