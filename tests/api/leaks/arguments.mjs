@@ -83,7 +83,7 @@ const required = (scene) => ({
   node: UNUSED_ID,
   provider: UNUSED_ID,
   permissions: [],
-  client_id: slackId("A", scene.team.poster.id),
+  client_id: scene.team.clientId,
   preferences: {},
   sections: [{ name: "probe", rooms: [scene.room] }],
   "Tus-Resumable": "1.0.0",

@@ -47,6 +47,10 @@ export async function startTeam(t) {
   team.poster = await newBot(team, team.owner);
   const shortcuts = [{ name: "probe", callback_id: "probe", type: "message" }];
   await team.owner.ok("PUT", `/bots/${team.poster.id}`, { home: true, shortcuts });
+  // Another bot, because the probes replace the poster's URLs.
+  const installable = await newBot(team, team.owner);
+  const urls = { redirects: ["https://bot.example.org/"] };
+  team.clientId = (await team.owner.ok("PUT", `/bots/${installable.id}/urls`, urls)).client_id;
   await team.owner.ok("PUT", "/link-previews", { enabled: true });
   // The first request for the push key starts push.
   await team.owner.ok("GET", "/me/notifications");
