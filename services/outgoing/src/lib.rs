@@ -52,14 +52,14 @@ impl Outgoing {
     /// # Errors
     /// When the certificates of the system cannot be read.
     pub fn new(networks: &[String], proxy: Option<Url>) -> Result<Self, reqwest::Error> {
-        Self::with_tls(networks, proxy, |builder| builder)
+        Self::configured(networks, proxy, |builder| builder)
     }
 
-    /// Like [`Outgoing::new`], but `set_tls` chooses which certificates the HTTPS client trusts.
-    pub fn with_tls(
+    /// Like [`Outgoing::new`], but `configure` can change the clients, such as which certificates they trust.
+    pub fn configured(
         networks: &[String],
         proxy: Option<Url>,
-        set_tls: impl FnOnce(ClientBuilder) -> ClientBuilder,
+        configure: impl Fn(ClientBuilder) -> ClientBuilder,
     ) -> Result<Self, reqwest::Error> {
         let networks = networks.iter();
         let networks: Arc<[IpNet]> = networks.filter_map(|one| parse_network(one)).collect();
@@ -73,8 +73,8 @@ impl Outgoing {
             None => builder(Reach::Https),
         };
         Ok(Self {
-            https: set_tls(https).build()?,
-            http: builder(Reach::Http)
+            https: configure(https).build()?,
+            http: configure(builder(Reach::Http))
                 .tls_built_in_root_certs(false)
                 .build()?,
             networks,

@@ -2,6 +2,8 @@
 
 pub use outgoing::{Outgoing, Refused};
 
+use std::time::Duration;
+
 use reqwest::Url;
 use rustls::ClientConfig;
 
@@ -14,9 +16,21 @@ pub fn guard(options: &Options) -> Result<Outgoing, reqwest::Error> {
 }
 
 /// As [`guard`], but `tls` decides which certificates are trusted.
-pub fn trusting(options: &Options, tls: ClientConfig) -> Result<Outgoing, reqwest::Error> {
-    Outgoing::with_tls(&options.outgoing_networks, options.proxy(), |builder| {
-        builder.use_preconfigured_tls(tls)
+pub fn trusting(options: &Options, tls: &ClientConfig) -> Result<Outgoing, reqwest::Error> {
+    Outgoing::configured(&options.outgoing_networks, options.proxy(), |builder| {
+        builder.use_preconfigured_tls(tls.clone())
+    })
+}
+
+/// As [`guard`], but spells headers as Slack does (`X-Slack-Signature`), because many bots look them up by that name.
+pub fn for_request_urls(
+    options: &Options,
+    connect_timeout: Duration,
+) -> Result<Outgoing, reqwest::Error> {
+    Outgoing::configured(&options.outgoing_networks, options.proxy(), |builder| {
+        builder
+            .http1_title_case_headers()
+            .connect_timeout(connect_timeout)
     })
 }
 

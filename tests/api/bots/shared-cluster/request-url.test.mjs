@@ -35,7 +35,8 @@ async function twoVerifications(app) {
 test("verifies the URL, and then sends signed events in order", async (t) => {
   const app = await RequestUrl.start(t, team);
   for (const text of ["one", "Größe & 🚀", "three"]) await say(owner, app.room, text);
-  const { payload, isSigned } = await app.event("three");
+  const { payload, rawHeaders, isSigned } = await app.event("three");
+  assert.ok(rawHeaders.includes("X-Slack-Signature"), "many bots look it up by this spelling");
   assert.deepEqual(app.messages, [["one"], ["Größe &amp; :rocket:"], ["three"]]);
   assert.deepEqual([isSigned, payload.token, app.verifications], [true, app.secrets.verification_token, 1]);
   assert.deepEqual([payload.type, payload.event.channel], ["event_callback", app.channel]);
@@ -88,7 +89,7 @@ test("holds the events while a proxy responds for the bot, and reads them again"
   app.outage = undefined;
   await say(owner, app.room, "last");
   await app.event("last");
-  assert.deepEqual(app.messages, [["before"], ["first"], ["first", "1", "http_error"], ["last"]]);
+  assert.deepEqual(app.messages, [["before"], ["first"], ["first"], ["last"]], "many bots ignore retries");
 });
 
 test("keeps its secrets until an admin replaces them, and loses no event meanwhile", async (t) => {

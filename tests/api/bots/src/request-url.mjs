@@ -11,7 +11,7 @@ import { arrival } from "../../../support/waiting.mjs";
 import { botInRoom, setUrls } from "./bots.mjs";
 
 export class RequestUrl {
-  /** All requests but verifications: `{path, headers, payload, isSigned}`. */
+  /** All requests but verifications: `{path, headers, rawHeaders, payload, isSigned}`. */
   requests = [];
   verifications = 0;
   /** Responds to verifications with this status too, as a proxy does for a bot that is down. */
@@ -41,7 +41,7 @@ export class RequestUrl {
   }
 
   async #handle(request, response) {
-    const [body, { headers, url: path }] = [await text(request), request];
+    const [body, { headers, rawHeaders, url: path }] = [await text(request), request];
     const form = Object.fromEntries(new URLSearchParams(body));
     const json = headers["content-type"] === "application/json" ? body : form.payload;
     const payload = json === undefined ? form : JSON.parse(json);
@@ -57,7 +57,7 @@ export class RequestUrl {
     let reply = { status, body: status ? undefined : payload.challenge };
     if (payload.type === "url_verification") this.verifications += 1;
     else {
-      const received = { path, headers, payload, isSigned };
+      const received = { path, headers, rawHeaders, payload, isSigned };
       this.requests.push(received);
       if (!status) reply = await this.respond(received);
     }

@@ -90,7 +90,7 @@ impl Clients {
             let (config, pem) = (self.config.clone(), provider.certificate.clone());
             // It reads the certificates of the system.
             let made = tokio::task::spawn_blocking(move || {
-                trusting(&config, certificates::tls_config(&pem).ok()?).ok()
+                trusting(&config, &certificates::tls_config(&pem).ok()?).ok()
             });
             made.await.ok().flatten()
         };

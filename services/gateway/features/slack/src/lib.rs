@@ -53,7 +53,7 @@ use gateway_core::replicas::Replicas;
 use gateway_core::replicas::wakeups::Wakeups;
 use gateway_core::state::{Config, SharedState};
 use gateway_shared::files::Files;
-use gateway_shared::outgoing::Outgoing;
+use gateway_shared::outgoing::{Outgoing, for_request_urls};
 use gateway_shared::sealed::Key;
 
 /// The state of the feature. Clones share everything.
@@ -69,6 +69,8 @@ pub struct Parts {
     presence: Arc<PresenceService>,
     /// `None`: this machine has no certificates for TLS.
     outgoing: Option<Outgoing>,
+    /// The same guard, with the client for request URLs.
+    to_bots: Option<Outgoing>,
     stopping: Stop,
     sockets: TaskTracker,
     wakeups: Arc<Wakeups>,
@@ -102,6 +104,7 @@ impl Slack {
             files: files.clone(),
             presence: Arc::clone(presence),
             outgoing,
+            to_bots: for_request_urls(config, limits::BOT_CONNECT_TIMEOUT).ok(),
             stopping,
             sockets,
             wakeups: Arc::default(),

@@ -133,6 +133,8 @@ pub(crate) const BOT_JOB_PACE: Pace = Pace {
     retry_pause_min: Duration::from_millis(500),
     retry_pause_max: Duration::from_secs(15),
 };
+/// Shorter than [`ACK_TIMEOUT`], so that a host that drops packets counts as unreachable and not as slow.
+pub(crate) const BOT_CONNECT_TIMEOUT: Duration = Duration::from_millis(2500);
 /// The pauses before the three retries of an event, as in Slack.
 pub(crate) const EVENT_RETRY_PAUSES: [Duration; 3] = [
     Duration::ZERO,

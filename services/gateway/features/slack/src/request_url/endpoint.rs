@@ -59,7 +59,7 @@ impl Endpoint {
         build: impl FnOnce(RequestBuilder) -> RequestBuilder,
     ) -> Result<Response, Failure> {
         let bot = &self.recipient.bot;
-        let outgoing = bot.slack.outgoing.as_ref().ok_or(Failure::Unreachable)?;
+        let outgoing = bot.slack.to_bots.as_ref().ok_or(Failure::Unreachable)?;
         let destination = Destination {
             name: &bot.name,
             url,

@@ -18,7 +18,7 @@ use reqwest::{Response, StatusCode};
 use tokio::time::Instant;
 
 use super::endpoint::{Endpoint, describe};
-use super::outbox::{Outbox, Pending};
+use super::outbox::{HTTP_ERROR, Outbox, Pending};
 use crate::Slack;
 use crate::actor::Actor;
 use crate::limits::{BOT_JOB_PACE, EVENTS_PER_READ, PROGRESS_INTERVAL};
@@ -266,6 +266,7 @@ impl Delivery {
         if self.verified.as_ref() != Some(&endpoint.urls) {
             if let Err(error) = endpoint.verify().await {
                 bot.report_trouble(Trouble::Unreachable);
+                self.outbox.note_outage();
                 // The bot will answer its backlog in one go, which is no reply loop.
                 self.echoes = Echoes::new(now_ms());
                 return Attempt::Retry { error, after };
@@ -273,7 +274,7 @@ impl Delivery {
             self.verified = Some(endpoint.urls.clone());
             return CONTINUE;
         }
-        let outcome = match endpoint.post_event(event.payload, due.retry).await {
+        let outcome = match endpoint.post_event(event.payload, due.retry()).await {
             Ok(response) => require_accepted(response).await,
             Err(failure) => Err(failure),
         };
@@ -287,7 +288,7 @@ impl Delivery {
             // Not a retry, because many bots ignore every request that has the retry headers.
             Failure::Unreachable => return Attempt::Retry { error, after },
             Failure::TimedOut => "http_timeout",
-            Failure::Status(..) => "http_error",
+            Failure::Status(..) => HTTP_ERROR,
             Failure::Broken | Failure::Unreadable => "connection_failed",
         };
         if self.outbox.retry(&due.id, reason, Instant::now()) {

@@ -14,9 +14,20 @@ use crate::limits::{EVENT_RETRY_PAUSES, EVENTS_IN_FLIGHT_MAX};
 pub(super) struct Pending {
     pub(super) position: u64,
     pub(super) id: Value,
-    /// The number of the next retry, and Slack's name for its reason. `None`: the bot has not received the event.
-    pub(super) retry: Option<(usize, &'static str)>,
+    failures: usize,
+    /// Slack's name for the last failure. `None`: the bot has not received the event.
+    reason: Option<&'static str>,
     due: Instant,
+}
+
+/// Slack's reason for a retry after an error status.
+pub(super) const HTTP_ERROR: &str = "http_error";
+
+impl Pending {
+    /// The values of the retry headers.
+    pub(super) fn retry(&self) -> Option<(usize, &'static str)> {
+        self.reason.map(|reason| (self.failures, reason))
+    }
 }
 
 #[derive(Debug, Default)]
@@ -32,7 +43,8 @@ impl Outbox {
         self.pending.push_back(Pending {
             position,
             id,
-            retry: None,
+            failures: 0,
+            reason: None,
             due: now,
         });
     }
@@ -62,15 +74,25 @@ impl Outbox {
 
     /// Schedules the next retry. Returns false, and drops the event, if that was the last one.
     pub(super) fn retry(&mut self, id: &Value, reason: &'static str, now: Instant) -> bool {
-        if let Some(event) = self.pending.iter_mut().find(|event| event.id == *id) {
-            let retries = event.retry.map_or(0, |(number, _)| number);
-            if let Some(pause) = EVENT_RETRY_PAUSES.get(retries) {
-                (event.retry, event.due) = (Some((retries + 1, reason)), now + *pause);
-                return true;
-            }
+        if let Some(event) = self.pending.iter_mut().find(|event| event.id == *id)
+            && let Some(pause) = EVENT_RETRY_PAUSES.get(event.failures)
+        {
+            event.failures += 1;
+            (event.reason, event.due) = (Some(reason), now + *pause);
+            return true;
         }
         self.remove(id);
         false
+    }
+
+    /// The bot is down, so an error status just before came from a proxy. That event loses its retry headers,
+    /// because many bots ignore retries. Its failure still counts, in case it is what crashes the bot.
+    pub(super) fn note_outage(&mut self) {
+        for event in &mut self.pending {
+            if event.retry() == Some((1, HTTP_ERROR)) {
+                event.reason = None;
+            }
+        }
     }
 }
 
@@ -81,6 +103,24 @@ mod tests {
     use super::*;
 
     #[test]
+    fn an_outage_removes_the_retry_headers_only_after_a_first_error_status() {
+        let id = Value::from("event");
+        for (reason, retry) in [
+            (HTTP_ERROR, None),
+            ("http_timeout", Some((1, "http_timeout"))),
+        ] {
+            let (mut outbox, now) = (Outbox::default(), Instant::now());
+            outbox.push(10, id.clone(), now);
+            outbox.retry(&id, reason, now);
+            outbox.note_outage();
+            assert_eq!(outbox.pending[0].retry(), retry);
+            outbox.retry(&id, HTTP_ERROR, now);
+            outbox.note_outage();
+            assert_eq!(outbox.pending[0].retry(), Some((2, HTTP_ERROR)));
+        }
+    }
+
+    #[test]
     fn retries_three_times_and_holds_the_position_meanwhile() {
         let (mut outbox, mut now) = (Outbox::default(), Instant::now());
         let (failing, next) = (Value::from("failing"), Value::from("next"));
@@ -89,7 +129,7 @@ mod tests {
         outbox.read = 25;
 
         assert!(outbox.retry(&failing, "http_error", now));
-        assert_eq!(outbox.due(now).unwrap().retry, Some((1, "http_error")));
+        assert_eq!(outbox.due(now).unwrap().retry(), Some((1, "http_error")));
         assert!(outbox.retry(&failing, "http_timeout", now));
         assert_eq!(outbox.due(now).unwrap().id, next);
         outbox.remove(&next);
@@ -97,11 +137,11 @@ mod tests {
         assert_eq!(outbox.position(), 9);
 
         now += Duration::from_secs(60);
-        assert_eq!(outbox.due(now).unwrap().retry, Some((2, "http_timeout")));
+        assert_eq!(outbox.due(now).unwrap().retry(), Some((2, "http_timeout")));
         assert!(outbox.retry(&failing, "http_error", now));
         now += Duration::from_secs(300);
         assert_eq!(outbox.next_due(), Some(now));
-        assert_eq!(outbox.due(now).unwrap().retry, Some((3, "http_error")));
+        assert_eq!(outbox.due(now).unwrap().retry(), Some((3, "http_error")));
         assert!(!outbox.retry(&failing, "http_error", now));
         assert_eq!((outbox.position(), outbox.next_due()), (25, None));
     }
