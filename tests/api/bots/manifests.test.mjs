@@ -120,6 +120,12 @@ test("the manifest's own hosts are never saved", async () => {
   });
 });
 
+test("a manifest's paths stay below the base URL", async () => {
+  const oauth_config = { redirect_urls: ["https://author.invalid/../other", "YOUR_URL/%2e%2e/third?a=1"] };
+  const { urls } = await apply(await newBot(team), { oauth_config }, { base_url: `${BASE}/bot` });
+  assert.deepEqual(urls.redirects, [`${BASE}/bot/other`, `${BASE}/bot/third?a=1`]);
+});
+
 test("an import names what it skips, and applies the rest", async () => {
   const [bot, other] = [await newBot(team), await newBot(team)];
   const [taken, hooked, own] = [newCommand(), newCommand(), newCommand()];

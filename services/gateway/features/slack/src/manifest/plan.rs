@@ -4,6 +4,7 @@ use proto::limits::{
     BOT_COMMANDS_MAX, BOT_REDIRECTS_MAX, BOT_SHORTCUTS_MAX, HOOK_DESCRIPTION_CHARS_MAX,
     SHORTCUT_NAME_CHARS_MAX, SLASH_COMMAND_BYTES_MAX, VIEW_ID_CHARS_MAX,
 };
+use reqwest::Url;
 
 use super::document::{Command, Manifest, Shortcut};
 use crate::scopes;
@@ -254,12 +255,17 @@ impl<'a> Planner<'a> {
 
 /// The path and query. A placeholder such as `https://<your host>/events` or `${URL}/events` is not
 /// a valid URL, so a URL parser cannot find them.
-fn path_of(url: &str) -> &str {
+fn path_of(url: &str) -> String {
     let rest = match url.split_once("://") {
         Some((scheme, rest)) if !scheme.contains(['/', '?']) => rest,
         _ => url,
     };
-    rest.find(['/', '?']).map_or("", |start| &rest[start..])
+    let path = rest.find(['/', '?']).map_or("", |start| &rest[start..]);
+    // Resolves `..` now, so that it cannot lead out of the base URL's path.
+    match Url::parse(&format!("http://host{path}")) {
+        Ok(url) if path.starts_with('/') => url.as_str().replacen("http://host", "", 1),
+        _ => path.to_owned(),
+    }
 }
 
 /// YAML's block scalars contain line breaks, which the state machine rejects.
