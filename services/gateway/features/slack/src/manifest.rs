@@ -111,7 +111,9 @@ fn base_url(typed: &str) -> Result<Option<String>, Error> {
         return Ok(None);
     }
     let url = typed.trim().parse::<Url>().ok().filter(|url| {
-        matches!(url.scheme(), "http" | "https") && url.query().or(url.fragment()).is_none()
+        matches!(url.scheme(), "http" | "https")
+            && url.query().is_none()
+            && url.fragment().is_none()
     });
     let message = "base_url: must be a URL such as https://bot.example.org, without ? or #";
     let url = url.ok_or_else(|| Error::bad_request(message))?;

@@ -94,7 +94,7 @@ async fn run(
             }
             Program::Bot(bot) => {
                 let (bots, user) = (&integrations.bots, &caller.user);
-                bots.run(bot, user, &room, &name, text, tab).await
+                bots.run(*bot, user, &room, &name, text, tab).await
             }
         }
     }));

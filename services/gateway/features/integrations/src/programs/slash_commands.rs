@@ -20,7 +20,7 @@ use gateway_shared::team::team_domain;
 pub(crate) enum Program {
     /// The hook includes its secret.
     Hook(OutgoingHook),
-    Bot(BotInfo),
+    Bot(Box<BotInfo>),
 }
 
 pub(crate) async fn find(integrations: &Integrations, name: &str) -> Result<Program, Error> {
@@ -30,7 +30,11 @@ pub(crate) async fn find(integrations: &Integrations, name: &str) -> Result<Prog
     }
     let has_it = |bot: &BotInfo| bots::commands(bot).any(|command| command.name == name);
     let bots = bots::list(&integrations.replicas, UserId(0)).await?;
-    let found = bots.into_iter().find(has_it).map(Program::Bot);
+    let found = bots
+        .into_iter()
+        .find(has_it)
+        .map(Box::new)
+        .map(Program::Bot);
     found.ok_or_else(|| Error::new(ErrorCode::NotFound, format!("there is no command /{name}")))
 }
 
