@@ -215,7 +215,7 @@ test("an unknown method is named to the admin, who sees the last 20 and can clea
   const [bot, other] = [await newBot(team), await newBot(team)];
   for (const method of [
     "workflows.stepCompleted",
-    "oauth.v2.access",
+    "stars.add",
     "workflows.stepCompleted",
     "%3Cb%3E",
     "a".repeat(500),
@@ -223,7 +223,7 @@ test("an unknown method is named to the admin, who sees the last 20 and can clea
     await bot.fails("unknown_method", method);
   }
   assert.deepEqual((await botEntry(team, bot)).unknown_methods.sort(), [
-    "oauth.v2.access",
+    "stars.add",
     "workflows.stepCompleted",
   ]);
   assert.equal((await botEntry(team, other)).unknown_methods, undefined);
