@@ -182,9 +182,13 @@ test("a bot hears a room from its invitation to its removal, and who comes and g
     [
       ["member_joined_channel", room.channel, bot.user, owner.user],
       ["member_joined_channel", room.channel, person.user, undefined],
+      ["message", room.channel, person.user, `<@${person.user}> has joined the channel`],
       ["member_left_channel", room.channel, person.user, undefined],
+      ["message", room.channel, person.user, `<@${person.user}> has left the channel`],
       ["member_joined_channel", room.channel, person.user, owner.user],
+      ["message", room.channel, person.user, `<@${person.user}> has joined the channel`],
       ["member_left_channel", room.channel, person.user, undefined],
+      ["message", room.channel, person.user, `<@${person.user}> has left the channel`],
       ["message", room.channel, owner.user, "inside"],
       ["message", home.channel, owner.user, "at home"],
     ],
@@ -248,8 +252,8 @@ test("an admin switches kinds of events off and on, also for an open socket", as
   await everything();
   await passes(room, socket, "end");
   assert.deepEqual(kinds(socket).slice(1), [
-    ...["member_joined_channel", "member_left_channel", "message", "reaction_added", "message_changed"],
-    ...["message", "message"],
+    ...["member_joined_channel", "channel_join", "member_left_channel", "channel_leave"],
+    ...["message", "reaction_added", "message_changed", "message", "message"],
   ]);
 });
 

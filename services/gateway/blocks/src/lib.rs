@@ -5,6 +5,7 @@
 //! that follows from all that the control says, so it can neither invent a value nor press a changed button.
 
 mod fields;
+mod legacy;
 mod options;
 
 use std::borrow::Cow;
@@ -19,6 +20,7 @@ use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
 pub use self::fields::FieldControl;
+pub use self::legacy::interactive_message;
 pub use self::options::{option_key, options_of};
 use frames::{
     Block, BlockElement, BlockField, BlockImage, BlockOption, BlockQuestion, ButtonStyle,
@@ -79,19 +81,27 @@ impl Layout {
     pub fn of_payload(payload: &Value) -> Self {
         let mut layout = Self::default();
         let (own, attachments) = (list(payload, "blocks"), list(payload, "attachments"));
-        if own.is_empty() && attachments.iter().all(|one| list(one, "blocks").is_empty()) {
+        let is_text = |one| list(one, "blocks").is_empty() && !legacy::is_interactive(one);
+        if own.is_empty() && attachments.iter().all(is_text) {
             return layout;
         }
         own.iter().for_each(|block| layout.add(block));
-        for attachment in attachments {
+        for (index, attachment) in attachments.iter().enumerate() {
             let (mut rest, blocks) = (attachment.clone(), list(attachment, "blocks"));
-            if let Some(fields) = rest.as_object_mut().filter(|_| !blocks.is_empty()) {
+            let is_interactive = legacy::is_interactive(attachment);
+            if let Some(fields) = rest.as_object_mut().filter(|_| !is_text(attachment)) {
                 fields.retain(|name, _| name != "blocks" && name != "fallback");
+                if is_interactive {
+                    fields.remove("actions");
+                }
             }
             layout
                 .blocks
                 .extend(section(&payload::attachment(&rest, Mrkdwn)));
             blocks.iter().for_each(|block| layout.add(block));
+            if is_interactive {
+                layout.add(&legacy::actions_block(attachment, index));
+            }
         }
         if own.is_empty() || layout.is_incomplete {
             let fallback = section(&to_markdown(&text(payload, "text"), Mrkdwn));
@@ -229,6 +239,7 @@ impl Layout {
             "icon",
             "url",
             "placeholder",
+            "legacy",
         ] {
             if let Some(field) = value.get(name) {
                 action[name] = field.clone();

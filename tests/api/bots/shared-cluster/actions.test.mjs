@@ -39,9 +39,9 @@ async function harbour(t, fields) {
     command,
     socket,
     run: (text, ack) => exchange("slash_commands", runCommand(owner, room, `${command} ${text}`), ack),
-    async click(person, action) {
+    async click(person, action, ack) {
       const clicking = person.ok("POST", `/rooms/${room.id}/actions`, { cid: undefined, ...action });
-      const { answer, payload } = await exchange("interactive", clicking);
+      const { answer, payload } = await exchange("interactive", clicking, ack);
       assert.deepEqual(answer, {});
       return payload;
     },
@@ -247,12 +247,11 @@ test("the response_url of a click replaces or deletes the message, and an old bu
   const staging = { seq: message.seq, id: firstControl(message) };
   const { response_url: url } = await click(other, staging);
 
-  await respond(url, { text: "working" });
+  await respond(url, { text: "working", replace_original: "false" });
   await seesEphemeral(other, room, "working");
-  assert.deepEqual(
-    await respond(url, { text: "next", blocks: deploy("production"), replace_original: "true" }),
-    [200],
-  );
+  await respond(url, { text: "private", response_type: "ephemeral" });
+  await seesEphemeral(other, room, "private");
+  assert.deepEqual(await respond(url, { text: "next", blocks: deploy("production") }), [200]);
   assert.equal((await sendClick(other, room, staging)).code, "not_found");
   const [replaced, ...rest] = await other.messages(room);
   assert.deepEqual(rest, []);
@@ -262,7 +261,49 @@ test("the response_url of a click replaces or deletes the message, and an old bu
   assert.deepEqual(await respond(url, { text: "", delete_original: true }), [200]);
   assertHas((await other.messages(room))[0], { deleted: true, blocks: undefined });
   assert.equal((await sendClick(other, room, production)).code, "not_found");
+  assert.deepEqual(await respond(url, { text: "late" }), [200]);
+  assert.equal((await respond(url, { text: "late", replace_original: true }))[1], "message_not_found");
   assert.deepEqual(ephemerals(owner, room), []);
+});
+
+test("a legacy button or menu sends interactive_message, whose acknowledgement can be a message", async (t) => {
+  const { room, click, show } = await harbour(t);
+  const vote = {
+    type: "button",
+    name: "point",
+    text: "Five",
+    value: "5",
+    confirm: { text: "Sure?", ok_text: "Yes" },
+  };
+  const options = ["north", "south"].map((value) => ({ text: value, value }));
+  const attachments = [
+    { callback_id: "vote", fallback: "You cannot vote", actions: [vote] },
+    { callback_id: "route", actions: [{ type: "select", name: "to", text: "To", options }] },
+  ];
+  const { seq, ts, blocks } = await show(undefined, { attachments });
+  assert.deepEqual(column(blocks, "type"), ["section", "actions", "actions"]);
+  const [five, menu] = [blocks[1].elements[0], blocks[2].elements[0]];
+  assertHas(five.confirm, { text: "Sure?", confirm: "Yes" });
+
+  const voted = await click(other, { seq, id: five.id }, { text: "counted", replace_original: false });
+  assertHas(voted, { type: "interactive_message", callback_id: "vote", attachment_id: "1", message_ts: ts });
+  assert.deepEqual(voted.actions, [{ type: "button", name: "point", value: "5" }]);
+  assert.deepEqual([voted.user.id, voted.original_message.attachments], [other.user, attachments]);
+  await seesEphemeral(other, room, "counted");
+  await respond(voted.response_url, { text: "recounted", replace_original: false });
+  await seesEphemeral(other, room, "recounted");
+
+  const chosen = await click(other, { seq, id: menu.id, option: 1 }, { text: "Going south" });
+  assertHas(chosen, { callback_id: "route", attachment_id: "2" });
+  assert.deepEqual(chosen.actions, [{ type: "select", name: "to", selected_options: [{ value: "south" }] }]);
+  assertHas(await sees(owner, room, ({ body }) => body === "Going south"), { seq, blocks: undefined });
+});
+
+test("the acknowledgement of a Block Kit click changes nothing", async (t) => {
+  const { room, click, show } = await harbour(t);
+  const message = await show([actions(button("go"))]);
+  await click(other, { seq: message.seq, id: firstControl(message) }, { text: "Processing" });
+  assert.deepEqual(column(await other.messages(room), "blocks"), [message.blocks]);
 });
 
 test("the buttons of an ephemeral message work for its user alone, and in its room", async (t) => {

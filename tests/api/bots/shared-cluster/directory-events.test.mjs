@@ -74,8 +74,15 @@ test("a user who joins two rooms at sign-up causes one team_join, before the joi
   await say(owner, room, "end");
   await socket.event({ text: "end" });
   assert.deepEqual(
-    socket.events.map(({ type }) => type),
-    ["team_join", "member_joined_channel", "member_joined_channel", "message"],
+    socket.events.map(({ type, subtype }) => subtype ?? type),
+    [
+      "team_join",
+      "member_joined_channel",
+      "channel_join",
+      "member_joined_channel",
+      "channel_join",
+      "message",
+    ],
   );
-  assert.equal(new Set(socket.envelopes.slice(1).map(({ payload }) => payload.event_id)).size, 4);
+  assert.equal(new Set(socket.envelopes.slice(1).map(({ payload }) => payload.event_id)).size, 6);
 });

@@ -68,6 +68,9 @@ test("only a command with should_escape gets ids for people, groups and rooms", 
     `<@${person.user}|${person.name}> <#${channel}|${room.name}> <!subteam^${group.id}|@${group.name}> ` +
       "<!here> @nobody &lt;b&gt;",
   );
+  const { id, name } = await team.signUp(team.newName("Ann Lee"));
+  const word = `<@${slackId("U", id)}|${name.replace(" ", ".")}>`;
+  assert.equal(await received(`/escaped @${name} 5`), `${word} 5`);
 });
 
 test("a bot notifies everyone only with the permission", async () => {

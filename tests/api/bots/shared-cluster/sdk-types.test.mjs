@@ -168,7 +168,7 @@ test("events have the SDK's types", async (t) => {
       ...["message", "file_share", "thread_broadcast", "message_changed", "message_deleted", "app_mention"],
       ...["reaction_added", "reaction_removed", "member_joined_channel", "member_left_channel", "team_join"],
       ...["channel_created", "channel_rename", "channel_archive", "channel_unarchive"],
-      ...["group_rename", "group_archive", "group_unarchive"],
+      ...["group_rename", "group_archive", "group_unarchive", "channel_join", "channel_leave"],
     ]),
   );
   await assertTypes(

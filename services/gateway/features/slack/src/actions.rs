@@ -5,14 +5,17 @@
 
 use axum::Json;
 use axum::extract::{Path, State};
+use content::body::lenient_json;
 use proto::v1::read_messages_request::Which;
 use proto::v1::{BotCall, BotReceipt, LinkedEvent};
 use serde_json::json;
 
 use super::actor::Actor;
+use super::arguments::Arguments;
 use super::calls::call_of;
 use super::ephemeral::Proof;
 use super::methods::assistant;
+use super::responses::{Occasion, Responded};
 use super::{Slack, ids, inputs, objects};
 use frames::ErrorCode::NotFound;
 use frames::ids::{RoomId, Seq, UserId};
@@ -20,7 +23,7 @@ use frames::{
     BlockAction, BlockActionAnswer, BlockOptionsAnswer, FindBlockOptions, Me, ProgramFailure,
     RoomSummary,
 };
-use gateway_blocks::{Control, Layout};
+use gateway_blocks::{Control, Layout, interactive_message};
 use gateway_core::errors::Error;
 use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
 use gateway_shared::api::routes::{Routes, api_routes};
@@ -43,6 +46,8 @@ pub fn routes() -> Routes<Slack> {
 struct Target {
     bot: u64,
     controls: Vec<Control>,
+    /// Empty for an ephemeral message.
+    ts: String,
     /// These three as in `BotCall`.
     seq: u64,
     ephemeral: String,
@@ -78,11 +83,47 @@ async fn act(
             .await
             .map(Json);
     }
-    let text = json!({"actions": [action], "state": {"values": state.values}}).to_string();
-    let tab = request.tab;
-    let fill = |call| BotCall { text, tab, ..call };
-    let failure = target.call(&slack, &caller.user, &room, fill).await?.err();
+    let Some((bot, mut call)) = target.call(&slack, &caller.user, &room).await? else {
+        let failure = Some(ProgramFailure::Unreachable);
+        return Ok(Json(BlockActionAnswer { failure }));
+    };
+    let legacy = interactive_message(&action);
+    let is_legacy = legacy.is_some();
+    let payload =
+        legacy.unwrap_or_else(|| json!({"actions": [action], "state": {"values": state.values}}));
+    (call.text, call.tab) = (payload.to_string(), request.tab);
+    let mut occasion = Occasion::of(&call);
+    occasion.ts = target.ts;
+    let failure = match bot.call(call).await? {
+        Ok(receipt) if is_legacy => apply_response(&bot, &occasion, &receipt).await.err(),
+        other => other.err(),
+    };
     Ok(Json(BlockActionAnswer { failure }))
+}
+
+/// A bot can acknowledge a legacy action with a message. Slack ignores such a message for `block_actions`.
+async fn apply_response(
+    bot: &Actor,
+    occasion: &Occasion,
+    receipt: &BotReceipt,
+) -> Result<(), ProgramFailure> {
+    if receipt.too_large {
+        return Err(ProgramFailure::Unreadable);
+    }
+    let Ok(response) = lenient_json(&receipt.payload) else {
+        return Ok(());
+    };
+    let applied = match occasion.respond(bot, &Arguments::of(response)).await {
+        Ok(Responded::Privately(place, draft)) => bot.show(place, draft).await,
+        other => other.map(drop),
+    };
+    match applied {
+        Err(failure) if failure.word != "no_text" => {
+            tracing::info!(bot = %bot.id, ?failure, "cannot show a bot's response to a click");
+            Err(ProgramFailure::Unreadable)
+        }
+        _ => Ok(()),
+    }
 }
 
 async fn find_options(
@@ -97,12 +138,13 @@ async fn find_options(
     let target = Target::find(&user, room.id, request.seq, request.proof.as_deref()).await?;
     let control = inputs::control(&target.controls, &request.id)?;
     let text = inputs::suggestion(control, &request.query)?.to_string();
-    let fill = |call| BotCall {
-        text,
-        interaction: true,
-        ..call
+    let response = match target.call(&slack, &caller.user, &room).await? {
+        Some((bot, mut call)) => {
+            (call.text, call.interaction) = (text, true);
+            bot.call(call).await?
+        }
+        None => Err(ProgramFailure::Unreachable),
     };
-    let response = target.call(&slack, &caller.user, &room, fill).await?;
     inputs::options(&user, target.bot, control, response)
         .await
         .map(Json)
@@ -122,25 +164,24 @@ impl Target {
         }
     }
 
-    /// Calls the author of the message. `fill` adds the payload.
+    /// Returns the author of the message, if it is an active bot, and a call to it without a payload.
     async fn call(
         &self,
         slack: &Slack,
         user: &Me,
         room: &RoomSummary,
-        fill: impl FnOnce(BotCall) -> BotCall,
-    ) -> Result<Result<BotReceipt, ProgramFailure>, Error> {
+    ) -> Result<Option<(Actor, BotCall)>, Error> {
         let bots = bots::list(&slack.replicas, UserId(0)).await?;
         let Some(bot) = bots.into_iter().find(|bot| bot.bot == self.bot) else {
-            return Ok(Err(ProgramFailure::Unreachable));
+            return Ok(None);
         };
-        let call = fill(BotCall {
+        let call = BotCall {
             seq: self.seq,
             ephemeral: self.ephemeral.clone(),
             thread: self.thread,
-            ..call_of(&slack, &bot, user, room)
-        });
-        Actor::bot(slack, bot.bot, bot.name).call(call).await
+            ..call_of(slack, &bot, user, room)
+        };
+        Ok(Some((Actor::bot(slack, bot.bot, bot.name), call)))
     }
 }
 
@@ -161,6 +202,7 @@ async fn stored(user: &Actor, room: RoomId, seq: Seq) -> Result<Target, Error> {
     Ok(Target {
         bot: event.author,
         controls: Layout::of(&message.blocks).controls,
+        ts: objects::ts(&found),
         seq: seq.0,
         ephemeral: String::new(),
         thread: message.reply_to,
@@ -179,6 +221,7 @@ async fn ephemeral(user: &Actor, room: RoomId, proof: &str) -> Result<Target, Er
     Ok(Target {
         bot: proof.bot,
         controls: proof.controls,
+        ts: String::new(),
         seq: 0,
         ephemeral: proof.place.id,
         thread: proof.place.thread,

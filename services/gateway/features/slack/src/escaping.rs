@@ -61,8 +61,9 @@ fn mention(text: &str, span: &MentionSpan) -> Markup {
         objects::mention_target(span.of?),
     );
     let markup = match span.of? {
-        Of::User(_) => format!("<{target}|{name}>"),
-        Of::Group(_) => format!("<{target}|@{name}>"),
+        // Slack's label is a username, which has no spaces, so bots split a command into words.
+        Of::User(_) => format!("<{target}|{}>", name.replace(char::is_whitespace, ".")),
+        Of::Group(_) => format!("<{target}|@{}>", hyphenated(&name)),
         Of::Room(_) | Of::Here(_) => format!("<{target}>"),
     };
     Some((typed.len(), markup))
@@ -83,9 +84,14 @@ fn room(text: &str, rooms: &[(u64, String)]) -> Markup {
     is_unique.then(|| {
         (
             typed.len() + 1,
-            format!("<#{}|{}>", ids::room(id), escaped(typed)),
+            format!("<#{}|{}>", ids::room(id), hyphenated(&escaped(typed))),
         )
     })
+}
+
+/// Slack's names of rooms and groups have no spaces either.
+fn hyphenated(name: &str) -> String {
+    name.replace(char::is_whitespace, "-")
 }
 
 fn link(text: &str) -> Markup {
@@ -115,7 +121,7 @@ mod tests {
         ];
         let rooms = rooms.map(|(id, name)| (id, name.to_owned()));
         for (typed, expected) in [
-            ("#OPS, #ops team", "<#C00000001|OPS>, <#C00000002|ops team>"),
+            ("#OPS, #ops team", "<#C00000001|OPS>, <#C00000002|ops-team>"),
             ("(#BÜRO)", "(<#C00000005|BÜRO>)"),
             ("#ops-2 a#ops #twin #öö #", "#ops-2 a#ops #twin #öö #"),
             (

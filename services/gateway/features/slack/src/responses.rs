@@ -18,7 +18,7 @@ use super::actor::{Actor, retrying};
 use super::arguments::Arguments;
 use super::draft::{Content, Draft};
 use super::ephemeral::Place;
-use super::failure::{EXPIRED, Failure};
+use super::failure::{EXPIRED, Failure, NO_CHANNEL};
 use super::ids::Ts;
 use super::{Slack, objects};
 use gateway_shared::limits::LATE_ANSWER_VALIDITY;
@@ -34,6 +34,9 @@ pub(super) struct Occasion {
     /// As in `BotCall`.
     ephemeral: String,
     thread: u64,
+    /// Whether the user clicked a button or menu in a message.
+    #[serde(default)]
+    is_click: bool,
 }
 
 /// The end of a `response_url`.
@@ -60,6 +63,7 @@ impl Occasion {
             ts: String::new(),
             ephemeral: call.ephemeral.clone(),
             thread: call.thread,
+            is_click: call.command.is_empty() && !call.interaction,
         }
     }
 
@@ -69,10 +73,13 @@ impl Occasion {
         response: &Arguments,
     ) -> Result<Responded, Failure> {
         let room = self.room;
-        let (deletes, replaces) = (
-            response.is_set("delete_original"),
-            response.is_set("replace_original"),
-        );
+        let deletes = response.is_set("delete_original");
+        // As in Slack, the response to a click replaces the message by default. Unlike Slack, we never publish a
+        // response that is marked as ephemeral this way.
+        let would_publish =
+            response.text("response_type") == "ephemeral" && self.ephemeral.is_empty();
+        let requested = response.flag("replace_original");
+        let replaces = requested.unwrap_or(self.is_click && !would_publish);
         let is_for_room = response.text("response_type") == "in_channel";
         let draft = Draft::new(bot, Content::read(response)?).await?;
         let original = (!self.ephemeral.is_empty()).then(|| Place {
@@ -80,11 +87,22 @@ impl Occasion {
             ..Place::new(room, self.user, self.thread)
         });
         if let Some(ts) = Ts::parse(&self.ts).filter(|_| deletes || replaces) {
-            let seq = objects::seq(&bot.message(room, ts.key()).await?);
+            let seq = bot.message(room, ts.key()).await;
+            let seq = seq.map(|message| objects::seq(&message));
             if !deletes {
-                draft.replace(bot, room, seq).await?;
-                return Ok(Responded::Done);
+                let replaced = async {
+                    let result = draft.replace(bot, room, seq?).await;
+                    result.map_err(|failure| failure.renamed(NO_CHANNEL, "message_not_found"))
+                };
+                return match replaced.await {
+                    // Some bots respond to every click, even while they delete its message, and crash on an error.
+                    Err(failure) if requested.is_none() && failure.word == "message_not_found" => {
+                        Ok(Responded::Done)
+                    }
+                    other => other.map(|()| Responded::Done),
+                };
             }
+            let seq = seq?;
             let deletion = command::Body::DeleteMessage(DeleteMessage { room, seq });
             bot.submit(deletion).await?;
         } else if let Some(place) = original.filter(|_| deletes || replaces) {

@@ -45,6 +45,7 @@ pub(crate) async fn of(recipient: &Recipient, call: &BotCall) -> Result<Value, F
     let accepts_response = is(&[
         "view_submission",
         "block_suggestion",
+        "interactive_message",
         "dialog_submission",
         "dialog_suggestion",
     ]);
@@ -52,6 +53,7 @@ pub(crate) async fn of(recipient: &Recipient, call: &BotCall) -> Result<Value, F
     let has_trigger = is(&[
         "view_submission",
         "block_actions",
+        "interactive_message",
         "shortcut",
         "message_action",
     ]);
@@ -63,6 +65,9 @@ pub(crate) async fn of(recipient: &Recipient, call: &BotCall) -> Result<Value, F
         occasion.ts = text(&payload["message"], "ts");
         payload["response_url"] = response_url(recipient, occasion).await?;
     }
+    if payload["type"] == "interactive_message" {
+        use_legacy_names(&mut payload);
+    }
     payload["api_app_id"] = ids::app(bot.id.0).into();
     // Slack's deprecated verification token. Some frameworks require the field.
     payload["token"] = "".into();
@@ -72,6 +77,19 @@ pub(crate) async fn of(recipient: &Recipient, call: &BotCall) -> Result<Value, F
         "accepts_response_payload": accepts_response,
         "payload": payload,
     }))
+}
+
+/// A legacy action describes its message with other fields than `block_actions`.
+fn use_legacy_names(payload: &mut Value) {
+    let Some(fields) = payload.as_object_mut() else {
+        return;
+    };
+    if let Some(message) = fields.remove("message") {
+        fields.insert("original_message".to_owned(), message);
+    }
+    let container = fields.remove("container").unwrap_or_default();
+    payload["message_ts"] = container["message_ts"].clone();
+    payload["is_app_unfurl"] = false.into();
 }
 
 async fn command(recipient: &Recipient, call: &BotCall) -> Result<Value, Failure> {
@@ -95,7 +113,7 @@ async fn interaction(
     call: &BotCall,
     mut payload: Value,
 ) -> Result<Value, Failure> {
-    if !call.interaction {
+    if !call.interaction && payload["type"].is_null() {
         payload["type"] = "block_actions".into();
     }
     let domain = team_domain(&recipient.bot.slack.replicas).await?;
@@ -105,10 +123,10 @@ async fn interaction(
         json!({"id": ids::user(call.user), "username": name, "name": name, "team_id": TEAM});
     payload["enterprise"] = Value::Null;
     payload["is_enterprise_install"] = false.into();
-    if let Some(action @ Value::Object(_)) = payload.pointer_mut("/actions/0") {
-        action["action_ts"] = now_ts();
-    } else if payload["callback_id"].is_string() {
+    if payload["callback_id"].is_string() {
         payload["action_ts"] = now_ts();
+    } else if let Some(action @ Value::Object(_)) = payload.pointer_mut("/actions/0") {
+        action["action_ts"] = now_ts();
     }
     if let Some(Value::Array(targets)) = payload.get_mut("response_urls") {
         for target in targets {

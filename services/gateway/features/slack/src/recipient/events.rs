@@ -87,10 +87,10 @@ pub(crate) fn of(item: &NewsItem, recipient: &Recipient) -> Vec<Event> {
     let channel = Channel::new(event.room, kind, item.members);
     let wrapped = |(kind, mut inner): (BotEventKind, Value)| {
         inner["event_ts"] = Ts::of(event).to_string().into();
-        let suffix = if kind == BotEventKind::Mention {
-            "M"
-        } else {
-            ""
+        let suffix = match inner["subtype"].as_str() {
+            _ if kind == BotEventKind::Mention => "M",
+            Some("channel_join" | "channel_leave") => "J",
+            _ => "",
         };
         // After a restore, room and `seq` alone can be those of an event that the bot has seen.
         let second = event.timestamp_ms / 1000;
@@ -131,6 +131,19 @@ fn inner(
         let letter = if channel.kind == "channel" { "C" } else { "G" };
         let inner = json!({"type": kind, "user": user, "channel": channel.id(), "channel_type": letter, "team": TEAM});
         (BotEventKind::Member, inner)
+    };
+    // Slack also announces a join or departure with a message, and some bots listen only to that.
+    let membership = |change: (BotEventKind, Value), subtype: &str, verb: &str| {
+        let text = format!("<@{user}> has {verb} the channel");
+        let mut notice = json!({"type": "message", "subtype": subtype, "user": user, "team": TEAM, "ts": ts, "text": text});
+        if subtype == "channel_join" {
+            // The SDK's types require the field even if no one invited the user.
+            notice["inviter"] = change.1["inviter"].as_str().unwrap_or_default().into();
+        }
+        let is_channel = matches!(channel.kind, "channel" | "group");
+        let is_announced = is_channel && event.author != recipient.bot.id.0;
+        let notice = is_announced.then(|| message(notice));
+        [change].into_iter().chain(notice).collect::<Vec<_>>()
     };
     let mention = |shown: &Value| {
         let bot = recipient.bot.id.0;
@@ -184,13 +197,15 @@ fn inner(
             let inner = json!({"type": "message", "subtype": "channel_topic", "user": user, "ts": ts, "topic": topic, "text": text});
             vec![message(inner)]
         }
-        Kind::Joined(_) => vec![member("member_joined_channel")],
+        Kind::Joined(_) => membership(member("member_joined_channel"), "channel_join", "joined"),
         Kind::Added(added) => {
             let mut joined = member("member_joined_channel");
             joined.1["inviter"] = ids::user(added.by).into();
-            vec![joined]
+            membership(joined, "channel_join", "joined")
         }
-        Kind::Left(_) | Kind::Removed(_) => vec![member("member_left_channel")],
+        Kind::Left(_) | Kind::Removed(_) => {
+            membership(member("member_left_channel"), "channel_leave", "left")
+        }
         _ => Vec::new(),
     })
 }
