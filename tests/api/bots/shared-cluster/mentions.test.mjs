@@ -90,7 +90,8 @@ test("a bot notifies everyone only with the permission", async () => {
   };
   assert.deepEqual(await notified(), [false, false, false]);
   await permit(team, bot, ["notify_everyone"]);
-  assert.deepEqual(await notified(), [true, true, true]);
+  // `<!here>` needs the presence of the user, which reaches the bot's gateway with a delay.
+  await eventually(async () => assert.deepEqual(await notified(), [true, true, true]));
   await permit(team, bot, []);
   assert.deepEqual(await notified(), [false, false, false]);
 });
