@@ -2,6 +2,9 @@
 # Sets up a private project room: project-room.sh NAME TOPIC [MEMBER...]
 # Needs curl and jq. Set CHATTERBOX_URL, and CHATTERBOX_TOKEN to a personal access token with write access.
 set -eu
+server=${CHATTERBOX_URL%/}
+response=$(mktemp)
+trap 'rm "$response"' EXIT
 
 # A UUIDv7: the time in milliseconds, then random digits.
 new_cid() {
@@ -9,15 +12,15 @@ new_cid() {
         sed -E 's/(.{8})(.{4})(.{3})(.{3})/\1-\2-7\3-8\4-/'
 }
 
-# Prints the response, or fails with the server's error. curl retries temporary errors.
+# Prints the response, or fails with the server's error. curl retries after a broken connection or a temporary
+# error, but does not wait for an hourly limit to end.
 request() {
-    response=$(mktemp)
-    status=0
-    curl --silent --show-error --fail-with-body --retry 5 --output "$response" \
-        --header "Authorization: Bearer $CHATTERBOX_TOKEN" "$@" || status=$?
-    if [ "$status" = 0 ]; then cat "$response"; else cat "$response" >&2; fi
-    rm "$response"
-    return "$status"
+    status=$(curl --silent --show-error --max-time 20 --retry 5 --retry-all-errors --retry-max-time 60 \
+        --output "$response" --write-out '%{http_code}' --header "Authorization: Bearer $CHATTERBOX_TOKEN" "$@") || return
+    case $status in
+    2??) cat "$response" ;;
+    *) echo "status $status: $(cat "$response")" >&2 && return 1 ;;
+    esac
 }
 
 # change METHOD PATH FIELDS [OPTION OF JQ...]. Retries repeat the same cid, so the change is made once.
@@ -25,15 +28,15 @@ change() {
     method=$1 path=$2 fields=$3
     shift 3
     body=$(jq --null-input --arg cid "$(new_cid)" "$@" "{\$cid} + $fields")
-    request --request "$method" --header 'Content-Type: application/json' --data "$body" "$CHATTERBOX_URL/api/v1$path"
+    request --request "$method" --header 'Content-Type: application/json' --data "$body" "$server/api/v1$path"
 }
 
-name=${1:?usage: project-room.sh NAME TOPIC [MEMBER...]} topic=${2:?the topic is missing}
+name=${1:?usage: project-room.sh NAME TOPIC [MEMBER...]} topic=${2?the topic is missing}
 shift 2
 
 users=
 for member in "$@"; do
-    people=$(request --get --data-urlencode "q=$member" "$CHATTERBOX_URL/api/v1/people")
+    people=$(request --get --data-urlencode "q=$member" "$server/api/v1/people")
     user=$(printf %s "$people" | jq --arg member "$member" '.people[] | select(.name == $member) | .id')
     users="$users ${user:?nobody is called $member}"
 done
@@ -49,4 +52,4 @@ done
     message=$(change POST "/rooms/$room/messages" '{body: "Welcome! Please introduce yourself in this thread."}')
     change POST "/rooms/$room/messages/$(printf %s "$message" | jq .seq)/pin" '{on: true}'
 } >/dev/null
-echo "$CHATTERBOX_URL/#/rooms/$room"
+echo "$server/#/rooms/$room"
