@@ -324,6 +324,9 @@ test("a reply has the ts of its thread's root, and only a broadcast is in the hi
   for (const fields of [{ ts: root.ts }, { ts: root.ts, limit: 1 }, { ts: root.ts, limit: 3 }]) {
     assert.deepEqual(await replies(fields), ["root", "first", "second", "loud"], JSON.stringify(fields));
   }
+  const one = { ts: root.ts, oldest: second.ts, latest: second.ts, inclusive: true, limit: 1 };
+  const { messages } = await bot.ok("conversations.replies", { channel, ...one });
+  assert.deepEqual(column(messages, "text"), ["root", "second"]);
   assert.deepEqual(await replies({ ts: second.ts }), ["second"]);
   assert.deepEqual(await replies({ ts: second.ts, limit: 1 }), ["second"]);
   assert.deepEqual(await replies({ ts: (await say(owner, room, "alone")).ts }), ["alone"]);
@@ -340,6 +343,7 @@ test("conversations.history has pages and bounds, which new messages do not move
   for (const [fields, expected] of [
     [{}, "7654321"],
     [{ oldest: "0", latest: "", limit: 1000 }, "7654321"],
+    [{ oldest: 0, latest: "now" }, "7654321"],
     [{ oldest: ts[2], latest: ts[6] }, "543"],
     [{ oldest: ts[2], latest: ts[6], inclusive: true }, "65432"],
     [{ oldest: Number(ts[5]) }, "76"],

@@ -179,7 +179,11 @@ pub(super) async fn replies(call: &Call) -> Answer {
     let ts = call.arguments.ts("ts", "thread_not_found")?;
     let ts = ts.ok_or_else(|| Failure::invalid("missing required field: ts"))?;
     // Slack's default is 1,000, so many bots never ask for a second page.
-    let request = request(call, Which::Thread(ts.key()), BOT_PAGE_MAX).await?;
+    let mut request = request(call, Which::Thread(ts.key()), BOT_PAGE_MAX).await?;
+    // Bots fetch one reply with its `ts` as a bound and `limit=1`, so the root must not fill the page.
+    if request.cursor == 0 && request.oldest.or(request.latest).is_some() {
+        request.limit = request.limit.max(2);
+    }
     // Only the first page is sure to have a message.
     let mut found = match request.cursor {
         0 => call.actor.read(request).await,
@@ -209,9 +213,13 @@ async fn request(
         oldest: arguments
             .ts("oldest", "invalid_ts_oldest")?
             .and_then(Ts::bound),
-        latest: arguments
-            .ts("latest", "invalid_ts_latest")?
-            .and_then(Ts::bound),
+        latest: match arguments.text("latest").as_str() {
+            // Slack documents this as the default value, so some clients send it.
+            "now" => None,
+            _ => arguments
+                .ts("latest", "invalid_ts_latest")?
+                .and_then(Ts::bound),
+        },
         inclusive: arguments.is_set("inclusive"),
         cursor: arguments.cursor()?,
         limit: arguments.limit(default_limit, BOT_PAGE_MAX)? as u32,
