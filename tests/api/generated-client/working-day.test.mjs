@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdir } from "node:fs/promises";
+import { mkdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
@@ -30,4 +30,10 @@ test("a generated client does a working day without a WebSocket", async (t) => {
     "Agreed",
     "📊 When?\n\n1. May\n2. June",
   ]);
+});
+
+test("only text has an untyped body, because OpenAPI Generator decodes such a body", async () => {
+  const description = path.resolve(import.meta.dirname, "../../../services/gateway/src/openapi.json");
+  const untyped = (await readFile(description, "utf8")).matchAll(/"([^"]+)": \{\s*"schema": \{\}/g);
+  for (const [, type] of untyped) assert.match(type, /^text\/|json$|urlencoded$/);
 });

@@ -147,8 +147,8 @@ pub trait Describe: Sized {
 
     /// A request body that is not JSON.
     fn takes(mut self, media_type: &str) -> Self {
-        let any = Schema::default();
-        in_context(|context| add_body(context, self.operation(), media_type, any));
+        let schema = body_schema(media_type);
+        in_context(|context| add_body(context, self.operation(), media_type, schema));
         self
     }
 
@@ -164,15 +164,9 @@ pub trait Describe: Sized {
 
     /// A response of a handler that returns a plain `Response`.
     fn responds(mut self, status: u16, description: &str, media_types: &[&str]) -> Self {
-        let content = media_types.iter().map(|media_type| {
-            let schema = match *media_type {
-                "application/octet-stream" => {
-                    json_schema!({ "type": "string", "format": "binary" })
-                }
-                _ => Schema::default(),
-            };
-            ((*media_type).to_owned(), content(schema))
-        });
+        let content = media_types
+            .iter()
+            .map(|media_type| ((*media_type).to_owned(), content(body_schema(media_type))));
         let response = ReferenceOr::Item(openapi::Response {
             description: description.to_owned(),
             content: content.collect(),
@@ -193,6 +187,18 @@ impl Describe for TransformOperation<'_> {
 impl Describe for &mut Operation {
     fn operation(&mut self) -> &mut Operation {
         self
+    }
+}
+
+/// The schema of a body that is not JSON. Without `format: binary`, generated clients decode it as text.
+fn body_schema(media_type: &str) -> Schema {
+    let is_binary = media_type.ends_with("octet-stream")
+        || media_type.starts_with("image/")
+        || ["*/*", "application/zip"].contains(&media_type);
+    if is_binary {
+        json_schema!({ "type": "string", "format": "binary" })
+    } else {
+        Schema::default()
     }
 }
 
