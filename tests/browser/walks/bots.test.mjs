@@ -25,7 +25,7 @@ test("clicks the button of a bot, which changes its message and answers privatel
     text: "Approved",
     blocks: [section("Version 7 is approved")],
   });
-  await click.respond({ text: "Thank you, Ada", replace_original: false });
+  await click.respond({ text: "Thank you, Ada" });
   await expect(ada.id("blocks")).toHaveText("Version 7 is approved");
   await expect(ada.id("private-note")).toContainText("Thank you, Ada");
 });

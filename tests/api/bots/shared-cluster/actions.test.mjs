@@ -247,11 +247,12 @@ test("the response_url of a click replaces or deletes the message, and an old bu
   const staging = { seq: message.seq, id: firstControl(message) };
   const { response_url: url } = await click(other, staging);
 
-  await respond(url, { text: "working", replace_original: "false" });
+  await respond(url, { text: "working" });
   await seesEphemeral(other, room, "working");
-  await respond(url, { text: "private", response_type: "ephemeral" });
-  await seesEphemeral(other, room, "private");
-  assert.deepEqual(await respond(url, { text: "next", blocks: deploy("production") }), [200]);
+  assert.deepEqual(
+    await respond(url, { text: "next", blocks: deploy("production"), replace_original: "true" }),
+    [200],
+  );
   assert.equal((await sendClick(other, room, staging)).code, "not_found");
   const [replaced, ...rest] = await other.messages(room);
   assert.deepEqual(rest, []);
@@ -261,7 +262,6 @@ test("the response_url of a click replaces or deletes the message, and an old bu
   assert.deepEqual(await respond(url, { text: "", delete_original: true }), [200]);
   assertHas((await other.messages(room))[0], { deleted: true, blocks: undefined });
   assert.equal((await sendClick(other, room, production)).code, "not_found");
-  assert.deepEqual(await respond(url, { text: "late" }), [200]);
   assert.equal((await respond(url, { text: "late", replace_original: true }))[1], "message_not_found");
   assert.deepEqual(ephemerals(owner, room), []);
 });

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { newCid } from "../../../support/credentials.mjs";
 import { eventually, until } from "../../../support/waiting.mjs";
-import { plain } from "../src/blocks.mjs";
+import { actions, button, plain } from "../src/blocks.mjs";
 import {
   botEntry,
   configure,
@@ -16,7 +16,7 @@ import {
   setUrls,
   troublesOf,
 } from "../src/bots.mjs";
-import { runCommand, say, sees } from "../src/conversation.mjs";
+import { runCommand, say, sees, seesEphemeral, sendClick } from "../src/conversation.mjs";
 import { RequestUrl } from "../src/request-url.mjs";
 import { respond } from "../src/slack-client.mjs";
 import { filled, input, modal, SHORTCUTS } from "../src/views.mjs";
@@ -175,6 +175,20 @@ test("sends each command to its URL, and shows the response or the failure", asy
 
   await setUrls(team, app.bot, { events: app.urls.events });
   assert.equal(await run(own, {}), "unreachable");
+});
+
+test("lets the response to a click replace the message by default", async (t) => {
+  const app = await RequestUrl.start(t, team);
+  await app.bot.post(app.room, "Go?", { blocks: [actions(button("go"))] });
+  const { seq, blocks } = await sees(owner, app.room, (message) => message.blocks);
+  await sendClick(owner, app.room, { seq, id: blocks[0].elements[0].id });
+  const url = app.requests.find(({ path }) => path === "/interactions").payload.response_url;
+  await respond(url, { text: "private", response_type: "ephemeral" });
+  await seesEphemeral(owner, app.room, "private");
+  await respond(url, { text: "Gone" });
+  assert.equal((await sees(owner, app.room, ({ body }) => body === "Gone")).seq, seq);
+  await respond(url, { delete_original: true });
+  assert.deepEqual(await respond(url, { text: "late" }), [200]);
 });
 
 test("runs a modal, and sends a retried submission once", async (t) => {

@@ -94,6 +94,7 @@ async fn act(
     (call.text, call.tab) = (payload.to_string(), request.tab);
     let mut occasion = Occasion::of(&call);
     occasion.ts = target.ts;
+    occasion.replaces = is_legacy;
     let failure = match bot.call(call).await? {
         Ok(receipt) if is_legacy => apply_response(&bot, &occasion, &receipt).await.err(),
         other => other.err(),

@@ -34,9 +34,9 @@ pub(super) struct Occasion {
     /// As in `BotCall`.
     ephemeral: String,
     thread: u64,
-    /// Whether the user clicked a button or menu in a message.
+    /// The default of `replace_original`.
     #[serde(default)]
-    is_click: bool,
+    pub(super) replaces: bool,
 }
 
 /// The end of a `response_url`.
@@ -63,7 +63,7 @@ impl Occasion {
             ts: String::new(),
             ephemeral: call.ephemeral.clone(),
             thread: call.thread,
-            is_click: call.command.is_empty() && !call.interaction,
+            replaces: false,
         }
     }
 
@@ -74,12 +74,11 @@ impl Occasion {
     ) -> Result<Responded, Failure> {
         let room = self.room;
         let deletes = response.is_set("delete_original");
-        // As in Slack, the response to a click replaces the message by default. Unlike Slack, we never publish a
-        // response that is marked as ephemeral this way.
+        // Unlike in Slack, the default never publishes a response that is marked as ephemeral.
         let would_publish =
             response.text("response_type") == "ephemeral" && self.ephemeral.is_empty();
         let requested = response.flag("replace_original");
-        let replaces = requested.unwrap_or(self.is_click && !would_publish);
+        let replaces = requested.unwrap_or(self.replaces && !would_publish);
         let is_for_room = response.text("response_type") == "in_channel";
         let draft = Draft::new(bot, Content::read(response)?).await?;
         let original = (!self.ephemeral.is_empty()).then(|| Place {

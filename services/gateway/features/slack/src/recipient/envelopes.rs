@@ -63,6 +63,11 @@ pub(crate) async fn of(recipient: &Recipient, call: &BotCall) -> Result<Value, F
     if call.room != 0 && (has_trigger || ends_dialog) {
         let mut occasion = Occasion::of(call);
         occasion.ts = text(&payload["message"], "ts");
+        // In Slack, the response to a click replaces the message by default. In Socket Mode, it has been private
+        // since the first release, and bots may rely on that.
+        let has_request_url = call.socket == bot.slack.calls.courier;
+        occasion.replaces = payload["type"] == "interactive_message"
+            || has_request_url && payload["type"] == "block_actions";
         payload["response_url"] = response_url(recipient, occasion).await?;
     }
     if payload["type"] == "interactive_message" {
