@@ -28,6 +28,7 @@ import type { Activity } from "./activity.ts";
 import { ConnectionReport } from "./connection-report.ts";
 import { DeviceStorage } from "./device-storage.ts";
 import { deleteHistory } from "./history-database.ts";
+import { followHuddles } from "./huddles.ts";
 import { UserCache } from "./user-cache.ts";
 import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
 import { Loader, type LoaderOptions } from "./loader.ts";
@@ -260,6 +261,7 @@ export class Workspace {
       },
     });
     this.engine = engine;
+    followHuddles(engine, this.stopped);
     engine.watchUser((frame) => {
       if (frame.t !== "ready" || frame.user.id !== user.id) return;
       if (engine.hasMissedUserEvents) this.showProfile(frame.user);

@@ -139,7 +139,7 @@ export class Engine extends RoomRequests {
   private readonly live = new Set<RoomId>();
   private catch_up: CatchUp | undefined;
   private was_ready = false;
-  private readonly viewWatchers = new Set<(frame: ViewFrame) => void>();
+  private readonly frameWatchers = new Set<(frame: ServerFrame) => void>();
   private readonly userWatchers = new Set<(frame: UserFrame) => void>();
   /** From the last `ready` with all rooms on, until thread-markers.ts is loaded and takes them. */
   private earlyFrames: UserFrame[] | undefined = [];
@@ -283,8 +283,13 @@ export class Engine extends RoomRequests {
   }
 
   watchViews(watcher: (frame: ViewFrame) => void): () => void {
-    this.viewWatchers.add(watcher);
-    return () => this.viewWatchers.delete(watcher);
+    return this.watchFrames((frame) => (frame.t === "view" || frame.t === "ready") && watcher(frame));
+  }
+
+  /** Calls `watcher` before the engine handles a frame, until the returned function is called. */
+  watchFrames(watcher: (frame: ServerFrame) => void): () => void {
+    this.frameWatchers.add(watcher);
+    return () => this.frameWatchers.delete(watcher);
   }
 
   takeEarlyFrames(): readonly UserFrame[] {
@@ -371,7 +376,7 @@ export class Engine extends RoomRequests {
   }
 
   private received(frame: ServerFrame): void {
-    if (frame.t === "view" || frame.t === "ready") for (const watcher of this.viewWatchers) watcher(frame);
+    for (const watcher of this.frameWatchers) watcher(frame);
     switch (frame.t) {
       case "ready":
         this.options.events.team(frame.team ?? "");
