@@ -15,7 +15,7 @@ cd "$(dirname "$0")/.."
 POLICY=/usr/sbin/policy-rc.d
 # Packages that enable a server on a port of the machine.
 SERVERS="nginx haproxy caddy apache2 prometheus prometheus-alertmanager nats-server etcd-server"
-SERVERS="$SERVERS erlang-base ejabberd postgresql slapd samba winbind lemonldap-ng-fastcgi-server"
+SERVERS="$SERVERS erlang-base ejabberd postgresql slapd samba winbind lemonldap-ng-fastcgi-server coturn"
 
 debian='' conda=''
 
@@ -85,6 +85,9 @@ needs_browser() {
     from_conda geckodriver geckodriver
     from_debian WebKitWebDriver webkit2gtk-driver fonts-noto-color-emoji
     from_debian Xvfb xvfb
+    from_debian turnserver coturn
+    from_debian ip iproute2
+    from_debian nft nftables
 }
 
 needs_sso() {
