@@ -137,7 +137,7 @@ containers() {
 }
 
 # Compose ignores running containers whose profile is not named, so this names all profiles.
-compose_all() { compose --profile two-gateways --profile standby --profile archive --profile observe "$@"; }
+compose_all() { compose --profile two-gateways --profile standby --profile archive --profile turn --profile observe "$@"; }
 
 # One line per container: name, then its health, or its state when it does not run.
 container_states() {

@@ -14,6 +14,7 @@
 #                               two-gateways: a second gateway on its own port
 #                               standby: a fourth replica, which replaces a dead voter
 #                               archive: continuous archiving (docs/operate/archive-setup.md)
+#                               turn: a TURN server for huddles (docs/operate/turn.md)
 #                               observe: Prometheus with metrics and alerts at 127.0.0.1:9090,
 #                               Grafana with metrics, alerts and traces at 127.0.0.1:3000
 #   CHATTERBOX_IMAGE            image to run (chatterbox:local, built here)
@@ -30,6 +31,9 @@
 #   CHATTERBOX_GATEWAY_PUBLIC_URL, CHATTERBOX_GATEWAY_OUTGOING_NETWORKS,
 #   CHATTERBOX_GATEWAY_SMTP_URL, CHATTERBOX_GATEWAY_MAIL_FROM
 #                               for email, passkeys and single sign-on (docs/operate/sign-in.md)
+#   CHATTERBOX_GATEWAY_TURN_URLS, CHATTERBOX_GATEWAY_TURN_SECRET
+#                               the TURN server: that of the profile turn, or another one
+#   CHATTERBOX_TURN_IP          this machine's public IPv4 address, for the profile turn
 #   CHATTERBOX_GATEWAY_TRUSTED_PROXIES
 #                               the reverse proxy's IP address as the container sees it
 #   RUST_LOG, CHATTERBOX_LOG_FORMAT, OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_TRACES_SAMPLER,
@@ -125,6 +129,8 @@ x-gateway-environment: &gateway-environment
   CHATTERBOX_GATEWAY_SMTP_URL:
   CHATTERBOX_GATEWAY_MAIL_FROM:
   CHATTERBOX_GATEWAY_TRUSTED_PROXIES:
+  CHATTERBOX_GATEWAY_TURN_URLS:
+  CHATTERBOX_GATEWAY_TURN_SECRET:
 
 # Services need only the certificates to start. They wait for each other automatically, as they must
 # whenever one of them restarts.
@@ -246,6 +252,32 @@ services:
       CHATTERBOX_GATEWAY_NAME: gateway-1
     ports: ["${CHATTERBOX_PUBLISH:-1050}:1050"]
 
+  # Relays huddles between browsers that cannot connect directly: `--profile turn`. The relay ports are not
+  # published, because browsers reach each other's ports inside the container.
+  turn:
+    profiles: [turn]
+    image: ${CHATTERBOX_TURN_IMAGE:-coturn/coturn:4.17.0}
+    restart: unless-stopped
+    read_only: true
+    tmpfs: ["/tmp:size=16m,mode=1777"]
+    cap_drop: [ALL]
+    # The image's binary has this file capability, and cannot be executed without it.
+    cap_add: [NET_BIND_SERVICE]
+    security_opt: ["no-new-privileges:true"]
+    mem_limit: 512m
+    logging:
+      driver: json-file
+      options: {max-size: 10m, max-file: "3"}
+    entrypoint: [sh, /etc/chatterbox/turn.sh]
+    environment:
+      CHATTERBOX_GATEWAY_TURN_SECRET:
+      CHATTERBOX_TURN_IP:
+    volumes:
+      - "./turn.sh:/etc/chatterbox/turn.sh:ro"
+      - "./turnserver.conf:/etc/chatterbox/turnserver.conf:ro"
+    networks: [turn]
+    ports: ["3478:3478/udp", "3478:3478/tcp"]
+
   # Collects the metrics of all services and evaluates the alerts: `--profile observe`.
   prometheus:
     profiles: [observe]
@@ -334,5 +366,7 @@ networks:
   # Isolates the certificate authority.
   apart:
     internal: true
+  # Keeps the TURN server away from the other containers.
+  turn:
   # Lets gateways and dashboards publish their ports, and the archiver reach its bucket.
   public:

@@ -145,6 +145,13 @@ httpRoute:
   # Example: [{name: public, namespace: gateways, sectionName: https}].
   parentRefs: []
 
+# An existing TURN server for huddles. See docs/operate/turn.md.
+turn:
+  # Example: ["turn:turn.example.org:3478", "turns:turn.example.org:443?transport=tcp"].
+  urls: []
+  # An existing Secret whose key `secret` has coturn's static-auth-secret.
+  existingSecret: ""
+
 # Continuous archiving, for point-in-time restore. The archiver takes its recipients, its S3 endpoint,
 # region and credentials, and its pod settings from `backups`, even if nightly backups are off.
 archive:

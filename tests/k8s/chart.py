@@ -128,6 +128,19 @@ def passes_settings_as_they_were_written():
     assert changed == {"gateway"}, changed
 
 
+def passes_the_turn_server(programs):
+    urls = ["turn:turn.example.org:3478", "turns:turn.example.org:443?transport=tcp"]
+    objects = chart(values={"turn": {"urls": urls, "existingSecret": "coturn"}})
+    check.schemas("turn", objects)
+    assert objects["ConfigMap", "gateway"]["data"]["CHATTERBOX_GATEWAY_TURN_URLS"] == ",".join(urls)
+    source = {"secretKeyRef": {"name": "coturn", "key": "secret"}}
+    secret = {"name": "CHATTERBOX_GATEWAY_TURN_SECRET", "valueFrom": source}
+    assert secret in pod_of(objects["Deployment", "gateway"])["containers"][0]["env"]
+    assert {"CHATTERBOX_GATEWAY_TURN_URLS", secret["name"]} <= check.settings("gateway", programs)
+    # STUN needs no secret.
+    chart("--set=turn.urls[0]=stun:turn.example.org")
+
+
 def uses_every_value():
     own = {
         "env": [{"name": "RUST_LOG", "valueFrom": {"secretKeyRef": {"name": "mine", "key": "log"}}}],
@@ -255,6 +268,8 @@ def refuses_wrong_values_by_name():
         ("backups.enabled=false,backups.s3.url=s3://a", "backups.enabled"),
         ("archive.url=s3://a", "backups.recipients"),
         (f"archive.url=/archive,backups.recipients[0]={KEYS[0]}", "url"),
+        ("turn.urls[0]=turn:a", "turn.existingSecret"),
+        ("turn.urls[0]=turn://a,turn.existingSecret=a", "urls"),
         ("archive.window=14", "window"),
         ("backups.recipients[0]=AGE-SECRET-KEY-1X", "recipients"),
         ("gateway.autoscaler.enabled=true,gateway.autoscaler.min=20", "autoscaler.min"),
@@ -271,6 +286,7 @@ def main():
     knows_only_real_settings(programs)
     passes_the_zones()
     passes_settings_as_they_were_written()
+    passes_the_turn_server(programs)
     uses_every_value()
     keeps_to_its_own_pods()
     leaves_the_user_to_the_platform()

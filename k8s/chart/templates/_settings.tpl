@@ -10,6 +10,7 @@
   {{- $_ = set $settings "membership" "http://membership:1051" -}}
   {{- $_ = set $settings "replicas" "replica-0:1061,replica-1:1061,replica-2:1061" -}}
   {{- $_ = set $settings "public_url" (include "chatterbox.publicUrl" (first .)) -}}
+  {{- $_ = set $settings "turn_urls" (($values.turn).urls | default list) -}}
 {{- else if eq $service "replica" -}}
   {{- $_ := set $settings "listen" "0.0.0.0:1061" -}}
   {{- $_ = set $settings "data" "/data/replica" -}}

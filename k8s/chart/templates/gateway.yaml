@@ -61,6 +61,10 @@ spec:
             {{- if $hasTls }}
             - {name: CHATTERBOX_GATEWAY_TLS, value: /tls/own}
             {{- end }}
+            {{- with (.Values.turn).existingSecret }}
+            - name: CHATTERBOX_GATEWAY_TURN_SECRET
+              valueFrom: {secretKeyRef: {name: {{ quote . }}, key: secret}}
+            {{- end }}
             {{- with $own.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: http, containerPort: 1050}

@@ -8,6 +8,11 @@
 {{- if and (.Values.archive).url (not .Values.backups.recipients) }}
   {{- fail "archive.url is set, but backups.recipients is empty. An archive is always encrypted: create a key with chatterbox backup keygen, and list its public key there" }}
 {{- end }}
+{{- range (.Values.turn).urls }}
+  {{- if and (hasPrefix "turn" .) (not $.Values.turn.existingSecret) }}
+    {{- fail "turn.urls has a TURN server, but turn.existingSecret is empty. Name a Secret whose key `secret` has coturn's static-auth-secret" }}
+  {{- end }}
+{{- end }}
 {{- with .Values.gateway.autoscaler }}
   {{- if and .enabled (gt (int .min) (int .max)) }}
     {{- fail "gateway.autoscaler.min is larger than gateway.autoscaler.max; change one of them" }}

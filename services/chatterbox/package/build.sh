@@ -60,6 +60,7 @@ documents() {
     cp -R docs/use docs/admin docs/integrate docs/operate docs/runbooks docs/adr docs/images "$1/"
     cp docs/*.md "$1/"
     cp -R "$here/examples" "$1/"
+    cp docker/turnserver.conf "$1/examples/"
     cp "$work/licences" "$1/third-party-licences"
 }
 
