@@ -10,6 +10,8 @@ const SOURCES = path.resolve(import.meta.dirname, "../../src");
 const OUTPUT = path.join(SOURCES, "generated/texts");
 /** The catalogue of the first screen. Its files determine which languages exist. */
 const FIRST = "core/i18n";
+/** The catalogue of the huddle panel, which has its own files because most visits never need it. */
+const HUDDLE = "features/huddles/panel/texts";
 
 /** @returns {string[]} */
 export function languages() {
@@ -66,14 +68,17 @@ export function generateEmoji() {
 }
 
 export function generate() {
-  mkdirSync(OUTPUT, { recursive: true });
-  const types = folders().map((folder) => `"${folder}": ${typeOf(read(folder, "en"), folder)};`);
+  mkdirSync(path.join(OUTPUT, "huddle"), { recursive: true });
+  const types = folders()
+    .filter((folder) => folder !== HUDDLE)
+    .map((folder) => `"${folder}": ${typeOf(read(folder, "en"), folder)};`);
   const moduleOf = (data) => `export default JSON.parse(${JSON.stringify(JSON.stringify(data))});`;
   const callStarted = new Set();
   const files = languages().map((tag) => {
-    const { [FIRST]: first, ...rest } = compileLanguage(tag).catalogues;
+    const { [FIRST]: first, [HUDDLE]: huddle, ...rest } = compileLanguage(tag).catalogues;
     writeModule(tag, moduleOf(first));
     writeModule(`${tag}-rest`, moduleOf(rest));
+    writeModule(`huddle/${tag}`, moduleOf(huddle));
     callStarted.add(rest["core/i18n/team"].calls.started);
     return `"${tag}": { first: () => import("./${tag}.ts"), rest: () => import("./${tag}-rest.ts") },`;
   });
@@ -82,5 +87,11 @@ export function generate() {
     `export const FILES = {\n${files.join("\n")}\n};
 export const CALL_STARTED = ${JSON.stringify([...callStarted])};
 export interface Catalogues {\n${types.join("\n")}\n}`,
+  );
+  const huddleFiles = languages().map((tag) => `"${tag}": () => import("./${tag}.ts"),`);
+  writeModule(
+    "huddle/index",
+    `export const FILES = {\n${huddleFiles.join("\n")}\n};
+export type Texts = ${typeOf(read(HUDDLE, "en"), HUDDLE)};`,
   );
 }

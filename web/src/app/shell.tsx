@@ -11,7 +11,7 @@ import { openList } from "../ui/navigation/open-list.ts";
 import { inSidebar } from "../core/store/overview.ts";
 import { oauthLink, openRoom, showRoom } from "../ui/navigation/route.ts";
 import { team } from "../core/store/session.ts";
-import { blocking, closeDialog, dialog, homeRoom, inspecting, openDialog, panel, shown_image } from "../ui/navigation/view-state.ts";
+import { blocking, closeDialog, dialog, homeRoom, huddlePanel, inspecting, openDialog, panel, shown_image } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
 import { ClusterPopover } from "../features/cluster/cluster-popover.tsx";
 import { summary } from "../features/cluster/summary.ts";
@@ -91,6 +91,7 @@ export function Shell() {
   }).value;
   const modalTab = useComputed(() => lastTrigger.value?.tab).value;
   const list = openList.value;
+  const HuddlePanel = huddlePanel.value;
   // The page never opens another room by itself: the user may be typing.
   const other = workspace.is_loaded.value && room === undefined ? openRoom.value : undefined;
   /** The room that was open until the user lost it. */
@@ -136,6 +137,7 @@ export function Shell() {
       data-panel={has_panel}
     >
       <Sidebar open_id={room?.id} />
+      {HuddlePanel !== undefined && <HuddlePanel />}
       <div class="sheet">
         <main class="pane" data-region="room" aria-label={visible?.name ?? words.value.regions.room}>
           {room !== undefined && <RoomHeader room={room} />}

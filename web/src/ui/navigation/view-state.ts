@@ -1,6 +1,7 @@
 // What is open on the page, apart from the room (route.ts).
 
 import { signal } from "@preact/signals";
+import type { ComponentType } from "preact";
 
 import type { FileId, Person, UserId } from "../../generated/api.ts";
 import type { MessageEvent, RoomId, Seq } from "../../core/protocol/event.ts";
@@ -82,3 +83,6 @@ export const shown_image = signal<{ id: FileId; name: string } | undefined>(unde
 
 /** The message whose details are open. */
 export const inspecting = signal<MessageEvent | undefined>(undefined);
+
+/** The panel of the user's huddle, once its code has been loaded. */
+export const huddlePanel = signal<ComponentType | undefined>(undefined);
