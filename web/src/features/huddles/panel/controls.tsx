@@ -2,6 +2,7 @@
 
 import { signal } from "@preact/signals";
 
+import { allWords } from "../../../core/i18n/on-demand/words.ts";
 import { announce } from "../../../ui/announcer.tsx";
 import { IconButton } from "../../../ui/buttons.tsx";
 import { SettingsIcon } from "../../../ui/on-demand-icons.ts";
@@ -35,7 +36,7 @@ export function Controls({ testid }: { testid: string }) {
       <IconButton
         class="huddle-mute"
         label={muteLabel}
-        title={`${muteLabel} (${text.muteKeys})`}
+        title={`${muteLabel} (${allWords.value.help.keys.mute})`}
         aria-keyshortcuts="Control+Shift+Space Meta+Shift+Space"
         testid={`${testid}-mute`}
         data-active={isMuted}
