@@ -133,6 +133,10 @@ test-install: ## Test the packages, container image, reverse proxies, Helm chart
 test-servers: ## Test joining, replacing and automatic HTTPS on hosts with systemd; needs root: ONLY=replace
 	@ONLY='$(ONLY)' tests/run.sh servers
 
+.PHONY: test-huddles
+test-huddles: ## Test huddles through NAT, coturn and server failures; needs root: ONLY=failover
+	@ONLY='$(ONLY)' tests/run.sh huddles
+
 .PHONY: test-kubernetes
 test-kubernetes: ## Test upgrades, drains, restores and chaos on three real nodes; needs root: ONLY=upgrade
 	@ONLY='$(ONLY)' tests/run.sh kubernetes

@@ -2,7 +2,7 @@
 # Runs tiers of tests and ends with what passed, what failed and what was not run. It installs no system
 # package and starts no daemon: that is `make setup`. docs/testing.md says which tier to run when.
 #
-#   run.sh [TIER…]     quick (the default), more, api, browser, sso, cluster, install, servers, kubernetes, lint, verify, all
+#   run.sh [TIER…]     quick (the default), more, api, browser, sso, cluster, install, servers, huddles, kubernetes, lint, verify, all
 #                      or build, which only compiles the first two
 #
 # KEEP_GOING=1 goes on after a failure. With CI set, a test that was not run is a failure.
@@ -18,7 +18,7 @@ cd "$(dirname "$0")/.."
 
 [ $# -gt 0 ] || set -- quick
 for tier in "$@"; do
-    have "tier_$tier" || fail "there is no tier '$tier'; choose quick, more, api, browser, sso, cluster, install, servers, kubernetes, lint, verify or all"
+    have "tier_$tier" || fail "there is no tier '$tier'; choose quick, more, api, browser, sso, cluster, install, servers, huddles, kubernetes, lint, verify or all"
 done
 docker/cluster.sh need cargo cc node npm git curl
 

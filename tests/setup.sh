@@ -2,7 +2,7 @@
 # `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. No tier changes
 # the machine itself; only `make bench` calls this script.
 #
-#   setup.sh [TIER…]     test, more, lint, api, browser, sso, cluster, install, servers, kubernetes, verify, dist, bench or all (the default)
+#   setup.sh [TIER…]     test, more, lint, api, browser, sso, cluster, install, servers, huddles, kubernetes, verify, dist, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
 # conda-forge into target/tools, if micromamba is installed.
@@ -86,8 +86,6 @@ needs_browser() {
     from_debian WebKitWebDriver webkit2gtk-driver fonts-noto-color-emoji
     from_debian Xvfb xvfb
     from_debian turnserver coturn
-    from_debian ip iproute2
-    from_debian nft nftables
 }
 
 needs_sso() {
@@ -131,6 +129,16 @@ needs_servers() {
     from_debian dnsmasq dnsmasq-base
     from_debian pebble pebble
     from_debian certutil libnss3-tools
+}
+
+needs_huddles() {
+    chromium_with_fonts
+    from_debian turnserver coturn
+    from_debian ip iproute2
+    from_debian nft nftables
+    from_debian firefox-esr firefox-esr
+    from_conda geckodriver geckodriver
+    from_debian Xvfb xvfb
 }
 
 kubernetes_clients() {
@@ -180,7 +188,7 @@ needs_verify() {
     kubernetes_clients
 }
 
-needs_all() { for each in test lint api browser sso cluster install servers kubernetes verify; do "needs_$each"; done; }
+needs_all() { for each in test lint api browser sso cluster install servers huddles kubernetes verify; do "needs_$each"; done; }
 
 as_root() {
     if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
@@ -219,7 +227,7 @@ install_from_conda() {
 
 [ $# -gt 0 ] || set -- all
 for tier in "$@"; do
-    have "needs_$tier" || fail "there is no tier '$tier'; choose test, more, lint, api, browser, sso, cluster, install, servers, kubernetes, verify, dist, bench or all"
+    have "needs_$tier" || fail "there is no tier '$tier'; choose test, more, lint, api, browser, sso, cluster, install, servers, huddles, kubernetes, verify, dist, bench or all"
     "needs_$tier"
 done
 # The lists are several words.

@@ -126,6 +126,14 @@ tier_servers() {
     done
 }
 
+# `make test-huddles`: after a change to the media engine, signalling or coturn's configuration.
+tier_huddles() {
+    build
+    for huddles_test in $(print "${ONLY:-relay calls firefox failover}" | tr , ' '); do
+        suite "huddles: $huddles_test" tests/browser/huddles/networks/run.sh "$huddles_test"
+    done
+}
+
 # `make test-kubernetes`: after a change of k8s/, of readiness or of how a service stops.
 tier_kubernetes() {
     suite "page: build" "${MAKE:-make}" --no-print-directory page
@@ -141,6 +149,7 @@ tier_all() {
     tier_cluster
     tier_install
     tier_servers
+    tier_huddles
     tier_kubernetes
     tier_verify
     printf '\nThese have commands of their own: make zoo, make test-versions, make bench.\n'

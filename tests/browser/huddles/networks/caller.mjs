@@ -19,7 +19,10 @@ export const TONES = { Ada: 500, Bob: 700, Cleo: 1100, Dan: 1300 };
 /** One second of a sine wave as a WAV file: 16 bits, mono. */
 function toneFile(hertz) {
   const rate = 48_000;
-  const samples = Int16Array.from({ length: rate }, (_, at) => 16_384 * Math.sin((2 * Math.PI * hertz * at) / rate));
+  const samples = Int16Array.from(
+    { length: rate },
+    (_, at) => 16_384 * Math.sin((2 * Math.PI * hertz * at) / rate),
+  );
   const numbers = (Type, ...values) => Buffer.from(Type.from(values).buffer);
   return Buffer.concat([
     ...[Buffer.from("RIFF"), numbers(Uint32Array, 36 + samples.byteLength), Buffer.from("WAVEfmt ")],
@@ -64,8 +67,12 @@ export async function startCallers(t, hosts, { settings = {}, ...sizes } = {}) {
 
 class Caller {
   async start(cluster, gateway, folder) {
-    const [program, audio, video] = ["sh", "wav", "y4m"].map((ending) => path.join(folder, `${this.name}.${ending}`));
-    await writeFile(program, `#!/bin/sh\nexec ${this.host.wrapper.join(" ")} '${findChromium()}' "$@"\n`, { mode: 0o755 });
+    const [program, audio, video] = ["sh", "wav", "y4m"].map((ending) =>
+      path.join(folder, `${this.name}.${ending}`),
+    );
+    await writeFile(program, `#!/bin/sh\nexec ${this.host.wrapper.join(" ")} '${findChromium()}' "$@"\n`, {
+      mode: 0o755,
+    });
     await writeFile(audio, toneFile(TONES[this.name]));
     await writeFile(video, VIDEO_FILE);
     const args = [
@@ -101,7 +108,11 @@ export async function allHearEachOther(callers) {
     const expected = callers.filter((other) => other !== caller).map(({ name }) => TONES[name]);
     await eventually(async () => {
       const heard = await caller.probe("tones", Object.values(TONES));
-      assert.deepEqual(heard.sort(), expected.sort(), `${caller.name} hears [${heard}] instead of [${expected}] Hz`);
+      assert.deepEqual(
+        heard.sort(),
+        expected.sort(),
+        `${caller.name} hears [${heard}] instead of [${expected}] Hz`,
+      );
     });
   }
 }
@@ -111,8 +122,14 @@ export async function allSeeEachOther(callers) {
   for (const caller of callers) {
     const before = await caller.probe("connections");
     await eventually(async () => {
-      const frames = (await caller.probe("connections")).map((now, at) => now.frames - (before[at]?.frames ?? 0));
-      assert.equal(frames.filter((count) => count >= 3).length, callers.length - 1, `${caller.name} decoded [${frames}]`);
+      const frames = (await caller.probe("connections")).map(
+        (now, at) => now.frames - (before[at]?.frames ?? 0),
+      );
+      assert.equal(
+        frames.filter((count) => count >= 3).length,
+        callers.length - 1,
+        `${caller.name} decoded [${frames}]`,
+      );
       assert.equal(await caller.probe("videos"), callers.length, `the videos of ${caller.name}`);
     });
   }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Client } from "../../../support/client.mjs";
+import { PASSWORD } from "../../../support/credentials.mjs";
 import { expect } from "../../../support/expect.mjs";
 import { Coturn } from "../../../support/servers/coturn.mjs";
 import { eventually, upTo } from "../../../support/waiting.mjs";
@@ -65,9 +66,12 @@ test("four browsers without UDP connect through coturn over TCP", async (t) => {
 
 test("relay only hides the addresses of browsers that could connect directly", async (t) => {
   const coturn = await startRelay(t, await Host.public());
-  const { cluster, callers } = await startCallers(t, await several(2, Host.public), { settings: coturn.settings });
-  const owner = await new Client(cluster.url).signIn("Ada");
-  await owner.patch("/team", { huddles: "relay_only" });
+  const { cluster, callers } = await startCallers(t, await several(2, Host.public), {
+    settings: coturn.settings,
+  });
+  const owner = new Client(cluster.url);
+  await owner.signIn("Ada", PASSWORD);
+  await owner.ok("PATCH", "/team", { huddles: "relay_only" });
   await holdHuddle(callers);
   await allRoutes(callers, isRelayed(coturn, "udp"));
   for (const [caller, other] of [callers, callers.toReversed()]) {
@@ -93,7 +97,8 @@ test("a blocked network without TURN shows a message, and the call connects once
   for (const host of hosts) await host.blockUdp();
   const { callers } = await startCallers(t, hosts);
   for (const caller of callers) await caller.click("huddle-button");
-  for (const { person } of callers) await expect(person.id("huddle-problem")).toContainText("TURN", { timeout: 90_000 });
+  for (const { person } of callers)
+    await expect(person.id("huddle-problem")).toContainText("TURN", { timeout: 90_000 });
 
   for (const host of hosts) await host.unblockUdp();
   await allHearEachOther(callers);

@@ -16,7 +16,10 @@ await createInternet();
 function longestGaps(callers, seconds) {
   const measure = async (caller) => {
     const wanted = (await caller.probe("gapMeter")).blocks + 100 * seconds;
-    await until(`${caller.name} to hear the tone`, async () => (await caller.probe("gapMeter")).blocks >= wanted);
+    await until(
+      `${caller.name} to hear the tone`,
+      async () => (await caller.probe("gapMeter")).blocks >= wanted,
+    );
     return (await caller.probe("gapMeter")).longestMs;
   };
   return Promise.all(callers.map(measure));

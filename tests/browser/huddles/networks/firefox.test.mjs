@@ -42,9 +42,13 @@ async function startFirefox(t, cluster) {
 }
 
 for (const isFirefoxFirst of [false, true]) {
-  testWith(FIREFOX.programs, isFirefoxFirst ? "Firefox calls Chromium" : "Chromium calls Firefox", async (t) => {
-    const { cluster, callers } = await startCallers(t, [await Host.public()]);
-    const both = [...callers, await startFirefox(t, cluster)];
-    await holdHuddle(isFirefoxFirst ? both.toReversed() : both);
-  });
+  testWith(
+    FIREFOX.programs,
+    isFirefoxFirst ? "Firefox calls Chromium" : "Chromium calls Firefox",
+    async (t) => {
+      const { cluster, callers } = await startCallers(t, [await Host.public()]);
+      const both = [...callers, await startFirefox(t, cluster)];
+      await holdHuddle(isFirefoxFirst ? both.toReversed() : both);
+    },
+  );
 }

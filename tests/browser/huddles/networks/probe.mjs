@@ -76,7 +76,10 @@ export function installProbe() {
             return {
               local: stats.get(pair?.localCandidateId),
               remote: stats.get(pair?.remoteCandidateId),
-              frames: all.reduce((sum, one) => sum + (one.type === "inbound-rtp" ? (one.framesDecoded ?? 0) : 0), 0),
+              frames: all.reduce(
+                (sum, one) => sum + (one.type === "inbound-rtp" ? (one.framesDecoded ?? 0) : 0),
+                0,
+              ),
             };
           }),
       ),
@@ -86,8 +89,9 @@ export function installProbe() {
 
     /** The number of videos on the screen, including the user's own. */
     videos: () =>
-      [...document.querySelectorAll("video")].filter((one) => one.videoWidth > 0 && !one.paused && one.checkVisibility())
-        .length,
+      [...document.querySelectorAll("video")].filter(
+        (one) => one.videoWidth > 0 && !one.paused && one.checkVisibility(),
+      ).length,
 
     /** Starts to examine every 10 ms of the one track that is playing. Only Chromium has this API. */
     startGapMeter(hertz) {
@@ -106,7 +110,9 @@ export function installProbe() {
         block.close();
       };
       // The buffer keeps a busy main thread from losing blocks.
-      new MediaStreamTrackProcessor({ track, maxBufferSize: 3000 }).readable.pipeTo(new WritableStream({ write }));
+      new MediaStreamTrackProcessor({ track, maxBufferSize: 3000 }).readable.pipeTo(
+        new WritableStream({ write }),
+      );
     },
 
     /** `blocks` counts those with the tone. A gap is included in `longestMs` once the tone is back. */

@@ -12,7 +12,15 @@ import { until } from "../../../support/waiting.mjs";
 import { createInternet, SERVER_ADDRESS } from "./network.mjs";
 
 const PUBLIC = "203.0.113.7";
-const INTERNAL = ["10.7.0.7", "100.64.0.7", "169.254.7.7", "172.16.0.7", "192.168.0.7", "fd00::7", "2001:db8::700"];
+const INTERNAL = [
+  "10.7.0.7",
+  "100.64.0.7",
+  "169.254.7.7",
+  "172.16.0.7",
+  "192.168.0.7",
+  "fd00::7",
+  "2001:db8::700",
+];
 /** Many servers also have an IPv6 address, on which coturn relays unless `relay-ip` says otherwise. */
 const RELAY_IPV6 = "2001:db8::1";
 
