@@ -10,6 +10,7 @@ const FILES: &[&str] = &[
     "chatterbox/v1/teams.proto",
     "chatterbox/v1/room_controls.proto",
     "chatterbox/v1/pictures.proto",
+    "chatterbox/v1/huddles.proto",
     "chatterbox/v1/polls.proto",
     "chatterbox/v1/sign_in.proto",
     "chatterbox/v1/import.proto",

@@ -115,6 +115,8 @@ queries! {
     GetRoomTable(GetRoomTableRequest) -> GetRoomTableResponse;
     ListEmoji(ListEmojiRequest) -> ListEmojiResponse;
     GetPoll(GetPollRequest) -> GetPollResponse;
+    GetHuddle(GetHuddleRequest) -> GetHuddleResponse;
+    ListHuddles(ListHuddlesRequest) -> ListHuddlesResponse;
     FindFirstMessage(FindFirstMessageRequest) -> FindFirstMessageResponse;
     ListLinkPreviews(ListLinkPreviewsRequest) -> ListLinkPreviewsResponse;
     ListLinkPreviewJobs(ListLinkPreviewJobsRequest) -> ListLinkPreviewJobsResponse;

@@ -33,7 +33,12 @@ pub fn batch_version_needed(command: &Command) -> u32 {
         Some(command::Body::EraseAccount(erase)) if erase.rooms => 14,
         Some(command::Body::PostMessage(message)) if message.poll.is_some() => 14,
         Some(command::Body::VoteInPoll(_) | command::Body::ClosePoll(_)) => 14,
-        Some(command::Body::ChangeTeam(change)) if change.device_history.is_some() => 14,
+        Some(command::Body::ChangeTeam(change))
+            if change.device_history.is_some() || change.huddles.is_some() =>
+        {
+            14
+        }
+        Some(command::Body::JoinHuddle(_) | command::Body::EndHuddle(_)) => 14,
         Some(command::Body::SetBotPermissions(set))
             if set
                 .permissions()

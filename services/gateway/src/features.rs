@@ -71,7 +71,7 @@ impl Features {
         let bots = Arc::new(slack.clone());
         Arc::new(Self {
             base: BaseState(auth.clone()),
-            chat: Chat::new(auth, &passwords, &files, &senders),
+            chat: Chat::new(auth, &passwords, &files, &senders, &presence.huddles),
             integrations: Integrations::new(auth, options.clone(), outgoing, bots),
             notifications: Notifications::new(auth, senders),
             sign_in,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use gateway_chat::huddles::job::HuddleJob;
 use gateway_chat::reminders::job::ReminderJob;
 use gateway_chat::retention::job::RetentionJob;
 use gateway_config::Options;
@@ -33,6 +34,7 @@ pub(crate) fn start(
     let mut jobs = Jobs::start(replicas.clone());
     jobs.add(ReminderJob::new(replicas));
     jobs.add(ExpiryJob::new(replicas));
+    jobs.add(HuddleJob::new(replicas, &presence.huddles));
     jobs.add(RetentionJob::new(replicas.clone()));
     jobs.add(SyncJob(sign_in.clone()));
     if let Some(outgoing) = outgoing {

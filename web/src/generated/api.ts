@@ -92,7 +92,7 @@ export interface components {
         };
         /** @description Another member added `author` to the room. */
         AddedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             by: components["schemas"]["UserId"];
             /**
@@ -158,7 +158,7 @@ export interface components {
         };
         /** @description The room is read-only. */
         ArchivedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -176,7 +176,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "huddles_changed" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -192,7 +192,7 @@ export interface components {
             author: components["schemas"]["Person"];
             /** @description Whether an operator performed the action from the command line. */
             by_operator?: boolean;
-            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. For a deleted public room, its name.  For `bot_permissions_changed`, the new permissions, separated by spaces.  For `bot_urls_changed`, the hosts of the new URLs, separated by spaces. */
+            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. For a deleted public room, its name.  For `bot_permissions_changed`, the new permissions, separated by spaces.  For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.  For `huddles_changed`, the new mode. */
             detail?: string;
             /** @description The name of the affected custom emoji. */
             emoji?: string;
@@ -573,6 +573,7 @@ export interface components {
             default_rooms?: number[] | null;
             /** @description Whether clients may store recent messages on the device. */
             device_history?: boolean | null;
+            huddles?: ("on" | "off" | "relay_only") | null;
         };
         /** @description Team-wide data changed. Sent only to clients that set `changes` in `start`. */
         ChangedServerFrame: {
@@ -586,6 +587,15 @@ export interface components {
              * @enum {string}
              */
             t: "changed";
+        };
+        /** @description Request body for `POST /api/v1/rooms/{room}/huddle/check`. */
+        CheckHuddlePeers: {
+            /** @description At most 16. */
+            people: {
+                /** @description The id of an account. */
+                id: number;
+                peer: string;
+            }[];
         };
         /** @description Request body for `POST /api/v1/check-invitation`. */
         CheckInvitation: {
@@ -615,7 +625,7 @@ export interface components {
             links: components["schemas"]["ClaimLink"][];
         };
         /** @description A frame from a client. */
-        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["WatchChangesClientFrame"] | components["schemas"]["FocusClientFrame"] | components["schemas"]["SlotsClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
+        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["HuddleHereClientFrame"] | components["schemas"]["HuddleLeaveClientFrame"] | components["schemas"]["HuddleSignalClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["WatchChangesClientFrame"] | components["schemas"]["FocusClientFrame"] | components["schemas"]["SlotsClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
         /** @description Request body for `POST /api/v1/views/{id}/close`. */
         CloseView: {
             /** @description Closes the whole modal instead of returning to the previous view. */
@@ -806,7 +816,7 @@ export interface components {
         };
         /** @description The room's controls changed. */
         ControlsEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             controls: components["schemas"]["RoomControls"];
             /**
@@ -932,7 +942,7 @@ export interface components {
             until_ms?: number;
         };
         CreatedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -976,7 +986,7 @@ export interface components {
         };
         /** @description A message was deleted by its author, or removed by a moderator. */
         DeletedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /** @description The messages that expired. `of` is the first of them. */
             expired?: components["schemas"]["Seq"][];
@@ -1087,7 +1097,7 @@ export interface components {
         };
         /** @description A message was edited. */
         EditedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /** @description Replaces the previous blocks, even if the list is empty. */
             blocks?: components["schemas"]["Block"][];
@@ -1212,10 +1222,10 @@ export interface components {
             temporary: boolean;
         };
         /**
-         * @description Why a request failed. See "Errors" in docs/protocol.md for the HTTP status of each code. `bad_request`: The input is invalid. The message names the field and the allowed values. `unauthenticated`: The session is missing, expired or revoked. `forbidden_origin`: The request comes from another website. `forbidden`: The user's role or the room type does not allow the action. `not_found`: The resource does not exist or is hidden from the user. `second_factor_needed`: The password is correct, but the account also requires a second factor. `second_factor_missing`: The team requires two-factor authentication, and the user must set it up first. `confirmation_needed`: A sensitive change needs `POST /api/v1/me/confirm` first. `locked`: Authenticator app codes are temporarily blocked after too many wrong attempts. `passwords_off`: The user must sign in through an identity provider. `link_needed`: An existing account has the same email address. Its user must link the identity provider  first. `not_admitted`: The identity provider authenticated the user, but the user is not allowed on this server. `provider_failed`: The identity provider or LDAP server is unreachable or sent an invalid response. `sign_up_closed`: Sign-up is closed, or needs a valid invitation. `room_archived`: The room is read-only. `too_large`: A size limit was exceeded. `rate_limited`: A rate or count limit was exceeded. `no_quorum`: A majority of the replicas is unreachable. `overloaded`: The gateway or the leader is overloaded. `behind`: No replica has applied the slot that the client has seen. `no_space`: The disks of the replicas are full. `internal`: A bug, or an outage between gateway and replicas.
+         * @description Why a request failed. See "Errors" in docs/protocol.md for the HTTP status of each code. `bad_request`: The input is invalid. The message names the field and the allowed values. `unauthenticated`: The session is missing, expired or revoked. `forbidden_origin`: The request comes from another website. `forbidden`: The user's role or the room type does not allow the action. `not_found`: The resource does not exist or is hidden from the user. `second_factor_needed`: The password is correct, but the account also requires a second factor. `second_factor_missing`: The team requires two-factor authentication, and the user must set it up first. `confirmation_needed`: A sensitive change needs `POST /api/v1/me/confirm` first. `locked`: Authenticator app codes are temporarily blocked after too many wrong attempts. `passwords_off`: The user must sign in through an identity provider. `link_needed`: An existing account has the same email address. Its user must link the identity provider  first. `not_admitted`: The identity provider authenticated the user, but the user is not allowed on this server. `provider_failed`: The identity provider or LDAP server is unreachable or sent an invalid response. `sign_up_closed`: Sign-up is closed, or needs a valid invitation. `room_archived`: The room is read-only. `huddle_full`: The huddle has its maximum number of participants. `too_large`: A size limit was exceeded. `rate_limited`: A rate or count limit was exceeded. `no_quorum`: A majority of the replicas is unreachable. `overloaded`: The gateway or the leader is overloaded. `behind`: No replica has applied the slot that the client has seen. `no_space`: The disks of the replicas are full. `internal`: A bug, or an outage between gateway and replicas.
          * @enum {string}
          */
-        ErrorCode: "not_member" | "name_taken" | "wrong_credentials" | "bad_request" | "unauthenticated" | "forbidden_origin" | "forbidden" | "not_found" | "second_factor_needed" | "second_factor_missing" | "confirmation_needed" | "locked" | "passwords_off" | "link_needed" | "not_admitted" | "provider_failed" | "sign_up_closed" | "room_archived" | "too_large" | "rate_limited" | "no_quorum" | "overloaded" | "behind" | "no_space" | "internal";
+        ErrorCode: "not_member" | "name_taken" | "wrong_credentials" | "bad_request" | "unauthenticated" | "forbidden_origin" | "forbidden" | "not_found" | "second_factor_needed" | "second_factor_missing" | "confirmation_needed" | "locked" | "passwords_off" | "link_needed" | "not_admitted" | "provider_failed" | "sign_up_closed" | "room_archived" | "huddle_full" | "too_large" | "rate_limited" | "no_quorum" | "overloaded" | "behind" | "no_space" | "internal";
         /** @description A room event. Events arrive in `seq` order. */
         EvServerFrame: {
             ev: components["schemas"]["Event"];
@@ -1515,6 +1525,121 @@ export interface components {
             /** @description Newest first. */
             hooks: components["schemas"]["HookEntry"][];
         };
+        /** @description The stored part of a huddle. */
+        Huddle: {
+            /** @description Whether someone other than the author joined. Set when the huddle ends. */
+            answered?: boolean;
+            /** @description Omitted while the huddle is running. */
+            ended_ms?: number;
+        };
+        HuddleAnswer: {
+            people: components["schemas"]["HuddleParticipant"][];
+            /** @description The message of the running huddle. Omitted if there is none. */
+            seq?: components["schemas"]["Seq"];
+        };
+        /** @description Takes or keeps a seat in a huddle. Repeat it every 5 s. There is a response only if it fails. */
+        HuddleHereClientFrame: {
+            /** @description From `POST /rooms/{room}/huddle`. */
+            peer: string;
+            /** @description The id of a room. */
+            room: number;
+            /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
+            seq: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "huddle_here";
+            /** @description Replaces the seat of the user's other tab or device. */
+            take?: boolean;
+        };
+        /** @description What a browser needs to take part in a huddle. */
+        HuddleJoined: {
+            ice_servers: components["schemas"]["IceServer"][];
+            /** @description A new id for a browser tab. It works only with this session. */
+            peer: string;
+            people_max: number;
+            /** @description Whether the browser must use only TURN servers. */
+            relay_only: boolean;
+            /** @description The huddle's message. */
+            seq: components["schemas"]["Seq"];
+        };
+        /** @description Gives up this socket's seat. There is no response. */
+        HuddleLeaveClientFrame: {
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "huddle_leave";
+        };
+        /**
+         * @description `relay_only`: Browsers connect only through a TURN server, so participants do not see each other's IP addresses.
+         * @enum {string}
+         */
+        HuddleMode: "on" | "off" | "relay_only";
+        HuddleParticipant: {
+            id: components["schemas"]["UserId"];
+            name: string;
+            /** @description The participant's browser tab. */
+            peer: string;
+        };
+        /** @description The response to a `huddle_here` that failed. The socket has no seat now. */
+        HuddleRejectedServerFrame: {
+            reason: components["schemas"]["HuddleRejection"];
+            room: components["schemas"]["RoomId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "huddle_rejected";
+        };
+        /**
+         * @description `ended`: This huddle is not running. Join again over HTTP to continue the call. `moved`: Another tab or device of the user has the seat, or the peer belongs to another session.
+         * @enum {string}
+         */
+        HuddleRejection: "full" | "not_member" | "ended" | "moved";
+        /** @description The participants of a room's huddle. It is sent on each change, and after `ready` for each huddle that has any. */
+        HuddleServerFrame: {
+            people: components["schemas"]["HuddleParticipant"][];
+            room: components["schemas"]["RoomId"];
+            /** @description The huddle's message. */
+            seq: components["schemas"]["Seq"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "huddle";
+        };
+        /** @description Sends WebRTC signalling to another peer of the huddle. It can be lost, and there is no response. */
+        HuddleSignalClientFrame: {
+            /** @description At most 24 KiB. */
+            data: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "huddle_signal";
+            to: string;
+        };
+        /** @description WebRTC signalling from another peer of the huddle. */
+        HuddleSignalServerFrame: {
+            data: string;
+            from: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "huddle_signal";
+        };
+        /** @description An entry of WebRTC's `iceServers`. Its credentials expire after an hour. */
+        IceServer: {
+            credential?: string;
+            urls: string[];
+            username?: string;
+        };
+        IceServersAnswer: {
+            ice_servers: components["schemas"]["IceServer"][];
+        };
         ImageBlock: {
             image: components["schemas"]["BlockImage"];
             /** @description Plain text. */
@@ -1726,10 +1851,10 @@ export interface components {
             succeeded_ms?: number;
         };
         /**
-         * @description A background job that one gateway runs for the whole cluster. `bot`: Events for bots with a request URL.
+         * @description A background job that one gateway runs for the whole cluster. `bot`: Events for bots with a request URL. `huddle`: Ends huddles that are empty.
          * @enum {string}
          */
-        JobKind: "push" | "mail" | "webhook" | "reminder" | "link_preview" | "retention" | "bot";
+        JobKind: "push" | "mail" | "webhook" | "reminder" | "link_preview" | "retention" | "bot" | "huddle";
         /** @description Response to `GET /api/v1/jobs`. */
         JobsAnswer: {
             jobs: components["schemas"]["JobEntry"][];
@@ -1790,7 +1915,7 @@ export interface components {
         };
         /** @description `author` joined the room. */
         JoinedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -1857,7 +1982,7 @@ export interface components {
         };
         /** @description `author` left the room. */
         LeftEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -1928,7 +2053,7 @@ export interface components {
         };
         /** @description The public room became private. */
         MadePrivateEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2059,7 +2184,7 @@ export interface components {
         MessageEvent: {
             /** @description The reply also appears in the room, and the room's read marker applies to it. */
             also_in_room?: boolean;
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /** @description The layout of a bot's message. History returns the latest version. */
             blocks?: components["schemas"]["Block"][];
@@ -2076,6 +2201,8 @@ export interface components {
             files?: components["schemas"]["File"][];
             /** @description The recipient follows this thread and has not read this reply yet. */
             following?: boolean;
+            /** @description The message is a huddle, which started at the message's time. */
+            huddle?: components["schemas"]["Huddle"];
             /** @description The message was imported and keeps its original `ts`. It never counts as unread. */
             imported?: boolean;
             /**
@@ -2219,7 +2346,7 @@ export interface components {
         NodeId: number;
         /** @description Something happened in the cluster. Only the cluster room has these events. */
         NoticeEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2485,7 +2612,7 @@ export interface components {
             t: "ping";
         };
         PinnedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2688,7 +2815,7 @@ export interface components {
         };
         /** @description `author` reacted to a message. */
         ReactionAddedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             emoji: string;
             /**
@@ -2706,9 +2833,11 @@ export interface components {
         };
         /** @description `author` removed a reaction. If `emoji` is empty, the event instead means that the message's  link previews, files or poll result changed. */
         ReactionRemovedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             emoji: string;
+            /** @description The message's huddle has ended. The event has no author. */
+            huddle?: components["schemas"]["Huddle"];
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
@@ -2842,7 +2971,7 @@ export interface components {
         };
         /** @description Another member removed `author` from the room. */
         RemovedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             by: components["schemas"]["UserId"];
             /**
@@ -2878,7 +3007,7 @@ export interface components {
         };
         /** @description The room was renamed. */
         RenamedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2940,7 +3069,7 @@ export interface components {
         };
         /** @description The room is writable again. */
         RestoredEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2980,6 +3109,10 @@ export interface components {
             rooms: components["schemas"]["RoomRetention"][];
             /** @description The number of visible rooms with messages due for deletion that did not fit into `rooms`. */
             unlisted_rooms?: number;
+        };
+        RevokedHuddlePeers: {
+            /** @description The peers whose user is no longer in the room, or whose session has ended. */
+            revoked: string[];
         };
         /**
          * @description The role of a replica, as far as this gateway knows. `leader`: The replica orders all commands. `follower`: The replica follows a leader or is waiting for one. `candidate`: The replica is trying to become the leader. `unreachable`: The replica does not respond to this gateway.
@@ -3321,7 +3454,7 @@ export interface components {
         /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
         Seq: number;
         /** @description A frame to the client. */
-        ServerFrame: components["schemas"]["HelloServerFrame"] | components["schemas"]["ReadyServerFrame"] | components["schemas"]["EvServerFrame"] | components["schemas"]["GapServerFrame"] | components["schemas"]["LiveServerFrame"] | components["schemas"]["UevServerFrame"] | components["schemas"]["StateServerFrame"] | components["schemas"]["AckServerFrame"] | components["schemas"]["DoneServerFrame"] | components["schemas"]["ErrServerFrame"] | components["schemas"]["LagServerFrame"] | components["schemas"]["ClusterServerFrame"] | components["schemas"]["TypingServerFrame"] | components["schemas"]["EphemeralServerFrame"] | components["schemas"]["ViewServerFrame"] | components["schemas"]["PresenceServerFrame"] | components["schemas"]["ChangedServerFrame"] | components["schemas"]["PongServerFrame"] | components["schemas"]["ByeServerFrame"];
+        ServerFrame: components["schemas"]["HelloServerFrame"] | components["schemas"]["ReadyServerFrame"] | components["schemas"]["EvServerFrame"] | components["schemas"]["GapServerFrame"] | components["schemas"]["LiveServerFrame"] | components["schemas"]["UevServerFrame"] | components["schemas"]["StateServerFrame"] | components["schemas"]["AckServerFrame"] | components["schemas"]["DoneServerFrame"] | components["schemas"]["ErrServerFrame"] | components["schemas"]["LagServerFrame"] | components["schemas"]["ClusterServerFrame"] | components["schemas"]["TypingServerFrame"] | components["schemas"]["HuddleServerFrame"] | components["schemas"]["HuddleRejectedServerFrame"] | components["schemas"]["HuddleSignalServerFrame"] | components["schemas"]["EphemeralServerFrame"] | components["schemas"]["ViewServerFrame"] | components["schemas"]["PresenceServerFrame"] | components["schemas"]["ChangedServerFrame"] | components["schemas"]["PongServerFrame"] | components["schemas"]["ByeServerFrame"];
         /** @description An entry in the user's list of sessions. */
         SessionEntry: {
             /** @description Unix time in milliseconds, from the leader's clock. */
@@ -3740,6 +3873,7 @@ export interface components {
             default_rooms: components["schemas"]["RoomId"][];
             /** @description Whether clients may store recent messages on the device. Omitted by older gateways. */
             device_history?: boolean;
+            huddles?: components["schemas"]["HuddleMode"];
             /** @description Whether you can read and search public rooms without joining. Never true for guests and bots. */
             public_rooms_readable?: boolean;
         };
@@ -3915,7 +4049,7 @@ export interface components {
         };
         /** @description The topic changed. */
         TopicEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -4008,7 +4142,7 @@ export interface components {
             name: string;
         };
         UnpinnedEvent: {
-            /** @description The user who caused the event. Cluster events and poll updates have id 0 and no name. */
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -4245,6 +4379,7 @@ export type ChangeScheduled = components["schemas"]["ChangeScheduled"];
 export type ChangeSettings = components["schemas"]["ChangeSettings"];
 export type ChangeTeam = components["schemas"]["ChangeTeam"];
 export type ChangedServerFrame = components["schemas"]["ChangedServerFrame"];
+export type CheckHuddlePeers = components["schemas"]["CheckHuddlePeers"];
 export type CheckInvitation = components["schemas"]["CheckInvitation"];
 export type CheckPasswordLink = components["schemas"]["CheckPasswordLink"];
 export type Cid = components["schemas"]["Cid"];
@@ -4333,6 +4468,20 @@ export type HoldRoomsAnswer = components["schemas"]["HoldRoomsAnswer"];
 export type HookAnswer = components["schemas"]["HookAnswer"];
 export type HookEntry = components["schemas"]["HookEntry"];
 export type HooksAnswer = components["schemas"]["HooksAnswer"];
+export type Huddle = components["schemas"]["Huddle"];
+export type HuddleAnswer = components["schemas"]["HuddleAnswer"];
+export type HuddleHereClientFrame = components["schemas"]["HuddleHereClientFrame"];
+export type HuddleJoined = components["schemas"]["HuddleJoined"];
+export type HuddleLeaveClientFrame = components["schemas"]["HuddleLeaveClientFrame"];
+export type HuddleMode = components["schemas"]["HuddleMode"];
+export type HuddleParticipant = components["schemas"]["HuddleParticipant"];
+export type HuddleRejectedServerFrame = components["schemas"]["HuddleRejectedServerFrame"];
+export type HuddleRejection = components["schemas"]["HuddleRejection"];
+export type HuddleServerFrame = components["schemas"]["HuddleServerFrame"];
+export type HuddleSignalClientFrame = components["schemas"]["HuddleSignalClientFrame"];
+export type HuddleSignalServerFrame = components["schemas"]["HuddleSignalServerFrame"];
+export type IceServer = components["schemas"]["IceServer"];
+export type IceServersAnswer = components["schemas"]["IceServersAnswer"];
 export type ImageBlock = components["schemas"]["ImageBlock"];
 export type ImageBlockElement = components["schemas"]["ImageBlockElement"];
 export type ImportFailure = components["schemas"]["ImportFailure"];
@@ -4472,6 +4621,7 @@ export type ResetPassword = components["schemas"]["ResetPassword"];
 export type RestoredEvent = components["schemas"]["RestoredEvent"];
 export type ResumeClientFrame = components["schemas"]["ResumeClientFrame"];
 export type RetentionAnswer = components["schemas"]["RetentionAnswer"];
+export type RevokedHuddlePeers = components["schemas"]["RevokedHuddlePeers"];
 export type Role = components["schemas"]["Role"];
 export type RoleLoss = components["schemas"]["RoleLoss"];
 export type RoleMapping = components["schemas"]["RoleMapping"];

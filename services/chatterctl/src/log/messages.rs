@@ -40,6 +40,8 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
         // The choices are left out, because the poll may be anonymous.
         Body::VoteInPoll(c) => ("vote_in_poll", json!({"room": c.room, "seq": c.seq})),
         Body::ClosePoll(c) => ("close_poll", json!({"room": c.room, "seq": c.seq})),
+        Body::JoinHuddle(c) => ("join_huddle", json!({"room": c.room})),
+        Body::EndHuddle(c) => ("end_huddle", json!({"room": c.room, "seq": c.seq})),
         // Links are parts of messages.
         Body::StoreLinkPreviews(c) => (
             "store_link_previews",

@@ -23,7 +23,7 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
             let rooms = c.default_rooms.as_ref().map(|rooms| &rooms.ids);
             (
                 "change_team",
-                json!({"default_rooms": rooms, "device_history": c.device_history}),
+                json!({"default_rooms": rooms, "device_history": c.device_history, "huddles": c.huddles}),
             )
         }
         Body::SetTeamLogo(c) => ("set_team_logo", json!({"file": c.file})),

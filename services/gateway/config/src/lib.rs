@@ -180,6 +180,11 @@ ops::settings! {
         /// such as `http://USER:PASSWORD@proxy.example.org:3128`. If empty, no proxy is used.
         /// Requests to `outgoing_networks` and `link_preview_networks` bypass the proxy.
         pub outgoing_proxy: String = String::new(),
+        /// TURN and STUN servers for huddles, such as `turn:turn.example.org:3478` and
+        /// `turns:turn.example.org:443?transport=tcp`. If empty, browsers can only connect directly.
+        pub turn_urls: Vec<String> = Vec::new(),
+        /// The TURN server's shared secret (`static-auth-secret` in coturn).
+        pub turn_secret: String = String::new(),
         /// Lets owners and admins kill, pause and isolate replicas that also have `demo` enabled.
         /// Do not use in production.
         pub demo: bool = false,
@@ -207,6 +212,21 @@ impl Options {
         web_url(&self.outgoing_proxy).filter(is_bare)
     }
 
+    fn validate_turn(&self, errors: &mut ConfigErrors) {
+        for url in &self.turn_urls {
+            errors.check(
+                is_ice_url(url),
+                "turn_urls",
+                format!("`{url}` must be turn:HOST:PORT, turns:HOST:PORT or stun:HOST:PORT; a TURN URL can end with ?transport=tcp or ?transport=udp"),
+            );
+        }
+        errors.check(
+            !self.turn_secret.is_empty() || !self.turn_urls.iter().any(|url| url.starts_with("turn")),
+            "turn_secret",
+            "must be set to the TURN server's static-auth-secret, because turn_urls has a TURN server",
+        );
+    }
+
     fn validate_mail(&self, errors: &mut ConfigErrors) {
         errors.check(
             smtp::is_url(&self.smtp_url),
@@ -230,14 +250,32 @@ impl Options {
     }
 }
 
+/// RFC 7064 and RFC 7065. A browser cannot start any call if one of its URLs is invalid.
+fn is_ice_url(url: &str) -> bool {
+    let (scheme, rest) = url.split_once(':').unwrap_or_default();
+    let (authority, query) = rest
+        .split_once('?')
+        .map_or((rest, None), |(a, b)| (a, Some(b)));
+    let has_valid_query = match scheme {
+        "turn" | "turns" => matches!(query, None | Some("transport=udp" | "transport=tcp")),
+        "stun" => query.is_none(),
+        _ => return false,
+    };
+    has_valid_query
+        && !authority.contains(|c: char| c.is_whitespace() || "/\\@#".contains(c))
+        && !authority.ends_with(':')
+        && web_url(&format!("http://{authority}")).is_some_and(|url| url.port() != Some(0))
+}
+
 impl Settings for Options {
     const PROGRAM: &'static str = "gateway";
     const PREFIX: &'static str = "CHATTERBOX_GATEWAY_";
-    const SECRETS: &'static [&'static str] = &["smtp_url", "outgoing_proxy"];
+    const SECRETS: &'static [&'static str] = &["smtp_url", "outgoing_proxy", "turn_secret"];
     const ABOUT: &'static str =
         "Serves the web app, the HTTP API and WebSockets. Stores no data itself.";
 
     fn validate(&self, errors: &mut ConfigErrors) {
+        self.validate_turn(errors);
         errors.check(
             self.argon2_memory_kib <= 1024 * 1024
                 && self.argon2_passes <= 100

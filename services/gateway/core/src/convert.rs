@@ -35,6 +35,7 @@ pub fn event(event: v1::RoomEvent) -> Result<Event, Error> {
         v1::room_event::Kind::ReactionRemoved(reaction) => EventKind::ReactionRemoved {
             of: Seq(reaction.target),
             poll: reaction.poll,
+            huddle: reaction.huddle.map(Into::into),
             emoji: reaction.emoji,
         },
         v1::room_event::Kind::Pinned(pin) => EventKind::Pinned {
@@ -132,6 +133,7 @@ fn message(message: v1::MessageEvent) -> Option<EventKind> {
         expired: message.expired,
         none_before: message.none_before,
         blocks: Layout::of(&message.blocks).blocks,
+        huddle: message.huddle.map(Into::into),
         poll: message
             .poll
             .map(|poll| Box::new(Poll::from_wire(*poll, tally))),

@@ -312,6 +312,27 @@ pub const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Clients reconnect at a random moment within this time after a shutdown, not all at once.
 pub(crate) const DRAIN_SPREAD_MS: u32 = 2000;
 
+/// The participants of one huddle. Each browser sends its audio and video to every other one.
+pub const HUDDLE_PEOPLE_MAX: usize = 8;
+/// A seat expires after this time without a heartbeat. Browsers send one every 5 s.
+pub(crate) const HUDDLE_SEAT_VALIDITY: Duration = Duration::from_secs(20);
+/// How often a heartbeat checks that its huddle is still running.
+pub(crate) const HUDDLE_CHECK_INTERVAL: Duration = Duration::from_secs(9);
+/// A huddle ends this long after its last participant has left.
+pub(crate) const HUDDLE_END_AFTER_LEAVING: Duration = Duration::from_secs(2);
+/// The same if its participants have vanished. They need time to reconnect after an outage.
+pub(crate) const HUDDLE_END_AFTER_VANISHING: Duration = Duration::from_secs(45);
+/// Members get a huddle's participants at most once in this time.
+pub(crate) const HUDDLE_FLUSH_INTERVAL: Duration = Duration::from_millis(250);
+pub(crate) const HUDDLE_SIGNAL_BYTES_MAX: usize = 24 * 1024;
+/// The budget of a socket's huddle frames. A frame costs one token, and another for each of these sizes.
+pub(crate) const HUDDLE_TOKENS_BURST: u32 = 200;
+pub(crate) const HUDDLE_TOKENS_PER_SECOND: f64 = 20.0;
+pub(crate) const HUDDLE_BYTES_PER_TOKEN: usize = 2048;
+/// Taking a seat costs more, because it causes a read and a frame for every member of the room.
+pub(crate) const HUDDLE_TOKENS_PER_ENTRY: usize = 20;
+
+const _: () = assert!(HUDDLE_SIGNAL_BYTES_MAX + 1024 < RELAY_MESSAGE_BYTES_MAX);
 const _: () = assert!(PRESENCE_USERS_PER_MESSAGE * 15 < RELAY_MESSAGE_BYTES_MAX);
 const _: () = assert!(3 * PRESENCE_ANNOUNCE_INTERVAL.as_secs() <= PRESENCE_LEASE.as_secs());
 // A frame holds any message, even if JSON needs two bytes for each of its characters.

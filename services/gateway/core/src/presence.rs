@@ -1,4 +1,4 @@
-//! Exchanges typing notifications, presence and other relay messages between gateways. Delivery is best
+//! Exchanges typing notifications, presence, huddles and other relay messages between gateways. Delivery is best
 //! effort, and nothing is stored.
 //!
 //! In: what the sessions report about their users, and relay messages from other gateways. Out: low-priority
@@ -6,6 +6,7 @@
 //! presence. A lost notification is replaced by the next keystroke or announcement. Presence that a gateway
 //! does not renew expires.
 
+pub mod huddles;
 mod relay;
 mod table;
 
@@ -33,6 +34,7 @@ use crate::replicas::reads::Reads;
 use frames::ids::{RoomId, Slot, UserId};
 use frames::{Person, PersonEntry, Presence, ServerFrame};
 
+use huddles::Huddles;
 use relay::Relay;
 use table::PresenceTable;
 
@@ -48,6 +50,10 @@ pub trait Sockets: Debug + Send + Sync {
     fn send_typing(&self, room: RoomId, user: UserId, text: &Utf8Bytes);
     /// Sends a frame to the sockets of a user that have space for it.
     fn send_ephemeral(&self, user: UserId, text: &Utf8Bytes);
+    /// Sends a frame to all members of a room.
+    fn send_to_room(&self, room: RoomId, text: &Utf8Bytes);
+    /// Sends a frame to one socket of a user, if it has space for it.
+    fn send_to_connection(&self, user: UserId, connection: u64, text: Utf8Bytes);
     /// Waits for the next user whose profile has changed. Several pending changes of one user are merged.
     fn next_profile_change(&self) -> BoxFuture<'_, (UserId, Slot)>;
 }
@@ -68,6 +74,7 @@ pub trait Watcher: Debug + Send + Sync + 'static {
 /// Tracks typing and presence for this gateway's users, and for the users of other gateways.
 #[derive(Debug)]
 pub struct PresenceService {
+    pub huddles: Arc<Huddles>,
     sockets: Arc<dyn Sockets>,
     reads: Reads,
     table: Mutex<PresenceTable>,
@@ -91,6 +98,7 @@ impl PresenceService {
         let (relay, received) =
             Relay::start(replicas.cluster.clone(), Arc::clone(&replicas.channels));
         let service = Arc::new(Self {
+            huddles: Huddles::start(Arc::clone(&sockets), relay.clone()),
             sockets,
             reads: replicas.reads.clone(),
             table: Mutex::default(),
@@ -212,6 +220,7 @@ impl PresenceService {
                     // This gateway and the others that are connected to the replica may not know
                     // each other's users yet.
                     Some(relay::Received::Connected) => {
+                        self.huddles.relay_connected();
                         self.relay.send(Kind::Newcomer(Newcomer {}));
                         announce_at = Instant::now();
                     }
@@ -268,6 +277,8 @@ impl PresenceService {
                 let (user, frame) = (UserId(message.user), message.frame.into());
                 self.sockets.send_ephemeral(user, &frame);
             }
+            Some(Kind::HuddleSeat(seat)) => self.huddles.on_relayed_seat(seat),
+            Some(Kind::HuddleSignal(signal)) => drop(self.huddles.deliver(signal)),
             // Sending fails only during startup, when nothing has subscribed yet.
             Some(kind @ (Kind::BotCall(_) | Kind::BotReceipt(_) | Kind::BotFragment(_))) => {
                 drop(self.for_bots.send(kind))

@@ -7,6 +7,7 @@ pub mod upgrade;
 mod session;
 pub mod start;
 
+mod huddles;
 mod markers;
 pub mod presence;
 pub mod requests;

@@ -50,6 +50,7 @@ pub enum AuditAction {
     PublicReadingDisabled,
     DeviceHistoryEnabled,
     DeviceHistoryDisabled,
+    HuddlesChanged,
     PollClosed,
     SignInFailed,
     PasswordLinkCreated,
@@ -120,6 +121,7 @@ impl AuditAction {
             v1::AuditAction::PublicReadingDisabled => Self::PublicReadingDisabled,
             v1::AuditAction::DeviceHistoryEnabled => Self::DeviceHistoryEnabled,
             v1::AuditAction::DeviceHistoryDisabled => Self::DeviceHistoryDisabled,
+            v1::AuditAction::HuddlesChanged => Self::HuddlesChanged,
             v1::AuditAction::PollClosed => Self::PollClosed,
             v1::AuditAction::SignInFailed => Self::SignInFailed,
             v1::AuditAction::PasswordLinkCreated => Self::PasswordLinkCreated,
@@ -219,6 +221,7 @@ pub struct AuditEntry {
     /// period in days, or `hold` for a legal hold. For a deleted public room, its name.
     /// For `bot_permissions_changed`, the new permissions, separated by spaces.
     /// For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.
+    /// For `huddles_changed`, the new mode.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub detail: Option<String>,
 }

@@ -186,6 +186,24 @@ pub enum ClientFrame {
     Typing {
         room: RoomId,
     },
+    /// Takes or keeps a seat in a huddle. Repeat it every 5 s. There is a response only if it fails.
+    HuddleHere {
+        room: RoomId,
+        seq: Seq,
+        /// From `POST /rooms/{room}/huddle`.
+        peer: String,
+        /// Replaces the seat of the user's other tab or device.
+        #[serde(default)]
+        take: bool,
+    },
+    /// Gives up this socket's seat. There is no response.
+    HuddleLeave {},
+    /// Sends WebRTC signalling to another peer of the huddle. It can be lost, and there is no response.
+    HuddleSignal {
+        to: String,
+        /// At most 24 KiB.
+        data: String,
+    },
     /// The user went idle on this device, or is active again. There is no response.
     Away {
         /// `true` when idle.

@@ -17,7 +17,7 @@ pub struct Event {
     /// Unix time in milliseconds, from the leader's clock. Imported events keep their original
     /// time. For display only.
     pub ts: u64,
-    /// The user who caused the event. Cluster events and poll updates have id 0 and no name.
+    /// The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name.
     pub author: Author,
     #[serde(flatten)]
     pub kind: EventKind,
@@ -109,6 +109,9 @@ pub enum EventKind {
         /// The message is a poll. `body` has its question and options as text.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         poll: Option<Box<crate::Poll>>,
+        /// The message is a huddle, which started at the message's time.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        huddle: Option<crate::Huddle>,
     },
     /// A message was edited.
     Edited {
@@ -143,6 +146,9 @@ pub enum EventKind {
         /// The result of the message's poll changed. The event has no author.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         poll: bool,
+        /// The message's huddle has ended. The event has no author.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        huddle: Option<crate::Huddle>,
     },
     Pinned {
         of: Seq,

@@ -20,6 +20,8 @@ pub enum JobKind {
     Retention,
     /// Events for bots with a request URL.
     Bot,
+    /// Ends huddles that are empty.
+    Huddle,
 }
 
 /// The results of a job's latest attempts. Times are in Unix milliseconds.

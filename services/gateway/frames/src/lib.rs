@@ -21,6 +21,7 @@ mod cluster_event;
 mod event;
 mod hooks;
 mod http;
+mod huddles;
 pub mod ids;
 mod jobs;
 mod later;
@@ -67,6 +68,7 @@ pub use http::{
     Posted, ReplicaFault, RoomsAnswer, SearchAnswer, SearchHit, SignUp, SlotAnswer, SlotCopy,
     SnippetPiece, Thread, ThreadsAnswer, UnreadAnswer,
 };
+pub use huddles::*;
 pub use jobs::*;
 pub use later::*;
 pub use manifests::*;
@@ -217,6 +219,8 @@ pub enum ErrorCode {
     SignUpClosed,
     /// The room is read-only.
     RoomArchived,
+    /// The huddle has its maximum number of participants.
+    HuddleFull,
     /// A size limit was exceeded.
     TooLarge,
     /// A rate or count limit was exceeded.
@@ -413,6 +417,23 @@ pub enum ServerFrame {
     Typing {
         room: RoomId,
         person: Person,
+    },
+    /// The participants of a room's huddle. It is sent on each change, and after `ready` for each huddle that has any.
+    Huddle {
+        room: RoomId,
+        /// The huddle's message.
+        seq: Seq,
+        people: Vec<HuddleParticipant>,
+    },
+    /// The response to a `huddle_here` that failed. The socket has no seat now.
+    HuddleRejected {
+        room: RoomId,
+        reason: HuddleRejection,
+    },
+    /// WebRTC signalling from another peer of the huddle.
+    HuddleSignal {
+        from: String,
+        data: String,
     },
     /// A bot message that only this user sees. It is delivered only to sockets that are open at the
     /// time.

@@ -102,6 +102,8 @@ pub struct TeamAnswer {
     /// Whether clients may store recent messages on the device. Omitted by older gateways.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub device_history: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub huddles: Option<crate::HuddleMode>,
 }
 
 /// Request body for `PATCH /api/v1/team`. Send at least one setting. Omitted settings are
@@ -121,6 +123,8 @@ pub struct ChangeTeam {
     /// Whether clients may store recent messages on the device.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub device_history: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub huddles: Option<crate::HuddleMode>,
 }
 
 /// Request body for `POST /api/v1/check-invitation`.

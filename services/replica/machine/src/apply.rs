@@ -436,6 +436,8 @@ impl Context<'_> {
             command::Body::RemoveLinkPreview(command) => self.remove_link_preview(author, command),
             command::Body::VoteInPoll(command) => self.vote_in_poll(author, &command),
             command::Body::ClosePoll(command) => self.close_poll(author, command),
+            command::Body::JoinHuddle(command) => self.join_huddle(author, cid, command),
+            command::Body::EndHuddle(command) => self.end_huddle(author, command),
             command::Body::SetSections(command) => self.set_sections(author, command),
             command::Body::ChangeNotifications(command) => {
                 self.change_notification_preferences(author, command)

@@ -23,6 +23,7 @@ pub(crate) mod credentials;
 pub(crate) mod emoji;
 pub(crate) mod files;
 pub(crate) mod groups;
+pub(crate) mod huddles;
 pub(crate) mod integrity;
 pub(crate) mod invitations;
 pub(crate) mod jobs;

@@ -13,7 +13,7 @@ pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// `PRAGMA application_id` of `state.db`: "CBXS".
 pub const APPLICATION_ID: i32 = 0x4342_5853;
 /// `PRAGMA user_version`: the format that this binary writes.
-pub const FORMAT_VERSION: i32 = 25;
+pub const FORMAT_VERSION: i32 = 26;
 /// The format of the first release. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
 /// The formats of the releases, which are migrated (storage/migrate.rs). All others are rejected.

@@ -175,6 +175,12 @@ fn current(body: &Body) -> Policy {
         Body::VoteInPoll(_) => allow_in(AnyAccount, CHANGES_MESSAGES),
         Body::ClosePoll(_) => allow_in(Managers, CHANGES_MESSAGES),
 
+        // Huddles. Bots cannot take part.
+        Body::JoinHuddle(_) => allow_in(AnyAccount, CHANGES_MESSAGES)
+            .retain(Recent)
+            .wake_jobs(),
+        Body::EndHuddle(_) => allow(Anonymous).retain(Retention::None).wake_jobs(),
+
         // Producers.
         Body::OpenSenderSession(_) | Body::CloseSenderSession(_) => {
             allow(AnyAccount).retain(Recent)

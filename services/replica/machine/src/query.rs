@@ -160,6 +160,8 @@ impl Reader {
                 Response::ListEmoji(pb::ListEmojiResponse { emoji })
             }
             Request::GetPoll(request) => Response::GetPoll(self.poll(&request)?),
+            Request::GetHuddle(request) => Response::GetHuddle(self.huddle(request)?),
+            Request::ListHuddles(_) => Response::ListHuddles(self.huddles()?),
             Request::FindFirstMessage(request) => {
                 Response::FindFirstMessage(self.first_message(&request)?)
             }

@@ -247,6 +247,11 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "takes the first row",
     ),
     (
+        "caller FROM huddles ORDER BY room",
+        "SCAN huddles",
+        "has a row only while a call is running",
+    ),
+    (
         "SELECT user, state FROM bots",
         "SCAN bots",
         "a list of what admins made",

@@ -44,6 +44,7 @@ pub(crate) fn steps() -> Box<dyn FnMut() -> Result<()>> {
                 expired: false,
                 none_before: false,
                 poll: None,
+                huddle: None,
                 replies: 0,
                 reactions: Vec::new(),
                 mentions: Vec::new(),

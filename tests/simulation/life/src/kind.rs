@@ -68,6 +68,8 @@ kinds! {
     RemoveReaction = 2,
     VoteInPoll = 4,
     ClosePoll = 1,
+    JoinHuddle = 4,
+    EndHuddle = 3,
     PinMessage = 2,
     UnpinMessage = 2,
     MarkRead = 2,

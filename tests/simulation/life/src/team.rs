@@ -107,6 +107,7 @@ pub(crate) struct Message {
     pub(crate) at_ms: u64,
     pub(crate) is_imported: bool,
     pub(crate) is_poll: bool,
+    pub(crate) is_huddle: bool,
 }
 
 #[derive(Clone, Copy, Default, Debug)]

@@ -36,7 +36,7 @@ pub(super) enum Received {
 }
 
 /// A handle for sending; it never blocks.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Relay {
     sender: mpsc::Sender<Kind>,
 }

@@ -35,6 +35,7 @@ use frames::ids::{RoomId, Seq, Slot, UserId, UserSeq};
 use super::CloseReason;
 use super::connection::{Connection, SessionEvent};
 use super::fanout::{EventFrame, Room};
+use super::outbox::Urgency;
 
 /// A connection that is subscribed to the events of its user.
 #[derive(Debug)]
@@ -501,6 +502,23 @@ impl Sockets for Hub {
                     .outbox
                     .push_unless_busy(text.clone());
             }
+        }
+    }
+
+    fn send_to_room(&self, room: RoomId, text: &Utf8Bytes) {
+        if let Some(entry) = self.lock().rooms.get(&room) {
+            let urgency = Urgency::of_notice(entry.connections().count());
+            for connection in entry.connections() {
+                connection.outbox.push_shared(text.clone(), urgency);
+            }
+        }
+    }
+
+    fn send_to_connection(&self, user: UserId, connection: u64, text: Utf8Bytes) {
+        let state = self.lock();
+        let mut subscriptions = state.subscriptions.get(&user).into_iter().flatten();
+        if let Some(found) = subscriptions.find(|one| one.connection.id == connection) {
+            found.connection.outbox.push_unless_busy(text);
         }
     }
 

@@ -100,6 +100,9 @@ pub(super) fn from_frame(frame: ClientFrame) -> Option<Result<Request, (Cid, Err
         | ClientFrame::Ping { .. }
         | ClientFrame::Slots { .. }
         | ClientFrame::Typing { .. }
+        | ClientFrame::HuddleHere { .. }
+        | ClientFrame::HuddleLeave {}
+        | ClientFrame::HuddleSignal { .. }
         | ClientFrame::Away { .. }
         | ClientFrame::Watch { .. }
         | ClientFrame::WatchChanges { .. }

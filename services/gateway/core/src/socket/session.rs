@@ -39,6 +39,7 @@ use frames::{
 use gateway_config::Options;
 
 use super::connection::{Connection, SessionEvent};
+use super::huddles::HuddleState;
 use super::presence::PresenceState;
 use super::replay::{ReplayFrom, replay};
 use super::terms::{self, NewTerms};
@@ -74,6 +75,7 @@ pub(super) struct Session {
     /// The last user event that the client has received.
     pub(super) user_seq: UserSeq,
     pub(super) presence: PresenceState,
+    pub(super) huddle: HuddleState,
     /// The future that sends `changed` frames, if the client has asked for them. It never completes.
     pub(super) team_updates: Pin<Box<dyn Future<Output = ()> + Send>>,
     /// Resolves when the team's session policy changes, with this session's new `SessionTerms`,
@@ -139,6 +141,7 @@ pub(super) async fn run(
         rooms: BTreeSet::new(),
         user_seq: UserSeq(0),
         presence: PresenceState::new(identity.user.role),
+        huddle: HuddleState::new(),
         user: identity.user,
         team_updates: Box::pin(std::future::pending()),
         new_terms: terms::next(
@@ -171,6 +174,7 @@ pub(super) async fn run(
         _ = &mut writer => None,
     };
     let has_markers = session.flush_markers();
+    session.leave_huddle(proto::v1::huddle_seat::State::Disconnected);
     app.hub.remove(&connection);
     app.presence.disconnect(&connection);
     drop(session);
@@ -215,6 +219,7 @@ impl Session {
         }
         self.presence = PresenceState::new(self.user.role);
         self.app.presence.connect(&self.connection);
+        self.send_huddles(None);
         if self.app.stopping.is_cancelled() {
             self.drain(Duration::ZERO);
         }
@@ -255,6 +260,7 @@ impl Session {
                 self.new_terms = terms::next(&self.app, self.user.id, self.connection.token_hash, changes);
             }
             watchable = self.presence.watchable() => self.on_watchable(watchable),
+            checked = self.huddle.checked() => self.on_huddle_checked(checked),
             () = idle.as_mut(), if drained.is_none() => {
                 if self.pinged {
                     return Err(Some(CloseReason::Idle));
@@ -397,6 +403,13 @@ impl Session {
                     self.send(&error.frame(None));
                 }
             }
+            frame @ (ClientFrame::HuddleHere { .. }
+            | ClientFrame::HuddleLeave {}
+            | ClientFrame::HuddleSignal { .. }) => {
+                if let Err(error) = self.on_huddle_frame(frame) {
+                    self.send(&error.frame(None));
+                }
+            }
             request => match requests::from_frame(request) {
                 Some(Ok(request)) => {
                     let cid = request.cid;
@@ -474,10 +487,12 @@ impl Session {
                 self.refresh_watched(false);
                 self.cancel_replays(|other| other == room);
                 self.queue_replay(room, ReplayFrom::Nothing);
+                self.send_huddles(Some(room));
             }
             SessionEvent::Left(user_seq, room) if user_seq > self.user_seq => {
                 self.user_seq = user_seq;
                 self.rooms.remove(&room);
+                self.leave_huddle_in(room);
                 self.cancel_replays(|other| other == room);
                 self.refresh_watched(false);
                 self.app.hub.unsubscribe(&self.connection, room);

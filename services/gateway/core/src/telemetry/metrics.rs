@@ -80,6 +80,7 @@ pub fn job_name(kind: JobKind) -> &'static str {
         JobKind::Session => "session",
         JobKind::Retention => "retention",
         JobKind::Bot => "bot",
+        JobKind::Huddle => "huddle",
     }
 }
 

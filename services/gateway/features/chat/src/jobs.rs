@@ -38,6 +38,7 @@ async fn list(
         (JobKind::LinkPreview, v1::JobKind::LinkPreview, can_preview),
         (JobKind::Retention, v1::JobKind::Retention, true),
         (JobKind::Bot, v1::JobKind::Bot, can_request),
+        (JobKind::Huddle, v1::JobKind::Huddle, true),
     ];
     let jobs = jobs.map(|(kind, stored, enabled)| {
         let status = statuses.iter().find(|status| status.kind() == stored);

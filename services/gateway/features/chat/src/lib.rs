@@ -6,6 +6,7 @@ mod audit;
 mod blocking;
 mod cluster;
 mod files;
+pub mod huddles;
 mod jobs;
 mod later;
 mod limits;
@@ -32,6 +33,7 @@ use axum::extract::FromRef;
 
 use crate::team::people::PeopleCache;
 use gateway_core::auth::Auth;
+use gateway_core::presence::huddles::Huddles;
 use gateway_core::state::SharedState;
 use gateway_shared::api::routes::Routes;
 use gateway_shared::credentials::passwords::Passwords;
@@ -46,16 +48,24 @@ pub struct Chat {
     files: Files,
     senders: Senders,
     people: PeopleCache,
+    huddles: Arc<Huddles>,
 }
 
 impl Chat {
-    pub fn new(auth: &Auth, passwords: &Arc<Passwords>, files: &Files, senders: &Senders) -> Self {
+    pub fn new(
+        auth: &Auth,
+        passwords: &Arc<Passwords>,
+        files: &Files,
+        senders: &Senders,
+        huddles: &Arc<Huddles>,
+    ) -> Self {
         Self {
             auth: auth.clone(),
             passwords: Arc::clone(passwords),
             files: files.clone(),
             senders: senders.clone(),
             people: PeopleCache::default(),
+            huddles: Arc::clone(huddles),
         }
     }
 }
@@ -68,6 +78,7 @@ pub fn routes() -> Routes<Chat> {
         .merge(blocking::routes())
         .merge(cluster::routes())
         .merge(storage::routes())
+        .merge(huddles::routes())
         .merge(jobs::routes())
         .merge(later::routes())
         .merge(messages::routes())

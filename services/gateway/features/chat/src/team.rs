@@ -101,6 +101,7 @@ async fn team(
     };
     let found = replicas.reads.query_at(query.min_slot, request).await?;
     Ok(Json(TeamAnswer {
+        huddles: Some(frames::HuddleMode::from_wire(found.huddles())),
         public_rooms_readable: found.public_rooms_readable,
         default_rooms: found.default_rooms.into_iter().map(RoomId).collect(),
         call_url: Some(found.call_url).filter(|url| !url.is_empty()),
@@ -115,9 +116,12 @@ async fn change_team(
     JsonBody(request): JsonBody<ChangeTeam>,
 ) -> Result<NoContent, Error> {
     match request.call_url.as_deref().map(str::trim) {
-        None if request.default_rooms.is_none() && request.device_history.is_none() => {
+        None if request.default_rooms.is_none()
+            && request.device_history.is_none()
+            && request.huddles.is_none() =>
+        {
             return Err(Error::bad_request(
-                "send at least one of default_rooms, call_url and device_history",
+                "send at least one of default_rooms, call_url, device_history and huddles",
             ));
         }
         None | Some("") => {}
@@ -130,6 +134,7 @@ async fn change_team(
         default_rooms,
         call_url: request.call_url,
         device_history: request.device_history,
+        huddles: request.huddles.map(|mode| mode.to_wire().into()),
     });
     replicas.submit(admin.user.id, request.cid, body).await?;
     Ok(NoContent)

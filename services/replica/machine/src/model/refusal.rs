@@ -402,6 +402,10 @@ command_refusals! {
         "subscriptions: at most {} are allowed, each the name of a Slack event such as app_mention or message.im",
         limits::BOT_SUBSCRIPTIONS_MAX;
     BotCodeUnknown = 190, NotFound, "this authorization code is unknown, used or expired";
+    HuddlesOff = 191, Forbidden, "an admin has turned huddles off";
+    HuddleWithBot = 192, Forbidden, "a bot cannot take part in a huddle";
+    HuddleNotEditable = 193, BadRequest, "a huddle has no text to edit";
+    HuddleModeUnknown = 194, BadRequest, "huddles: must be on, relay_only or off";
     BlockedByPerson = 170, Forbidden,
         "this person does not accept direct messages or invitations from you";
     PersonBlocked = 171, Forbidden, "you have blocked this person: unblock them first";
@@ -461,7 +465,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=190).collect();
+        let expected: Vec<u64> = (1..=194).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(

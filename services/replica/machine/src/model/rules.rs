@@ -135,6 +135,8 @@ impl Rule {
     pub(crate) const WIPED_RETRIES: Self = Self(14);
     /// A message can be a poll.
     pub(crate) const POLLS: Self = Self(14);
+    /// The team's settings store the mode of huddles.
+    pub(crate) const HUDDLES: Self = Self(14);
     /// An admin can stop browsers from storing messages on the device.
     pub(crate) const DEVICE_HISTORY: Self = Self(14);
     /// The full-width `＠` begins a mention, as `@` does.

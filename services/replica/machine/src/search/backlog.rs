@@ -168,9 +168,13 @@ impl Batch {
                 true
             }
             // An import signals a corrected text or a late file with a `ReactionRemoved` event without an
-            // emoji. Votes use that event too, but change no text.
+            // emoji. Votes and huddles use that event too, but change no text.
             kind::REACTION_REMOVED => match event()? {
-                Some(room_event::Kind::ReactionRemoved(one)) if !one.poll => one.emoji.is_empty(),
+                Some(room_event::Kind::ReactionRemoved(one))
+                    if !one.poll && one.huddle.is_none() =>
+                {
+                    one.emoji.is_empty()
+                }
                 _ => return Ok(()),
             },
             kind::REACTION_ADDED | kind::PINNED | kind::UNPINNED => false,

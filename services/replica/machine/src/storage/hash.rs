@@ -76,6 +76,7 @@ const LATER_TABLES: &[&str] = &[
     "packing",
     "polls",
     "poll_votes",
+    "huddles",
 ];
 
 /// Splits a column into the values that format 14 stores instead, and the remaining bytes that format 14

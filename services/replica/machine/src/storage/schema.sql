@@ -745,6 +745,13 @@ CREATE TABLE poll_votes (
     PRIMARY KEY (room, seq, choice, user)
 ) STRICT, WITHOUT ROWID;
 
+-- The running huddles (features/huddles).
+CREATE TABLE huddles (
+    room   INTEGER PRIMARY KEY,
+    seq    INTEGER NOT NULL, -- the message
+    caller INTEGER NOT NULL  -- its author until someone else joins, then 0
+) STRICT;
+
 -- Messages whose links a gateway has yet to fetch.
 CREATE TABLE link_preview_jobs (
     room    INTEGER NOT NULL,

@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 90] = [
+pub(crate) const TABLES: [Table; 91] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -395,6 +395,11 @@ pub(crate) const TABLES: [Table; 90] = [
         name: "poll_votes",
         columns: "room, seq, choice, user",
         key: &["room", "seq", "choice", "user"],
+    },
+    Table {
+        name: "huddles",
+        columns: "room, seq, caller",
+        key: &["room"],
     },
     Table {
         name: "link_preview_jobs",

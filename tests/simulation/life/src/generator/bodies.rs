@@ -308,6 +308,28 @@ impl Draw<'_> {
             }
             Kind::VoteInPoll => self.vote_in_poll(),
             Kind::ClosePoll => self.close_poll(),
+            Kind::JoinHuddle => {
+                let Message { room, author, .. } = self.message();
+                (self.or_anybody(author), body!(JoinHuddle { room }))
+            }
+            Kind::EndHuddle => {
+                let huddle = self
+                    .team
+                    .messages
+                    .iter()
+                    .rfind(|message| message.is_huddle)
+                    .copied();
+                let Message { room, seq, .. } = huddle.unwrap_or_else(|| self.message());
+                let empty_ms = self.near(2000);
+                (
+                    self.or_anybody(GATEWAY),
+                    body!(EndHuddle {
+                        room,
+                        seq,
+                        empty_ms
+                    }),
+                )
+            }
             Kind::AddReaction => {
                 let (Message { room, seq, .. }, emoji) = (self.message(), self.emoji());
                 (

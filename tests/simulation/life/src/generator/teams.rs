@@ -83,6 +83,7 @@ impl Draw<'_> {
             }),
             call_url: self.chance(500).then(|| self.word(&urls)),
             device_history: self.chance(300).then(|| self.chance(500)),
+            huddles: self.chance(200).then(|| self.variant(&[0, 0, 1, 2])),
         };
         (self.account(Account::is_admin), Body::ChangeTeam(change))
     }

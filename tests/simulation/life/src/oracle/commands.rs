@@ -46,6 +46,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::ClaimDelivery(_)
         | Body::RenewLease(_)
         | Body::RecordBackup(_)
+        | Body::EndHuddle(_)
         | Body::SendReminder(_)
         | Body::SendScheduled(_)
         | Body::RecordFailedSignIn(_)
@@ -139,6 +140,9 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::RemoveReaction(change) => is_in(change.room),
         Body::VoteInPoll(change) => is_in(change.room),
         Body::ClosePoll(change) => is_in(change.room),
+        Body::JoinHuddle(join) => {
+            is_in(join.room) && !team.is(author, |account| account.role == Role::Bot)
+        }
         Body::PinMessage(change) => is_in(change.room),
         Body::UnpinMessage(change) => is_in(change.room),
         Body::SaveMessage(change) if change.saved => is_in(change.room),

@@ -376,6 +376,7 @@ impl Team {
                     at_ms: event.timestamp_ms,
                     is_imported: message.imported,
                     is_poll: message.poll.is_some(),
+                    is_huddle: message.huddle.is_some(),
                 });
                 if message.imported {
                     self.history

@@ -185,7 +185,11 @@ impl Context<'_> {
             ..PostMessage::default()
         };
         self.with_permission(POST_MESSAGE, |context| {
-            context.append_message(bot, cid, post, note)
+            let extra = proto::v1::MessageEvent {
+                later: note,
+                ..Default::default()
+            };
+            context.append_message(bot, cid, post, extra)
         })
     }
 

@@ -21,7 +21,7 @@ use crate::features::messages::streams;
 use crate::features::polls::rows::PollId;
 use crate::features::threads::commands::Reply;
 use crate::features::threads::thread_states::ThreadId;
-use crate::features::{audit, link_previews, mentions, polls};
+use crate::features::{audit, huddles, link_previews, mentions, polls};
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::fold::same_emoji;
@@ -50,17 +50,17 @@ impl Context<'_> {
         cid: &[u8],
         command: PostMessage,
     ) -> Result<Answer, CommandError> {
-        self.append_message(author, cid, command, None)
+        self.append_message(author, cid, command, MessageEvent::default())
     }
 
-    /// Validates a new message and adds it to its room. Only the reminder bot sets `later`, which says
-    /// what its message refers to.
+    /// Validates a new message and adds it to its room. `extra` has the fields that no `PostMessage` can
+    /// set, such as what a reminder refers to.
     pub(crate) fn append_message(
         &mut self,
         author: UserId,
         cid: &[u8],
         command: PostMessage,
-        later: Option<proto::v1::LaterNote>,
+        extra: MessageEvent,
     ) -> Result<Answer, CommandError> {
         let PostMessage {
             room,
@@ -123,7 +123,6 @@ impl Context<'_> {
         let message = MessageEvent {
             msg_no,
             cid: cid.to_vec(),
-            later,
             body,
             blocks,
             poll,
@@ -139,7 +138,7 @@ impl Context<'_> {
             } else {
                 String::new()
             },
-            ..MessageEvent::default()
+            ..extra
         };
         let seq = self.emit_room_event(room, author, room_event::Kind::Message(message))?;
         self.attach_files(room, seq, &files)?;
@@ -202,6 +201,9 @@ impl Context<'_> {
         let (room, seq) = (target.room, target.seq);
         if (PollId { room, seq }).tally(self.connection)?.is_some() {
             return Err(CommandRefusal::PollNotEditable.into());
+        }
+        if huddles::rows::is_huddle(self.connection, room, seq)? {
+            return Err(CommandRefusal::HuddleNotEditable.into());
         }
         let newest = lookup::newest_content(self.connection, target.room, target.seq)?;
         if newest.is_some_and(|newest| newest.body == command.body && newest.blocks == blocks) {
@@ -339,6 +341,7 @@ impl Context<'_> {
         self.delete_files_of(room, seq)?;
         self.delete_link_previews(room, seq)?;
         PollId { room, seq }.delete(self.connection)?;
+        huddles::rows::delete(self.connection, room, seq)?;
         mentions::rows::delete(self.connection, room, seq)?;
         self.remove_from_thread(room, seq)?;
         self.connection.run(
@@ -400,6 +403,7 @@ impl Context<'_> {
             target: seq.0,
             emoji: emoji.to_owned(),
             poll: false,
+            huddle: None,
         };
         let rev =
             self.emit_room_event_at(room, author, at_ms, room_event::Kind::ReactionAdded(added))?;
@@ -436,6 +440,7 @@ impl Context<'_> {
             target: seq.0,
             emoji,
             poll: false,
+            huddle: None,
         };
         let rev = self.emit_room_event(room, author, room_event::Kind::ReactionRemoved(removed))?;
         self.update_state(&target, rev, "", None, None)?;

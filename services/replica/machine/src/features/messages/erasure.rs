@@ -39,6 +39,7 @@ impl Context<'_> {
             message.body.clear();
             message.blocks.clear();
             message.poll = None;
+            message.huddle = None;
             message.files.clear();
             message.missing_files.clear();
             message.deleted = true;

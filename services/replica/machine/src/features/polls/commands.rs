@@ -178,6 +178,7 @@ impl Context<'_> {
             target: seq.0,
             emoji: String::new(),
             poll: true,
+            huddle: None,
         });
         let rev = self.emit_room_event(room, UserId(0), changed)?;
         Ok(self.set_rev(room, seq, rev)?)

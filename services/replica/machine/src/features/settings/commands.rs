@@ -2,7 +2,7 @@
 //! Admins can also change the default rooms, the URL for calls and whether browsers store messages.
 //! Tests: tests/suite/features/settings.rs.
 
-use proto::v1::{AuditAction, AuditRecord, ChangeTeam, SetSignUpMode, TeamSettings};
+use proto::v1::{AuditAction, AuditRecord, ChangeTeam, HuddleMode, SetSignUpMode, TeamSettings};
 
 use crate::features::settings::rows::{self, is_known, is_open_to_newcomers};
 use crate::model::applied::Answer;
@@ -68,21 +68,38 @@ impl Context<'_> {
         if let Some(url) = &command.call_url {
             call_url(url)?.clone_into(&mut settings.call_url);
         }
-        if let Some(enabled) = command.device_history
-            && self.rules.has(Rule::DEVICE_HISTORY)
+        let huddles = command.huddles.filter(|_| self.rules.has(Rule::HUDDLES));
+        let huddles = huddles
+            .map(|mode| HuddleMode::try_from(mode).map_err(|_| CommandRefusal::HuddleModeUnknown));
+        let huddles = huddles.transpose()?;
+        let device_history = command
+            .device_history
+            .filter(|_| self.rules.has(Rule::DEVICE_HISTORY));
+        if let Some(enabled) =
+            device_history.filter(|enabled| *enabled == settings.device_history_off)
         {
-            if enabled == settings.device_history_off {
-                settings.device_history_off = !enabled;
-                rows::write(self.connection, &settings)?;
-                let action = match enabled {
-                    true => AuditAction::DeviceHistoryEnabled,
-                    false => AuditAction::DeviceHistoryDisabled,
-                };
-                self.record(author, action, AuditRecord::default())?;
-            }
-            if !has_other_changes {
-                return Ok(Answer::done());
-            }
+            settings.device_history_off = !enabled;
+            rows::write(self.connection, &settings)?;
+            let action = match enabled {
+                true => AuditAction::DeviceHistoryEnabled,
+                false => AuditAction::DeviceHistoryDisabled,
+            };
+            self.record(author, action, AuditRecord::default())?;
+        }
+        if let Some(mode) = huddles.filter(|mode| *mode != settings.huddles()) {
+            settings.set_huddles(mode);
+            rows::write(self.connection, &settings)?;
+            let changed = AuditRecord {
+                detail: mode
+                    .as_str_name()
+                    .trim_start_matches("HUDDLE_MODE_")
+                    .to_lowercase(),
+                ..AuditRecord::default()
+            };
+            self.record(author, AuditAction::HuddlesChanged, changed)?;
+        }
+        if !has_other_changes && (device_history.is_some() || huddles.is_some()) {
+            return Ok(Answer::done());
         }
         self.store_settings(author, &settings)
     }

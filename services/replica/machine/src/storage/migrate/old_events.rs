@@ -97,6 +97,7 @@ fn room_event_kind_of(row: &Row<'_>, event: EventId) -> Result<room_event::Kind,
                 target: target()?,
                 emoji: row.get(8)?,
                 poll: false,
+                huddle: None,
             };
             if number == room_event_kind::REACTION_ADDED {
                 room_event::Kind::ReactionAdded(reaction)

@@ -49,6 +49,7 @@ pin_message                all      all     -         -          all     -      
 unpin_message              all      all     -         -          all     -        -
 vote_in_poll               all      all     -         -          all     -        -
 close_poll                 OAMm     OAM     -         -          -       -        -
+join_huddle                OAMmg    OAMmg   -         -          OAMmg   -        -
 save_message               all      all     all       all        all     -        -
 remind_of_message          all      all     all       all        all     -        -
 schedule_message           all      all     -         -          all     -        -
@@ -144,6 +145,7 @@ record_transfer:public  OA
 record_transfer:all     O
 record_transfer:own     all
 set_retention           O
+end_huddle              -
 expire_messages         -
 create_account          -
 post_cluster_event      -

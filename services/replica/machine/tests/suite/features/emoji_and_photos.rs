@@ -276,6 +276,7 @@ fn reacts_with_an_emoji_while_it_exists_and_removes_the_reaction_afterwards() {
         target: seq,
         emoji: emoji(),
         poll: false,
+        huddle: None,
     });
     assert_eq!(room_effects(&effects)[0].kind, Some(removed));
 }

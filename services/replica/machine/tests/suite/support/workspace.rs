@@ -70,6 +70,8 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::PinMessage(_) => "pin_message",
         Body::VoteInPoll(_) => "vote_in_poll",
         Body::ClosePoll(_) => "close_poll",
+        Body::JoinHuddle(_) => "join_huddle",
+        Body::EndHuddle(_) => "end_huddle",
         Body::UnpinMessage(_) => "unpin_message",
         Body::MarkRead(_) => "mark_read",
         Body::MarkThreadRead(_) => "mark_thread_read",
@@ -356,6 +358,7 @@ pub(crate) fn room_commands(
             choices: vec![0],
         }),
         Body::ClosePoll(ClosePoll { room, seq }),
+        Body::JoinHuddle(proto::v1::JoinHuddle { room }),
         Body::SaveMessage(SaveMessage {
             room,
             seq,
@@ -587,6 +590,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         Body::DeleteReminder(DeleteReminder { reminder: 0 }),
         Body::SendReminder(SendReminder { reminder: 0 }),
         Body::SendScheduled(SendScheduled::default()),
+        Body::EndHuddle(proto::v1::EndHuddle::default()),
         Body::ClaimDelivery(ClaimDelivery::default()),
         Body::ReportTokenUse(ReportTokenUse::default()),
         Body::RenewLease(RenewLease {

@@ -159,6 +159,7 @@ mod tests {
             expired: false,
             none_before: false,
             poll: None,
+            huddle: None,
             blocks: Vec::new(),
         })
     }
