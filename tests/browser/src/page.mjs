@@ -86,9 +86,9 @@ export function findChromium({ full = false } = {}) {
   return process.env.CHROMIUM || names.map(findProgram).find(Boolean);
 }
 
-export function launch(executablePath, env = process.env) {
+export function launch(executablePath, env = process.env, flags = []) {
   // Chromium refuses to start its sandbox as root.
-  return chromium.launch({ executablePath, env, args: FLAGS, chromiumSandbox: process.getuid() !== 0 });
+  return chromium.launch({ executablePath, env, args: [...FLAGS, ...flags], chromiumSandbox: process.getuid() !== 0 });
 }
 
 /** Has a browser context, and thereby cookies and storage, of their own. */

@@ -9,9 +9,10 @@ import { skipFile, TEST_FILE } from "../../support/not-run.mjs";
 import { findChromium, launch, OUTPUT, Person } from "./page.mjs";
 
 /**
- * `cluster`: options of `Cluster.start`. `chromium`: those of `findChromium`. `users`: their names, or
- * pairs of a name and options of `Person.open`. They sign up in this order, so the first one owns the
- * chat. The returned `signUp(t, name, options)` adds a user whose page is closed after the test `t`.
+ * `cluster`: options of `Cluster.start`. `chromium`: those of `findChromium`, and further `flags`.
+ * `users`: their names, or pairs of a name and options of `Person.open`. They sign up in this order, so the
+ * first one owns the chat. The returned `signUp(t, name, options)` adds a user whose page is closed after the
+ * test `t`.
  *
  * After the tests, fails if a page has reported an error. This includes people whom a test adds to the
  * returned `users`. Further preparations belong into a `before` hook, so that everything is stopped
@@ -29,7 +30,7 @@ export async function setUp({ cluster: options = {}, chromium = {}, users: names
   };
   try {
     cluster = await Cluster.start(options);
-    browser = await launch(executable);
+    browser = await launch(executable, process.env, chromium.flags);
     for (const entry of names) users.push(await Person.open(browser, cluster, ...[entry].flat()));
   } catch (error) {
     if (browser !== undefined) await savePages(browser, "setup");
