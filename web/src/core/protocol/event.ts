@@ -11,7 +11,10 @@ export type MessageEvent = Extract<Event, { kind: "message" }>;
 export type ClusterEvent = Extract<Event, { kind: "notice" }>["notice"];
 
 /** Frames without an answer, which may be lost. */
-export type BestEffortFrame = Extract<ClientFrame, { t: "typing" | "away" | "watch" | "watch_changes" | "focus" | "slots" }>;
+export type BestEffortFrame = Extract<
+  ClientFrame,
+  { t: "typing" | "away" | "watch" | "watch_changes" | "focus" | "slots" | `huddle_${string}` }
+>;
 
 /** The message that started the thread; a reply belongs to the thread of its original. */
 export function threadOf(event: MessageEvent): number {

@@ -2,18 +2,12 @@
 
 import { signal } from "@preact/signals";
 
-import type { RoomId, Seq } from "../protocol/event.ts";
-import type { HuddleFrame, Participant } from "../protocol/huddle.ts";
+import type { HuddleServerFrame } from "../../generated/api.ts";
+import type { RoomId } from "../protocol/event.ts";
 import type { Engine } from "../sync/engine.ts";
 
-export interface Huddle {
-  /** The message that started the huddle. */
-  seq: Seq;
-  people: readonly Participant[];
-}
-
 /** Contains only huddles with participants. Outdated while the socket is disconnected. */
-export const huddles = signal<ReadonlyMap<RoomId, Huddle>>(new Map());
+export const huddles = signal<ReadonlyMap<RoomId, HuddleServerFrame>>(new Map());
 
 /** Set from the click on "Join" until the call ends. */
 export const callRoom = signal<RoomId | undefined>(undefined);
@@ -23,8 +17,7 @@ export function followHuddles(engine: Engine, until: AbortSignal): void {
     huddles.value = new Map();
   };
   until.addEventListener("abort", clear);
-  engine.watchFrames((received) => {
-    const frame = received as typeof received | HuddleFrame;
+  engine.watchFrames((frame) => {
     // The gateway sends all lists again after `ready`.
     if (frame.t === "ready") clear();
     const room = frame.t === "huddle" ? frame.room : frame.t === "uev" ? frame.left : undefined;

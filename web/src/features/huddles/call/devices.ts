@@ -40,7 +40,9 @@ export function chooseDevice(kind: DeviceKind, id: string | undefined): void {
 export async function listDevices(): Promise<void> {
   const all = await navigator.mediaDevices.enumerateDevices().catch(() => []);
   const list = (kind: MediaDeviceKind) =>
-    all.filter((one) => one.kind === kind && one.deviceId !== "").map(({ deviceId: id, label }) => ({ id, label }));
+    all
+      .filter((one) => one.kind === kind && one.deviceId !== "")
+      .map(({ deviceId: id, label }) => ({ id, label }));
   const lists = {
     microphone: list("audioinput"),
     camera: list("videoinput"),

@@ -25,6 +25,8 @@ export type EndReason =
   /** The user was removed from the room, or the room was archived. */
   | "access_lost"
   | "no_answer"
+  /** The device slept, or reached neither the servers nor a peer for 40 seconds. */
+  | "interrupted"
   /** The servers did not respond, so the call could not start. */
   | "unavailable";
 
@@ -56,7 +58,12 @@ export interface CallParticipant extends CallMedia {
   hasPoorConnection: boolean;
 }
 
-export const NO_MEDIA: CallMedia = { isMuted: false, isSpeaking: false, camera: undefined, screen: undefined };
+export const NO_MEDIA: CallMedia = {
+  isMuted: false,
+  isSpeaking: false,
+  camera: undefined,
+  screen: undefined,
+};
 
 export const status = signal<CallStatus>({ kind: "idle" });
 
