@@ -220,6 +220,10 @@ fn of_message(
     if matches!(&event.kind, Some(room_event::Kind::Message(message)) if message.imported) {
         return Ok(Found::default());
     }
+    let huddle = match &event.kind {
+        Some(room_event::Kind::Message(message)) => message.huddle,
+        _ => None,
+    };
     let only_in = ThreadId::of_reply(connection, message.room, message.seq)?;
     let mut reasons = reasons(
         connection,
@@ -267,6 +271,7 @@ fn of_message(
             muted_until_ms,
             preferences: Some(preferences_with_language(connection, user)?),
             subscriptions,
+            huddle,
         });
     }
     Ok(Found {
