@@ -29,7 +29,7 @@ export function CallButton({ room }: { room: RoomSync }) {
   };
   return (
     <>
-      {(team as { huddles?: string }).huddles !== "off" && <HuddleButton room={room.id} />}
+      {team.huddles !== "off" && <HuddleButton room={room.id} />}
       {team.call_url !== undefined && (
         <IconButton
           label={teamWords.value.calls.start}

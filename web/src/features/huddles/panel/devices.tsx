@@ -24,9 +24,7 @@ export function PrivacyNote() {
   const text = panelWords.value.privacy;
   return (
     <p class="hint" data-testid="huddle-privacy">
-      {(teamSettings.value as { huddles?: string } | undefined)?.huddles === "relay_only"
-        ? text.relayed
-        : text.direct}
+      {teamSettings.value?.huddles === "relay_only" ? text.relayed : text.direct}
     </p>
   );
 }
