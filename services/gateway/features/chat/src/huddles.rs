@@ -95,6 +95,13 @@ async fn join(
             let body = command::Body::JoinHuddle(JoinHuddle { room: room.0 });
             match replicas.submit(user, cid, body).await? {
                 outcome::Result::MessagePosted(posted) => posted.seq,
+                outcome::Result::RoomChanged(_) => {
+                    let running = read(replicas, user, room).await?.running;
+                    let ended = || {
+                        Error::overloaded("the huddle has just ended; try again with a new cid", 0)
+                    };
+                    running.ok_or_else(ended)?.seq
+                }
                 _ => return Err(Error::reused_cid()),
             }
         }

@@ -1,8 +1,8 @@
 //! Starts, joins and ends a huddle.
 
 use proto::v1::{
-    EndHuddle, Huddle, HuddleMode, JoinHuddle, MessageEvent, MessagePosted, PostMessage,
-    ReactionEvent, outcome, room_event,
+    EndHuddle, Huddle, HuddleMode, JoinHuddle, MessageEvent, PostMessage, ReactionEvent, outcome,
+    room_event,
 };
 
 use crate::features::huddles::rows;
@@ -39,15 +39,7 @@ impl Context<'_> {
         if running.caller != user.0 {
             rows::store(self.connection, room, Seq(running.seq), UserId(0))?;
         }
-        let joined = MessagePosted {
-            room: room.0,
-            seq: running.seq,
-            ..MessagePosted::default()
-        };
-        Ok(Answer {
-            result: outcome::Result::MessagePosted(joined),
-            event: None,
-        })
+        Ok(Answer::room_changed(room))
     }
 
     fn start_huddle(
