@@ -9,14 +9,15 @@ import { devices } from "@playwright/test";
 
 import { checkMessages, meet } from "../src/conversation.mjs";
 import { expect } from "../../support/expect.mjs";
+import { FAKE_DEVICES, hears, inOneHuddle, joinHuddle, leaveHuddle } from "../src/huddles.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { expectCounts, fillOptions, optionOf, pollCard } from "../src/polls.mjs";
 import { finds } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { signUp } = await setUp();
+const { signUp } = await setUp({ chromium: FAKE_DEVICES });
 
-test("signs up, talks, replies in a thread, edits, reacts, votes and searches", async (t) => {
+test("signs up, talks, replies in a thread, edits, reacts, votes, huddles and searches", async (t) => {
   const [ada, bob] = await Promise.all([signUp(t, "Ada"), signUp(t, "Bob")]);
   await meet(ada, bob, "launch");
   await ada.send("We launch on Thursday");
@@ -47,6 +48,11 @@ test("signs up, talks, replies in a thread, edits, reacts, votes and searches", 
   await ada.id("poll-submit").click();
   await optionOf(pollCard(bob, "Morning or afternoon?"), "At three").click();
   await expectCounts(pollCard(ada, "Morning or afternoon?"), [0, 1]);
+
+  for (const user of [ada, bob]) await joinHuddle(user);
+  await inOneHuddle(ada, bob);
+  await Promise.all([hears(ada), hears(bob)]);
+  for (const user of [ada, bob]) await leaveHuddle(user);
 
   await ada.enter("general");
   await finds(ada, "notes", 1);
