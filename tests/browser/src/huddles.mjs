@@ -1,6 +1,7 @@
 // Steps and checks for huddles. Pass `FAKE_DEVICES` to `setUp` as `chromium`.
 
 import { expect } from "../../support/expect.mjs";
+import { api } from "./http.mjs";
 
 /** The microphone beeps, and the two cameras and the screen show an animation. No permission prompt opens. */
 export const FAKE_DEVICES = {
@@ -18,7 +19,7 @@ export const PATIENT = { timeout: 45_000 };
 export async function joinHuddle(person) {
   await person.page.evaluate(recordMedia);
   await person.id("huddle-button").click();
-  await expect(person.id("huddle-panel")).toHaveAttribute("data-state", "connected", PATIENT);
+  await expect(person.id("huddle-panel")).toHaveAttribute("data-state", "connected");
 }
 
 export async function leaveHuddle(person) {
@@ -55,6 +56,16 @@ export async function hears(person, peers = 1) {
 export async function plays(video) {
   const frames = () => video.evaluate((element) => element.getVideoPlaybackQuality().totalVideoFrames);
   await expect.poll(frames, PATIENT).toBeGreaterThan((await frames()) + 2);
+}
+
+/** How many microphones, cameras and screens the page is capturing. */
+export function liveTracks({ page }) {
+  return page.evaluate(() => recorded.tracks.filter(({ readyState }) => readyState === "live").length);
+}
+
+/** The id of a room. */
+export async function roomOf(person, name) {
+  return (await api(person, "GET", "/rooms")).rooms.find((room) => room.name === name).id;
 }
 
 /** For each connection. Chromium counts only audio that it plays. */
