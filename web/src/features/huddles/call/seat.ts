@@ -32,6 +32,7 @@ export const TICKET_MS = 30 * 60_000;
 const REASONS: Partial<Record<ErrorCode, EndReason>> = {
   forbidden: "forbidden",
   huddle_full: "full",
+  not_found: "access_lost",
   not_member: "access_lost",
   room_archived: "access_lost",
   unauthenticated: "access_lost",
