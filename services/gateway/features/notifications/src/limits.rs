@@ -15,6 +15,8 @@ pub(crate) const PUSH_PACE: Pace = Pace {
 };
 /// How long a push service keeps a notification for a device that is off.
 pub(crate) const PUSH_TTL: Duration = Duration::from_secs(24 * 60 * 60);
+/// A huddle that has started longer ago does not ring, and a push service drops the ring after this time.
+pub(crate) const PUSH_RING_TTL: Duration = Duration::from_secs(45);
 /// A test notification must fail before the user's request times out.
 pub(crate) const PUSH_TEST_TIMEOUT: Duration = Duration::from_secs(7);
 /// The minimum time between a user's test notifications.

@@ -118,7 +118,9 @@ impl Item {
     pub(super) async fn send(&self, push: &Push, badge: Option<u64>) -> Answer {
         let payload = self.payload.json(app_url::of(&self.to), badge);
         let topic = self.payload.room.to_string();
-        push.send(&self.to, &payload, &topic, self.is_urgent).await
+        let ttl = self.payload.ttl();
+        push.send(&self.to, &payload, &topic, self.is_urgent, ttl)
+            .await
     }
 }
 

@@ -3,10 +3,17 @@
 //! - Browsers with Declarative Web Push show `notification` themselves if `web_push` is present.
 //! - Other browsers pass the message to the service worker, which also shows `notification`.
 //! - Released service workers read `room`, `seq`, `title`, `body` and `count`.
+//!
+//! `ringing` marks an incoming huddle, which the service worker keeps on the screen.
 
+use std::time::Duration;
+
+use ops::clock::now_ms;
 use proto::v1::Notification;
+use proto::v1::notification::Reason;
 use serde_json::{Value, json};
 
+use crate::limits::{PUSH_RING_TTL, PUSH_TTL};
 use frames::NotificationLevel;
 use frames::ids::{Slot, UserId};
 use gateway_core::replicas::reads::Reads;
@@ -26,6 +33,29 @@ pub(super) struct Payload {
     /// The number of messages that this notification covers.
     pub(super) count: u32,
     language: String,
+    call: Option<Call>,
+}
+
+/// A huddle in a direct conversation that nobody has answered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Call {
+    Ringing { user: u64 },
+    Missed,
+}
+
+impl Call {
+    fn of(notification: &Notification) -> Option<Self> {
+        let huddle = notification.huddle.as_ref()?;
+        if notification.reason() != Reason::Direct || huddle.answered {
+            return None;
+        }
+        if huddle.ended_ms > 0 {
+            return Some(Self::Missed);
+        }
+        let age = Duration::from_millis(now_ms().saturating_sub(notification.timestamp_ms));
+        let user = notification.user;
+        (age < PUSH_RING_TTL).then_some(Self::Ringing { user })
+    }
 }
 
 impl Payload {
@@ -38,13 +68,29 @@ impl Payload {
         let preferences = notification.preferences.as_ref();
         let hide_text = preferences.is_some_and(|preferences| preferences.hide_text);
         let shown = |text: String| if hide_text { String::new() } else { text };
+        let language = preferences.map_or_else(String::new, |one| one.language.clone());
+        let call = Call::of(notification);
+        let body = match (call, &notification.huddle) {
+            (Some(Call::Missed), _) => Language::of(&language).text("huddle.missed", &[]),
+            (_, Some(_)) => Language::of(&language).text("huddle.started", &[]),
+            (_, None) => proto::marks::removed(&notification.text),
+        };
         Self {
             room: notification.room,
             seq: notification.seq,
             title: shown(title),
-            body: shown(proto::marks::removed(&notification.text)),
+            body: shown(body),
             count,
-            language: preferences.map_or_else(String::new, |one| one.language.clone()),
+            language,
+            call,
+        }
+    }
+
+    /// How long a push service keeps the notification for a device that is off.
+    pub(super) fn ttl(&self) -> Duration {
+        match self.call {
+            Some(Call::Ringing { .. }) => PUSH_RING_TTL,
+            _ => PUSH_TTL,
         }
     }
 
@@ -56,6 +102,14 @@ impl Payload {
             ("", _) => (text("push.hidden"), String::new()),
             (title, 1) => (title.to_owned(), self.body.clone()),
             (title, _) => (title.to_owned(), text("push.several")),
+        };
+        let afterwards = json!({"title": title, "body": body});
+        let call_text = |key| (language.text(key, &[("name", &self.title)]), String::new());
+        let (title, body) = match (self.call, self.title.is_empty()) {
+            (Some(Call::Ringing { .. }), true) => call_text("huddle.incoming"),
+            (Some(Call::Ringing { .. }), false) => call_text("huddle.calling"),
+            (Some(Call::Missed), _) => (text("huddle.missed"), self.title.clone()),
+            (None, _) => (title, body),
         };
         let mut message = json!({
             "room": room,
@@ -71,6 +125,9 @@ impl Payload {
                 "data": {"room": room, "seq": seq},
             },
         });
+        if let Some(Call::Ringing { user }) = self.call {
+            message["ringing"] = json!({"user": user, "afterwards": afterwards});
+        }
         if let Some(app_url) = app_url {
             make_declarative(&mut message, &format!("{app_url}#/rooms/{room}/{seq}"));
         }

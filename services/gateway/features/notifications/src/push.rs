@@ -17,7 +17,7 @@ use web_push_native::p256::ecdsa::signature::Signer as _;
 use web_push_native::p256::ecdsa::{Signature, SigningKey};
 use web_push_native::{Auth, encrypt, p256};
 
-use crate::limits::{PUSH_ORIGINS_MAX, PUSH_TOKEN_VALIDITY, PUSH_TTL};
+use crate::limits::{PUSH_ORIGINS_MAX, PUSH_TOKEN_VALIDITY};
 use gateway_config::Options;
 use gateway_shared::outgoing::Outgoing;
 
@@ -96,6 +96,7 @@ impl Push {
         payload: &serde_json::Value,
         topic: &str,
         is_urgent: bool,
+        ttl: Duration,
     ) -> Answer {
         let refused = Answer::Refused("A browser's push subscription is invalid.".to_owned());
         let (Ok(url), Ok(key)) = (
@@ -121,7 +122,7 @@ impl Push {
             }
         };
         let sent = request
-            .header("ttl", PUSH_TTL.as_secs())
+            .header("ttl", ttl.as_secs())
             .header("urgency", if is_urgent { "high" } else { "normal" })
             .header("topic", self::topic(&to.token_hash, topic))
             .header(header::CONTENT_ENCODING, "aes128gcm")

@@ -5,7 +5,7 @@ use axum::extract::State;
 use ops::clock::now_ms;
 use tokio::time::timeout;
 
-use crate::limits::{PUSH_TEST_PAUSE, PUSH_TEST_TIMEOUT};
+use crate::limits::{PUSH_TEST_PAUSE, PUSH_TEST_TIMEOUT, PUSH_TTL};
 use crate::preferences::{read_with_key, subscription_of};
 use crate::push::{self, Answer, Push};
 use crate::{Notifications, app_url, payload, schedule};
@@ -46,7 +46,8 @@ pub(super) async fn send(
     let push = Push::new(outgoing, &found.private_key, push::contact(state.config()));
     let push = push.ok_or_else(|| Error::internal("the cluster key is corrupt"))?;
     let message = payload::test_message(Language::of(&preferences.language), app_url::of(to));
-    let sent = timeout(PUSH_TEST_TIMEOUT, push.send(to, &message, "test", true)).await;
+    let sending = push.send(to, &message, "test", true, PUSH_TTL);
+    let sent = timeout(PUSH_TEST_TIMEOUT, sending).await;
     let (result, error) = match sent {
         Ok(Answer::Accepted) => return answer(TestPushResult::Sent, None),
         Ok(Answer::Gone) => return answer(TestPushResult::Expired, None),

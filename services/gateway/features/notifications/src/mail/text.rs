@@ -16,6 +16,8 @@ pub(crate) struct UnreadRoom {
 pub(crate) struct UnreadMessage {
     pub(crate) author: String,
     pub(crate) body: String,
+    /// The key of the text that replaces the body of a huddle's message.
+    pub(crate) huddle: Option<&'static str>,
     /// The address of a reply, relative to the page, because opening the room does not show it.
     pub(crate) address: Option<String>,
 }
@@ -29,7 +31,10 @@ pub(super) fn list(language: &Language, unread: &[UnreadRoom], page: &str) -> St
         };
         text.push_str(&format!("{place} ({})\n", room.count));
         for message in &room.messages {
-            let body = proto::marks::removed(&message.body).replace('\n', "\n    ");
+            let body = match message.huddle {
+                Some(key) => language.text(key, &[]),
+                None => proto::marks::removed(&message.body).replace('\n', "\n    "),
+            };
             text.push_str(&format!("  {}: {body}\n", message.author));
             if let Some(address) = &message.address {
                 text.push_str(&format!("    {page}{address}\n"));
@@ -52,6 +57,7 @@ mod tests {
             messages: vec![UnreadMessage {
                 author: "Ann".to_owned(),
                 body: "\u{206a}# un\u{206b}*\u{206b}done".to_owned(),
+                huddle: None,
                 address: None,
             }],
         };

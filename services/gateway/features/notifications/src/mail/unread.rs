@@ -105,6 +105,7 @@ pub(super) async fn read(
                 body,
                 mentions,
                 reply_to,
+                huddle,
                 deleted: false,
                 imported: false,
                 ..
@@ -120,6 +121,14 @@ pub(super) async fn read(
                 summary.messages.push(UnreadMessage {
                     author: event.author.name,
                     body,
+                    huddle: huddle.map(|huddle| {
+                        let is_missed = is_direct && huddle.ended_ms.is_some() && !huddle.answered;
+                        if is_missed {
+                            "huddle.missed"
+                        } else {
+                            "huddle.started"
+                        }
+                    }),
                     address: reply_to.map(|_| format!("#/rooms/{}/{}", room.id.0, event.seq.0)),
                 });
             }

@@ -3,6 +3,7 @@
 //! | Message | Notifies |
 //! |---|---|
 //! | in a direct room | its members |
+//! | an unanswered huddle in a direct room | its members again when it ends, as a missed call |
 //! | mentions a person | that person |
 //! | mentions `@room` | the members of the room |
 //! | replies in a thread | its followers |
@@ -52,7 +53,8 @@ struct Message {
     eid: i64,
     room: RoomId,
     seq: Seq,
-    author: UserId,
+    /// The event is not the message itself but a change without an author, which may be the end of its huddle.
+    is_update: bool,
     reply_to: Option<i64>,
 }
 
@@ -176,19 +178,21 @@ fn messages_after(
     limit: i64,
 ) -> rusqlite::Result<Vec<Examined>> {
     connection.rows(
-        "SELECT eid, room, seq, author, reply_to, kind = 1 AND deleted = 0 FROM events
+        "SELECT eid, room, seq, kind = 73 AND author = 0, reply_to, kind = 1 AND deleted = 0 FROM events
          WHERE eid > ?1 ORDER BY eid LIMIT ?2",
         params![to_sql_saturating(after), limit],
         |row| {
             let eid = row.get(0)?;
+            let (is_update, target): (bool, Option<i64>) = (row.get(3)?, row.get(4)?);
+            let seq = target.filter(|_| is_update).map_or_else(|| row.get(2), Ok)?;
             let message = Message {
                 eid,
                 room: RoomId(from_sql(row.get(1)?)),
-                seq: Seq(from_sql(row.get(2)?)),
-                author: UserId(from_sql(row.get(3)?)),
-                reply_to: row.get(4)?,
+                seq: Seq(from_sql(seq)),
+                is_update,
+                reply_to: target.filter(|_| !is_update),
             };
-            let message = row.get::<_, bool>(5)?.then_some(message);
+            let message = (is_update || row.get::<_, bool>(5)?).then_some(message);
             Ok(Examined { eid, message })
         },
     )
@@ -224,6 +228,12 @@ fn of_message(
         Some(room_event::Kind::Message(message)) => message.huddle,
         _ => None,
     };
+    // Only the end of a missed call notifies, so that the user is not told twice.
+    let is_missed = is_direct && huddle.is_some_and(|one| one.ended_ms > 0 && !one.answered);
+    if message.is_update != is_missed {
+        return Ok(Found::default());
+    }
+    let author = UserId(event.author);
     let only_in = ThreadId::of_reply(connection, message.room, message.seq)?;
     let mut reasons = reasons(
         connection,
@@ -233,11 +243,11 @@ fn of_message(
         only_in.is_some(),
         only,
     )?;
-    reasons.remove(&message.author);
+    reasons.remove(&author);
     let text = lookup::newest_text(connection, message.room, message.seq)?;
     let text = text.unwrap_or_default();
     for user in with_keywords(connection, &text)? {
-        if user != message.author {
+        if user != author {
             reasons.entry(user).or_insert(Reason::Keyword);
         }
     }
@@ -250,7 +260,7 @@ fn of_message(
         }
         let (level, _, muted_until_ms) = room_settings::stored(connection, user, message.room)?;
         if level == NotificationLevel::Nothing
-            || is_direct && has_blocked(connection, user, message.author)?
+            || is_direct && has_blocked(connection, user, author)?
         {
             continue;
         }

@@ -48,6 +48,11 @@ impl Context<'_> {
                 Some(room_event::Kind::Edited(_)) => {
                     reach.push = reach.push || Audience::read(connection)?.has_keywords;
                 }
+                Some(room_event::Kind::ReactionRemoved(update))
+                    if update.huddle.is_some_and(|huddle| !huddle.answered) =>
+                {
+                    reach.push = reach.push || Audience::read(connection)?.has_browsers;
+                }
                 _ => {}
             }
         }
