@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { PASSWORD } from "../../../../support/credentials.mjs";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../../support/moved-clock.mjs";
+import { until } from "../../../../support/waiting.mjs";
 import { assertIncludes, assertStarts, expectStatus, soon } from "../../src/checks.mjs";
 import { changeAccount, connect, createToken, postRaw } from "../../src/steps.mjs";
 import { localUrl, PUBLIC_URL } from "../../src/team.mjs";
@@ -133,6 +134,20 @@ test("emails messages that stay unread for ten minutes", async (t) => {
   assert.equal(await follow(unsubscribe), 200, "a second click");
   assert.equal(await addressOf(annAgain), null);
   assert.equal(await addressOf(last), last.email);
+});
+
+test("names a missed call", async (t) => {
+  const scene = await Scene.on(t, team);
+  const user = await scene.memberWithEmail("called");
+  const { id } = await scene.directRoomWith(user);
+  await owner.ok("POST", `/rooms/${id}/huddle`, {});
+  await expectStatus(owner, 204, "PATCH /team", { huddles: "off" });
+  const lastEvent = async () => (await user.ok("GET", `/rooms/${id}/events`)).events.at(-1);
+  await until("the end of the huddle", async () => (await lastEvent()).huddle?.ended_ms !== undefined);
+  await expectStatus(owner, 204, "PATCH /team", { huddles: "on" });
+  clock.advance(10);
+  const [email] = await scene.expectEmails(user);
+  assertStarts(email.body, "Direct messages (1)\n  Olga: Missed call\n");
 });
 
 test("keeps a rejected email and its link through an outage of the replicas", async (t) => {

@@ -30,10 +30,10 @@ export class Browser {
   }
 
   /** @returns {Promise<HeldRequest>} */
-  async next() {
+  async next({ ttl = "86400" } = {}) {
     const request = await this.service.held.take("a push notification");
     assert.equal(request.path, "/browser");
-    assertFields(request.headers, { "content-encoding": "aes128gcm", ttl: "86400" });
+    assertFields(request.headers, { "content-encoding": "aes128gcm", ttl });
     // The subject has the host of `public_url`.
     assertFields(request.content, { key: this.serverKey, subject: "mailto:admin@chat.example.org" });
     return request;
