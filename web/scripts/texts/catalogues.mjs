@@ -10,8 +10,11 @@ const SOURCES = path.resolve(import.meta.dirname, "../../src");
 const OUTPUT = path.join(SOURCES, "generated/texts");
 /** The catalogue of the first screen. Its files determine which languages exist. */
 const FIRST = "core/i18n";
-/** The catalogue of the huddle panel, which has its own files because most visits never need it. */
-const HUDDLE = "features/huddles/panel/texts";
+/** Catalogues that most visits never need, each with the folder of its own files. */
+const ON_USE = new Map([
+  ["features/huddles/panel/texts", "huddle"],
+  ["features/huddles/admin/texts", "huddle-admin"],
+]);
 
 /** @returns {string[]} */
 export function languages() {
@@ -68,17 +71,20 @@ export function generateEmoji() {
 }
 
 export function generate() {
-  mkdirSync(path.join(OUTPUT, "huddle"), { recursive: true });
+  for (const name of ON_USE.values()) mkdirSync(path.join(OUTPUT, name), { recursive: true });
   const types = folders()
-    .filter((folder) => folder !== HUDDLE)
+    .filter((folder) => !ON_USE.has(folder))
     .map((folder) => `"${folder}": ${typeOf(read(folder, "en"), folder)};`);
   const moduleOf = (data) => `export default JSON.parse(${JSON.stringify(JSON.stringify(data))});`;
   const callStarted = new Set();
   const files = languages().map((tag) => {
-    const { [FIRST]: first, [HUDDLE]: huddle, ...rest } = compileLanguage(tag).catalogues;
+    const { [FIRST]: first, ...rest } = compileLanguage(tag).catalogues;
+    for (const [folder, name] of ON_USE) {
+      writeModule(`${name}/${tag}`, moduleOf(rest[folder]));
+      delete rest[folder];
+    }
     writeModule(tag, moduleOf(first));
     writeModule(`${tag}-rest`, moduleOf(rest));
-    writeModule(`huddle/${tag}`, moduleOf(huddle));
     callStarted.add(rest["core/i18n/team"].calls.started);
     return `"${tag}": { first: () => import("./${tag}.ts"), rest: () => import("./${tag}-rest.ts") },`;
   });
@@ -88,10 +94,12 @@ export function generate() {
 export const CALL_STARTED = ${JSON.stringify([...callStarted])};
 export interface Catalogues {\n${types.join("\n")}\n}`,
   );
-  const huddleFiles = languages().map((tag) => `"${tag}": () => import("./${tag}.ts"),`);
-  writeModule(
-    "huddle/index",
-    `export const FILES = {\n${huddleFiles.join("\n")}\n};
-export type Texts = ${typeOf(read(HUDDLE, "en"), HUDDLE)};`,
-  );
+  for (const [folder, name] of ON_USE) {
+    const loaders = languages().map((tag) => `"${tag}": () => import("./${tag}.ts"),`);
+    writeModule(
+      `${name}/index`,
+      `export const FILES = {\n${loaders.join("\n")}\n};
+export type Texts = ${typeOf(read(folder, "en"), folder)};`,
+    );
+  }
 }

@@ -21,6 +21,7 @@ export const AtIcon = icon(
   "M7 10a3 3 0 1 0 6 0a3 3 0 1 0-6 0M13 7v4.2c0 2.6 4 2.3 4-1.2a7 7 0 1 0-3 5.7",
 );
 export const BackIcon = icon("m12 4-6 6 6 6");
+export const HeadphonesIcon = icon("M3.5 12v-2a6.5 6.5 0 0 1 13 0v2M3.5 12h3v4.5h-3zM13.5 12h3v4.5h-3z");
 export const BellIcon = icon("M5 14V9a5 5 0 0 1 10 0v5l1.5 1h-13zM8.5 17.5h3");
 export const BellOffIcon = icon(
   "M5 14V9c0-.7.1-1.4.4-2M7.5 4.7A5 5 0 0 1 15 9v3.5M12.5 15h-9L5 14M8.5 17.5h3M3.5 3l13 14",

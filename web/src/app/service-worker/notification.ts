@@ -14,6 +14,15 @@ interface Payload extends MessageLink {
   title: string;
   body: string;
   app_badge: number;
+  ringing: Ringing;
+}
+
+/** Present for an incoming huddle. */
+export interface Ringing {
+  /** The user who is being called. */
+  user: number;
+  /** The text that replaces "Ann is calling" when the ringing stops. */
+  afterwards: { title: string; body: string };
 }
 
 export type Before = Pick<Notification, "title" | "body" | "data">;
@@ -24,6 +33,7 @@ export interface Shown {
   options: NotificationOptions & { tag: string; renotify?: boolean };
   /** The count for the app icon. A late or repeated notification has none, because its count is outdated. */
   count?: number | undefined;
+  ringing?: Ringing;
 }
 
 /**
@@ -31,22 +41,27 @@ export interface Shown {
  * the newer one stays, without a sound.
  */
 export function replacing(next: Shown, others: readonly Before[]): Shown {
-  const seqOf = (data: unknown) => (data as Partial<MessageLink> | null | undefined)?.seq ?? 0;
-  const seq = seqOf(next.options.data);
+  const seq = next.options.data?.seq ?? 0;
   // A test notification has no `seq`, and always alerts.
-  const newer = others.find(({ data }) => seq > 0 && seqOf(data) >= seq);
+  const newer = others.find(({ data }) => seq > 0 && rankOf(data) >= rankOf(next.options.data));
   if (newer === undefined) return { ...next, options: { ...next.options, renotify: others.length > 0 } };
   const { title, body, data } = newer;
-  return { title, options: { ...next.options, body, data, silent: true } };
+  return { title, options: { ...next.options, body, data, silent: true, ...(next.ringing && { requireInteraction: !!data.ringing }) } };
+}
+
+/** A missed call has the `seq` of the call that it replaces. */
+function rankOf(data: { seq?: number; ringing?: boolean } | null): number {
+  return (data?.seq ?? 0) - (data?.ringing ? 0.5 : 0);
 }
 
 export function notificationOf(received: unknown): Shown {
   const payload = (received ?? {}) as Partial<Payload>;
-  const { room, seq, notification } = payload;
+  const { room, seq, notification, ringing } = payload;
   const { title, body = "" } = notification ?? payload;
   return {
     title: title || "Chatterbox",
     count: payload.app_badge,
+    ...(ringing && { ringing }),
     options: {
       body,
       lang: notification?.lang ?? "",
@@ -55,7 +70,8 @@ export function notificationOf(received: unknown): Shown {
       badge: "icon-192.png",
       // The next message of the room replaces this one.
       tag: room === undefined ? "test" : `room-${room}`,
-      data: { room, seq },
+      data: { room, seq, ...(ringing && { ringing: true }) },
+      ...(ringing && { requireInteraction: true }),
     },
   };
 }

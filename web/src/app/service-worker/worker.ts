@@ -1,7 +1,7 @@
 // The service worker: caches the page and its files, so that it starts without waiting for the network.
 // It never caches messages; the page itself stores rooms and messages (localStorage, IndexedDB).
 
-import { type Before, notificationOf, type MessageLink, replacing, type Shown } from "./notification.ts";
+import { type Before, notificationOf, type MessageLink, type Ringing, replacing, type Shown } from "./notification.ts";
 import { receiveShare } from "./share.ts";
 import { filesOf, isApp, judge, strategyOf, wantsFreshPage } from "./strategy.ts";
 
@@ -11,6 +11,9 @@ const NETWORK_MS_MAX = 3_000;
 const UPDATE_MS_MAX = 30_000;
 /** Open tabs may still need the files of an older version. */
 const FILES_KEPT_MS = 30 * 24 * 60 * 60 * 1_000;
+/** Firefox stops a worker 30 seconds after its last event. */
+const RING_MS = 24_000;
+const RING_CHECK_MS = 2_000;
 
 /** Declared here, because TypeScript's types for service workers conflict with those for pages. */
 interface WorkerScope {
@@ -92,9 +95,40 @@ const last = new Map<string, Before>();
 // Browsers end the subscription of a page that shows nothing.
 scope.addEventListener("push", (event) => {
   const next = notificationOf(event.data?.json());
-  showing = showing.catch(() => {}).then(() => show(next));
-  event.waitUntil(showing);
+  const shown = inTurn(() => show(next));
+  event.waitUntil(shown.then(() => next.ringing && stopRinging(next, next.ringing)));
 });
+
+function inTurn(change: () => Promise<void>): Promise<void> {
+  showing = showing.catch(() => {}).then(change);
+  return showing;
+}
+
+/** No push message follows a call that the user answers on another device, so the worker asks the gateway. */
+async function stopRinging({ options }: Shown, { user, afterwards }: Ringing): Promise<void> {
+  const { room, seq } = options.data as MessageLink;
+  const find = async () =>
+    (await scope.registration.getNotifications({ tag: options.tag })).find(
+      ({ data }) => data?.ringing && data.seq === seq,
+    );
+  let isAnswered = false;
+  for (const endMs = Date.now() + RING_MS; !isAnswered && Date.now() < endMs; ) {
+    await new Promise((resolve) => setTimeout(resolve, RING_CHECK_MS));
+    if ((await find()) === undefined) return;
+    const signal = AbortSignal.timeout(RING_CHECK_MS);
+    const huddle: { people?: { id: number }[] } = await fetch(`${INDEX}api/v1/rooms/${room}/huddle`, { signal })
+      .then((answer) => answer.json())
+      .catch(() => ({}));
+    isAnswered = huddle.people?.some(({ id }) => id === user) ?? false;
+  }
+  await inTurn(async () => {
+    const ringing = await find();
+    if (ringing === undefined || isAnswered) return ringing?.close();
+    // It keeps `data.ringing`, so that "Missed call" can still replace it.
+    const quiet = { ...options, body: afterwards.body, silent: true, requireInteraction: false };
+    await scope.registration.showNotification(afterwards.title, quiet);
+  });
+}
 
 scope.addEventListener("notificationclick", (event) => {
   event.notification.close();

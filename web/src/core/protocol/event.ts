@@ -21,12 +21,15 @@ export function threadOf(event: MessageEvent): number {
   return event.reply_to ?? event.seq;
 }
 
-/** Whether the event only says that a poll's result has changed. It has no author, and is not activity in its room. */
-export function isPollUpdate(event: RoomEvent): boolean {
-  return event.kind === "reaction_removed" && event.poll === true;
+/**
+ * Whether the event only says that a poll's result has changed or a huddle has ended. It has no author, and is not
+ * activity in its room.
+ */
+export function isCardUpdate(event: RoomEvent): boolean {
+  return event.kind === "reaction_removed" && (event.poll === true || event.huddle !== undefined);
 }
 
 /** Whether the event says that a message's link previews or files have changed (docs/protocol.md, section 1.4). */
 export function isAttachmentUpdate(event: RoomEvent): boolean {
-  return event.kind === "reaction_removed" && event.emoji === "" && !event.poll;
+  return event.kind === "reaction_removed" && event.emoji === "" && !isCardUpdate(event);
 }

@@ -2,7 +2,7 @@
 
 import type { Person, UserId } from "../../generated/api.ts";
 import * as api from "../http/api.ts";
-import { isPollUpdate, type RoomEvent, type Seq } from "../protocol/event.ts";
+import { isCardUpdate, type RoomEvent, type Seq } from "../protocol/event.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -46,7 +46,7 @@ export function membersVersion(room: RoomSync): string {
 export function hasOnlyMovements({ log }: Pick<RoomSync, "log">, seq: Seq): boolean {
   for (let later = log.last; later > seq; later -= 1) {
     const event = log.find(later);
-    if (event === undefined || (movement(event) === undefined && !isPollUpdate(event))) return false;
+    if (event === undefined || (movement(event) === undefined && !isCardUpdate(event))) return false;
   }
   return true;
 }

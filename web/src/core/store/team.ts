@@ -36,6 +36,7 @@ export async function changeTeam(change: Omit<ChangeTeam, "cid">): Promise<void>
     default_rooms: rooms,
     ...(url && { call_url: url }),
     ...(history !== undefined && { device_history: history }),
+    ...(change.huddles && { huddles: change.huddles }),
   };
 }
 

@@ -26,6 +26,7 @@ export interface CurrentMessage {
   reactions: readonly Reaction[];
   mentions: readonly UserId[];
   files: readonly File[];
+  huddle?: MessageEvent["huddle"];
 }
 
 /**
@@ -124,6 +125,7 @@ function computed(message: MessageEvent, events: readonly RoomEvent[], changes: 
     reactions: message.reactions ?? [],
     mentions: message.mentions ?? [],
     files: message.files ?? [],
+    ...(message.huddle && { huddle: message.huddle }),
   };
   for (const event of events) {
     if (event.seq > rev) current = applyEvent(current, event, message.author.id);
@@ -131,7 +133,7 @@ function computed(message: MessageEvent, events: readonly RoomEvent[], changes: 
   return isExpired(message, changes) ? asDeleted(current, false) : current;
 }
 
-function asDeleted(current: CurrentMessage, removed_by_moderator: boolean): CurrentMessage {
+function asDeleted({ huddle: _, ...current }: CurrentMessage, removed_by_moderator: boolean): CurrentMessage {
   return {
     ...current,
     body: "",
@@ -162,6 +164,7 @@ function applyEvent(current: CurrentMessage, event: RoomEvent, author: UserId): 
     case "reaction_added":
       return { ...current, reactions: withReaction(current.reactions, event.emoji, event.author) };
     case "reaction_removed":
+      if (event.huddle !== undefined) return current.deleted ? current : { ...current, huddle: event.huddle };
       return { ...current, reactions: withoutReaction(current.reactions, event.emoji, event.author) };
     case "pinned":
       return { ...current, pinned: true };

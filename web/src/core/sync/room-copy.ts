@@ -157,6 +157,8 @@ function withCurrentText(message: MessageEvent, changes: Changes): MessageEvent 
     if (edit.blocks === undefined) delete result.blocks;
     else result.blocks = edit.blocks;
   }
+  const { huddle } = currentMessage(message, changes);
+  if (huddle !== undefined) result.huddle = huddle;
   // The author may have removed a link preview. After such an event, the view loads the previews again.
   if (later.some(isAttachmentUpdate)) delete result.previews;
   return result;

@@ -48,8 +48,17 @@ function Job({ job }: { job: JobEntry }) {
   const text = administration.value.delivery;
   const { kind, succeeded_ms, failed_ms, error } = job;
   const state = stateOf(job);
-  // Retention sends nothing, so the words for deliveries do not fit it.
-  const { states, succeeded, offHint: generalHint } = kind === "retention" ? text.retention : text;
+  // These two jobs send nothing, so the words for deliveries do not fit them.
+  const huddle = {
+    ...text,
+    states: { ...text.states, idle: text.notRun },
+    succeeded: text.retention.succeeded,
+  };
+  const {
+    states,
+    succeeded,
+    offHint: generalHint,
+  } = kind === "retention" ? text.retention : kind === "huddle" ? huddle : text;
   const offHint = kind === "link_preview" ? linkWords.value.setting.offHint : generalHint;
   return (
     <li data-testid={`job-${kind}`} data-state={state}>

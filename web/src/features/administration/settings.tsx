@@ -1,11 +1,14 @@
 // The settings of the team. Only owners change its name and who can join; admins change the others too.
 
+import { Suspense } from "preact/compat";
+
 import { administration } from "../../core/i18n/administration/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { settings } from "../../core/store/session.ts";
 import { loadTeam, teamSettings } from "../../core/store/team.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Failure } from "../../ui/failure.tsx";
+import { onDemand } from "../../ui/on-demand.ts";
 import { SignUpModes, TeamName, useSettings } from "../invitations/team-settings.tsx";
 import { useLoaded } from "../../ui/use-request.ts";
 import { DeviceHistorySetting } from "../device-history/setting.tsx";
@@ -13,6 +16,12 @@ import { PublicRooms } from "../public-rooms/setting.tsx";
 import { CallAddress } from "../video-calls/call-address.tsx";
 import { DefaultRooms } from "./default-rooms.tsx";
 import { LogoSetting } from "./logo.tsx";
+
+const HuddleSetting = onDemand(
+  () => import("../huddles/admin/setting.tsx").then((file) => file.loadWords().then(() => file)),
+  "HuddleSetting",
+  { preloaded: false },
+);
 
 export function Settings() {
   const workspace = useWorkspace();
@@ -24,6 +33,11 @@ export function Settings() {
       <PublicRooms />
       <DeviceHistorySetting />
       {team !== undefined && <DefaultRooms chosen={team.default_rooms} />}
+      {team?.huddles !== undefined && (
+        <Suspense fallback={null}>
+          <HuddleSetting mode={team.huddles} />
+        </Suspense>
+      )}
       {team !== undefined && <CallAddress saved={team.call_url ?? ""} />}
       {team === undefined && failure.value !== undefined && (
         <div class="dialog-part">

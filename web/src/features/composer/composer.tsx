@@ -181,7 +181,7 @@ function isPlainArrowUp({ key, altKey, ctrlKey, metaKey, shiftKey }: KeyboardEve
 function editLast(room: RoomSync, { target }: KeyboardEvent): boolean {
   const above = (target as HTMLElement).closest("main, aside");
   const rows = above?.querySelectorAll<HTMLElement>(
-    'article[data-own="true"][data-seq]:not([data-deleted="true"], [data-poll])',
+    'article[data-own="true"][data-seq]:not([data-deleted="true"], [data-uneditable])',
   );
   const seq = Number([...(rows ?? [])].at(-1)?.dataset["seq"] ?? 0);
   if (seq > 0) editing.value = { room: room.id, seq };

@@ -5,15 +5,13 @@ import type { RoomId } from "../../core/protocol/event.ts";
 import { callRoom, huddles } from "../../core/store/huddles.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/buttons.tsx";
-import { icon } from "../../ui/icons.tsx";
+import { HeadphonesIcon } from "../../ui/icons.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import "./button.css";
 import { joinHuddle } from "./join.ts";
 import { huddleWords } from "./texts/words.ts";
 
 const FACES_MAX = 3;
-
-export const HeadphonesIcon = icon("M3.5 12v-2a6.5 6.5 0 0 1 13 0v2M3.5 12h3v4.5h-3zM13.5 12h3v4.5h-3z");
 
 export function HuddleButton({ room }: { room: RoomId }) {
   const workspace = useWorkspace();

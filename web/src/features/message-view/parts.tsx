@@ -20,6 +20,7 @@ export const WaitingFiles = onDemand(files, "WaitingFiles");
 const LinkCards = onDemand(() => import("./link-cards.tsx"), "LinkCards");
 const CallCard = onDemand(() => import("../video-calls/call-card.tsx"), "CallCard");
 const PollCard = onDemand(() => import("../polls/poll-card.tsx"), "PollCard");
+const HuddleCard = onDemand(() => import("../huddles/card/card.tsx"), "HuddleCard", { preloaded: false });
 
 interface MessageTextProps {
   body: string;
@@ -41,6 +42,14 @@ export function MessageText({
   origin,
   isMentioned,
 }: MessageTextProps) {
+  if (event?.huddle !== undefined) {
+    const text = <p class="message-body">{words.value.timeline.huddle}</p>;
+    return (
+      <Suspense fallback={text}>
+        <HuddleCard room={origin.room} event={event} fallback={text} />
+      </Suspense>
+    );
+  }
   // An unsent message has no card yet, so it keeps its link.
   const forward = origin.seq === undefined ? undefined : forwardIn(body);
   return (

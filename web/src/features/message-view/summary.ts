@@ -16,10 +16,12 @@ export function summaryOf(body: string, lengthMax?: number): string {
 interface Content {
   body: string;
   files?: readonly { name: string }[] | undefined;
+  huddle?: object | undefined;
 }
 
 /** The text and the names of the files, so that it is never empty for a message that is not deleted. */
-export function contentOf({ body, files = [] }: Content, lengthMax?: number): string {
+export function contentOf({ body, files = [], huddle }: Content, lengthMax?: number): string {
+  if (huddle !== undefined) return words.value.timeline.huddle;
   const names = files.map(({ name }) => name).join(", ");
   const attached = names && words.value.timeline.files({ count: files.length, names });
   return [summaryOf(body, lengthMax), attached].filter(Boolean).join(". ");

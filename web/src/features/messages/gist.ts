@@ -13,6 +13,7 @@ export function gistOf(message: RoomEvent | undefined, room: RoomSync | undefine
   if (message?.kind !== "message") return "";
   const { body, deleted, files } = currentMessage(message, changesOf(room?.log.pieces ?? []));
   if (deleted) return words.value.actions.deleted;
+  if (message.huddle !== undefined) return words.value.timeline.huddle;
   return (
     summaryOf(body, GIST_CHARS_MAX) ||
     [...files, ...(message.missing_files ?? [])].map(({ name }) => name).join(", ")

@@ -234,7 +234,9 @@ function Message({
     ? actions.removed
     : is_deleted
       ? actions.deleted
-      : read;
+      : event?.huddle
+        ? words.value.timeline.huddle
+        : read;
   const state_text = mark ? `, ${states[state]}` : "";
   return (
     <article
@@ -250,7 +252,7 @@ function Message({
       data-author={author.name}
       tabIndex={isTabStop ? 0 : -1}
       data-deleted={is_deleted}
-      data-poll={event?.poll !== undefined || undefined}
+      data-uneditable={(event?.poll ?? event?.huddle) && true}
       aria-label={`${author.name}, ${shown && `${shown}, `}${timeOfDay(ts)}${state_text}${remarks}`}
     >
       <div class="message-side">

@@ -38,10 +38,18 @@ export function notifies(
   );
 }
 
-/** The link of the call, if a message that notifies the user also rings. `address`: the team's URL for calls. */
-export function ringingCall(room: Room, event: MessageEvent, address: string | undefined, now: Date): string | undefined {
-  if (address === undefined || room.kind !== "direct" || event.reply_to !== undefined) return undefined;
-  return now.getTime() - event.ts < CALL_AGE_MS_MAX ? callIn(event.body, address) : undefined;
+/** The call, if a message that notifies the user also rings. A huddle has no link. `address`: the team's URL for calls. */
+export function ringingCall(
+  room: Room,
+  event: MessageEvent,
+  address: string | undefined,
+  now: Date,
+): { link?: string } | undefined {
+  if (room.kind !== "direct" || event.reply_to !== undefined || now.getTime() - event.ts >= CALL_AGE_MS_MAX)
+    return undefined;
+  if (event.huddle !== undefined) return event.huddle.ended_ms === undefined ? {} : undefined;
+  const link = address && callIn(event.body, address);
+  return link ? { link } : undefined;
 }
 
 /** By the clock of this device, which is where the person is. */

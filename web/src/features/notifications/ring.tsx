@@ -4,12 +4,16 @@ import { effect } from "@preact/signals";
 
 import { teamWords } from "../../core/i18n/team/words.ts";
 import type { MessageEvent } from "../../core/protocol/event.ts";
+import { callRoom, huddles } from "../../core/store/huddles.ts";
 import { accountName } from "../../core/store/stored-name.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { announce } from "../../ui/announcer.tsx";
+import { HeadphonesIcon } from "../../ui/icons.tsx";
+import { showRoom } from "../../ui/navigation/route.ts";
 import { urgentNotice } from "../../ui/toasts.tsx";
+import { joinHuddle } from "../huddles/join.ts";
 import { CameraIcon, JoinLink } from "../video-calls/call-card.tsx";
 import { preferences } from "./preferences.ts";
 import { notifies } from "./reason.ts";
@@ -21,7 +25,8 @@ const REPEAT_MS = 2_500;
 interface Call {
   room: RoomSync;
   event: MessageEvent;
-  link: string;
+  /** Undefined for a huddle. */
+  link?: string;
   /** Such a message is marked as read at once, which must not stop the ringing. */
   isInView: boolean;
 }
@@ -39,16 +44,23 @@ export function ring(workspace: Workspace, call: Call): void {
   const stop = () => own.abort();
   const tabs = new BroadcastChannel(`${accountName(workspace.user.id)}.call`);
   tabs.onmessage = stop;
+  const { reads } = workspace.engine;
   const dismiss = () => {
+    const [before, { count }] = [reads.of(room.id), workspace.unread(room)];
+    // The read marker stops the ringing on the user's other devices. Setting it back keeps other messages unread.
+    reads.markRead(room.id, event.seq);
+    if (count > 1) reads.markUnread(room.id, before);
     if (!signal.aborted) tabs.postMessage(null);
     stop();
   };
+  const answer = () => {
+    dismiss();
+    showRoom(room.id);
+    void joinHuddle(workspace, room.id);
+  };
   // The message has a Join link too.
   const noticeJoin = ({ target }: MouseEvent) => {
-    if ((target as Element).closest("a")?.href !== link) return;
-    // Stops the ringing on the user's other devices.
-    workspace.engine.reads.markRead(room.id, event.seq);
-    setTimeout(dismiss);
+    if (link !== undefined && (target as Element).closest("a")?.href === link) setTimeout(dismiss);
   };
   addEventListener("click", noticeJoin, { signal, capture: true });
   workspace.stopped.addEventListener("abort", stop, { signal });
@@ -70,7 +82,7 @@ export function ring(workspace: Workspace, call: Call): void {
   const title = text.calling(workspace.named(event.author).name);
   urgentNotice.value = (
     <div class="call-card incoming-call" data-testid="incoming-call">
-      <CameraIcon />
+      {link === undefined ? <HeadphonesIcon /> : <CameraIcon />}
       <div>
         <strong>{title}</strong>
         {room.people.length > 2 && <span>{workspace.nameOf(room)}</span>}
@@ -78,7 +90,13 @@ export function ring(workspace: Workspace, call: Call): void {
       <button type="button" class="button" data-testid="dismiss-call" onClick={dismiss}>
         {text.dismiss}
       </button>
-      <JoinLink link={link} testid="answer-call" />
+      {link === undefined ? (
+        <button type="button" class="button button-primary" data-testid="answer-call" onClick={answer}>
+          {text.answer}
+        </button>
+      ) : (
+        <JoinLink link={link} testid="answer-call" />
+      )}
     </div>
   );
   announce(title);
@@ -87,9 +105,14 @@ export function ring(workspace: Workspace, call: Call): void {
 
 function isOver(workspace: Workspace, { room, event, isInView }: Call): boolean {
   const current = preferences.value;
+  const { deleted, huddle } = currentMessage(event, changesOf(room.log.pieces));
+  const hasJoined =
+    callRoom.value === room.id ||
+    huddles.value.get(room.id)?.people.some(({ id }) => id === workspace.user.id);
   return (
     (!isInView && workspace.readSeq(room) >= event.seq) ||
-    Boolean(currentMessage(event, changesOf(room.log.pieces)).deleted) ||
+    deleted ||
+    (huddle !== undefined && (hasJoined || huddle.ended_ms !== undefined)) ||
     (current !== undefined && !notifies(room, event, workspace.user.id, current, new Date()))
   );
 }

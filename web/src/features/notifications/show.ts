@@ -4,6 +4,7 @@
 import { effect } from "@preact/signals";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { teamWords } from "../../core/i18n/team/words.ts";
 import { threadWords } from "../../core/i18n/threads/words.ts";
 import { contentOf } from "../message-view/summary.ts";
 import { openRoom, showMessage } from "../../ui/navigation/route.ts";
@@ -18,7 +19,7 @@ import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { isAnswered } from "../../core/sync/unread.ts";
 import { canSee, isAttended } from "../../ui/seen.ts";
 import { ability, subscribe, worker } from "./device.ts";
-import { currentPreferences, followPreferences } from "./preferences.ts";
+import { currentPreferences, followPreferences, preferences } from "./preferences.ts";
 import { notifies, ringingCall } from "./reason.ts";
 import { ring } from "./ring.tsx";
 import { playSound } from "./sound.ts";
@@ -37,6 +38,8 @@ interface Shown {
   edit?: Seq;
   /** A keyword in a thread that the user does not follow, where nothing counts as unread. */
   isUnfollowed?: boolean;
+  /** It announces an incoming huddle, and stays on the screen. */
+  ringing?: boolean;
 }
 
 /** The notifications of a browser without a service worker, which could list them. */
@@ -49,15 +52,15 @@ export function showNotifications(workspace: Workspace): () => void {
   if (ability() === "granted" && workspace.storage.notifications === "on") void subscribe().catch(() => {});
   newEvents.notify = async (room, event) => {
     if (isSilenced(workspace.blocked.peek(), room, event)) return;
-    const preferences = await currentPreferences();
-    if (!notifies(room, event, workspace.user.id, preferences, new Date())) return;
-    const link = ringingCall(room, event, teamSettings.peek()?.call_url, new Date());
-    if (link !== undefined) ring(workspace, { room, event, link, isInView: isInView(room, event) });
+    const current = await currentPreferences();
+    if (!notifies(room, event, workspace.user.id, current, new Date())) return;
+    const call = ringingCall(room, event, teamSettings.peek()?.call_url, new Date());
+    if (call !== undefined) ring(workspace, { room, event, ...call, isInView: isInView(room, event) });
     if (isInView(room, event)) return;
-    if (workspace.storage.has_sound && link === undefined) playSound();
+    if (workspace.storage.has_sound && call === undefined) playSound();
     if (!isAttended() && workspace.storage.notifications === "on" && ability() === "granted")
       // The message may be deleted while its notification appears.
-      void show(workspace, room, event, preferences.hide_text).then(() => update(workspace));
+      void show(workspace, room, event, current.hide_text, call !== undefined).then(() => update(workspace));
   };
   navigator.serviceWorker?.addEventListener(
     "message",
@@ -107,7 +110,14 @@ function isRead(workspace: Workspace, room: RoomSync, event: RoomEvent | undefin
   return workspace.unread(room).count === 0;
 }
 
-async function show(workspace: Workspace, room: RoomSync, event: MessageEvent, hidesText: boolean): Promise<void> {
+async function show(
+  workspace: Workspace,
+  room: RoomSync,
+  event: MessageEvent,
+  hidesText: boolean,
+  rings: boolean,
+): Promise<void> {
+  const ringing = rings && event.huddle !== undefined;
   const { name } = workspace.authorOf(event);
   const where = room.kind === "direct" ? undefined : workspace.titleOf(room);
   const thread = event.thread_only && threadWords.value.repliedTo;
@@ -116,12 +126,20 @@ async function show(workspace: Workspace, room: RoomSync, event: MessageEvent, h
   const options = {
     // As the service worker names it, so that a message is shown once.
     tag: `room-${room.id}`,
-    body: hidesText ? "" : contentOf(event, TEXT_CHARS_MAX),
+    body: hidesText || ringing ? "" : contentOf(event, TEXT_CHARS_MAX),
+    requireInteraction: ringing,
     icon: "icon-192.png",
     badge: "icon-192.png",
-    data: { room: room.id, seq: event.seq, ...(event.thread_only && !event.following && { isUnfollowed: true }) },
+    data: {
+      room: room.id,
+      seq: event.seq,
+      ringing,
+      ...(event.thread_only && !event.following && { isUnfollowed: true }),
+    },
   };
-  const shown_title = hidesText ? text.message : title;
+  const { calls } = teamWords.value;
+  const [hidden, full] = ringing ? [calls.incoming, calls.calling(name)] : [text.message, title];
+  const shown_title = hidesText ? hidden : full;
   const registration = await worker();
   if (registration !== undefined) {
     const others = await registration.getNotifications({ tag: options.tag });
@@ -168,13 +186,18 @@ async function update(workspace: Workspace): Promise<void> {
       notification.close();
       continue;
     }
+    const replace = async (title: string, body: string, changed: Shown) => {
+      const { tag, icon } = notification;
+      const options = { tag, icon, badge: icon, body, silent: true, data: { ...data, ...changed } };
+      if (registration === undefined) showWithoutWorker(title, options);
+      else await registration.showNotification(title, options);
+    };
+    if (data.ringing && event !== undefined && message?.huddle?.ended_ms !== undefined) {
+      const caller = preferences.peek()?.hide_text === false ? workspace.named(event.author).name : "";
+      await replace(teamWords.value.calls.missed, caller, { ringing: false });
+    }
     // A notification without a text belongs to a user who hides texts.
-    if (message?.edited === undefined || message.edited.seq <= (data.edit ?? 0) || notification.body === "")
-      continue;
-    const { title, tag, icon } = notification;
-    const body = contentOf(message, TEXT_CHARS_MAX);
-    const options = { tag, icon, badge: icon, body, silent: true, data: { ...data, edit: message.edited.seq } };
-    if (registration === undefined) showWithoutWorker(title, options);
-    else await registration.showNotification(title, options);
+    if (message?.edited !== undefined && message.edited.seq > (data.edit ?? 0) && notification.body !== "")
+      await replace(notification.title, contentOf(message, TEXT_CHARS_MAX), { edit: message.edited.seq });
   }
 }

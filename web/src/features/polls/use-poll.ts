@@ -4,7 +4,7 @@ import { useComputed } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useEffect, useMemo } from "preact/hooks";
 
-import { isPollUpdate, type MessageEvent, type RoomId, type Seq } from "../../core/protocol/event.ts";
+import { isCardUpdate, type MessageEvent, type RoomId, type Seq } from "../../core/protocol/event.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
 import { newCid } from "../../core/store/session.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
@@ -101,7 +101,7 @@ function createState(workspace: Workspace, room: RoomId, seq: Seq, poll: Poll): 
 /** The latest event that reports a vote, or the end of the latest gap, which may hide such an event. */
 function lastChangeOf(room: RoomSync | undefined, seq: Seq): Seq {
   const pieces = room?.log.pieces ?? [];
-  const update = changesOf(pieces).get(seq)?.findLast(isPollUpdate)?.seq ?? 0;
+  const update = changesOf(pieces).get(seq)?.findLast(isCardUpdate)?.seq ?? 0;
   const gap = pieces.findLast(({ kind }) => kind === "gap")?.to ?? 0;
   return Math.max(update, gap > seq ? gap : 0);
 }

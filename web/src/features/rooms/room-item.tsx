@@ -3,11 +3,12 @@
 import { Suspense } from "preact/compat";
 
 import { words } from "../../core/i18n/language.ts";
+import { huddles } from "../../core/store/huddles.ts";
 import { showFromSidebar } from "../../ui/navigation/open-list.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { isUnread } from "../../core/sync/unread.ts";
 import { Avatar } from "../../ui/avatar.tsx";
-import { BellOffIcon } from "../../ui/icons.tsx";
+import { BellOffIcon, HeadphonesIcon } from "../../ui/icons.tsx";
 import { onDemand } from "../../ui/on-demand.ts";
 import { badge } from "../../ui/badge.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -61,6 +62,7 @@ export function RoomItem({ room, is_open }: RoomItemProps) {
             <PresenceDot id={partner} />
           </Suspense>
         )}
+        <HuddleMark room={room} />
         {has_failed && (
           <span class="room-item-failed" title={text.states.failed}>
             !<span class="hidden-visually">{text.states.failed}</span>
@@ -90,6 +92,18 @@ export function RoomItem({ room, is_open }: RoomItemProps) {
         )}
       </button>
     </li>
+  );
+}
+
+/** A component of its own, so that a change of participants does not render every room again. */
+function HuddleMark({ room }: { room: RoomSync }) {
+  if (!huddles.value.has(room.id)) return null;
+  const text = words.value.sidebar.huddle;
+  return (
+    <span class="room-item-note" data-testid="huddle-mark" title={text}>
+      <HeadphonesIcon />
+      <span class="hidden-visually">, {text}</span>
+    </span>
   );
 }
 

@@ -11,6 +11,7 @@ import { Avatar } from "../../ui/avatar.tsx";
 import { shortDay } from "../../ui/dates.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { eventOf } from "../message-view/hit-event.ts";
+import { contentOf } from "../message-view/summary.ts";
 import { search } from "./http.ts";
 import { LiveSearch } from "./live-search.ts";
 import { searchWords } from "./texts/words.ts";
@@ -51,7 +52,7 @@ export function LiveHit({ hit }: { hit: SearchHit }) {
   const event = eventOf(hit);
   const author = workspace.authorOf(event);
   const room = workspace.readableRoom(hit.room);
-  const snippet = plainSnippet(hit.snippet);
+  const snippet = event.huddle ? [] : plainSnippet(hit.snippet);
   return (
     <>
       <Avatar {...author} colour={workspace.colourOf(author.id)} small />
@@ -62,7 +63,8 @@ export function LiveHit({ hit }: { hit: SearchHit }) {
           <span class="completion-note">{shortDay(hit.ts)}</span>
         </p>
         <p class="live-hit-text" dir="auto">
-          {snippet.length === 0 && event.files?.map(({ name }) => name).join(", ")}
+          {snippet.length === 0 &&
+            (event.huddle ? contentOf(event) : event.files?.map(({ name }) => name).join(", "))}
           {snippet.map(({ text, hit: isMatch }) => (isMatch ? <mark>{text}</mark> : text))}
         </p>
       </div>

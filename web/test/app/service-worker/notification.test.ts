@@ -42,3 +42,14 @@ test("calls for each message, but not for one that arrives again", () => {
     assert.deepEqual(options.data, { room: 3, seq });
   }
 });
+
+test("a call stays on the screen until a missed call replaces it, and never the other way round", () => {
+  const ringing = { user: 2, afterwards: { title: "Ann", body: "Started a huddle" } };
+  const call = notificationOf({ ...message, title: "Ann is calling", ringing });
+  const missed = notificationOf({ ...message, title: "Missed call" });
+  const shown = ({ title, options }: typeof call) => ({ title, ...options }) as Notification;
+  assert.equal(call.options.requireInteraction, true);
+  assert.equal(replacing(call, [shown(call)]).options.requireInteraction, true);
+  for (const { title, options } of [replacing(missed, [shown(call)]), replacing(call, [shown(missed)])])
+    assert.deepEqual([title, !!options.requireInteraction], ["Missed call", false]);
+});

@@ -81,7 +81,11 @@ test("rings only for a recent call link in a direct message", () => {
   const link = `${address}/abc`;
   const check = (kind: Room["kind"], changed: Partial<MessageEvent> = {}) =>
     ringingCall(room({ kind }), message({ body: link, ts: NOON.getTime(), ...changed }), address, NOON);
-  assert.equal(check("direct"), link);
+  assert.deepEqual(check("direct"), { link });
+  assert.deepEqual(check("direct", { body: "🎧", huddle: {} }), {});
+  assert.equal(check("direct", { body: "🎧", huddle: { ended_ms: 1 } }), undefined);
+  assert.equal(check("private", { body: "🎧", huddle: {} }), undefined);
+  assert.equal(check("direct", { body: "🎧" }), undefined);
   assert.equal(check("private"), undefined);
   assert.equal(check("direct", { ts: NOON.getTime() - 5 * 60_000 }), undefined);
   assert.equal(check("direct", { reply_to: 2 }), undefined);

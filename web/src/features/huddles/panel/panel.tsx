@@ -11,7 +11,7 @@ import { composerField } from "../../../ui/composer-field.ts";
 import { showFromSidebar } from "../../../ui/navigation/open-list.ts";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
 import { isPhone } from "../../../ui/widths.ts";
-import { HeadphonesIcon } from "../button.tsx";
+import { HeadphonesIcon } from "../../../ui/icons.tsx";
 import { leave, participants, status } from "../call/call.ts";
 import { Controls, showsDevices, toggleMute } from "./controls.tsx";
 import { DevicesDialog } from "./devices.tsx";

@@ -112,6 +112,7 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
     },
     is_own &&
       event.poll === undefined &&
+      event.huddle === undefined &&
       !current.deleted && {
         name: "edit",
         label: text.edit,
