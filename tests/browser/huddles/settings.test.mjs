@@ -67,7 +67,8 @@ test("warns of relay only without a TURN server, and records each change", async
 
 test("tells a working TURN server from each kind of broken one", async () => {
   const working = await startCoturn();
-  const throttled = await startCoturn({ settings: ["max-bps=1"] });
+  // Enough for an allocation, but too little for one packet of the DTLS handshake.
+  const throttled = await startCoturn({ settings: ["max-bps=600"] });
   const exhausted = await startCoturn({ settings: ["user-quota=1"] });
   const stun = `stun:127.0.0.1:${working.port}`;
   await expectResults("another-turn-secret", { [working.urls[0]]: "wrongSecret", [stun]: "stunWorks" });

@@ -5,6 +5,7 @@ import { effect } from "@preact/signals";
 import { teamWords } from "../../core/i18n/team/words.ts";
 import type { MessageEvent } from "../../core/protocol/event.ts";
 import { callRoom, huddles } from "../../core/store/huddles.ts";
+import { newCid } from "../../core/store/session.ts";
 import { accountName } from "../../core/store/stored-name.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
@@ -44,23 +45,23 @@ export function ring(workspace: Workspace, call: Call): void {
   const stop = () => own.abort();
   const tabs = new BroadcastChannel(`${accountName(workspace.user.id)}.call`);
   tabs.onmessage = stop;
-  const { reads } = workspace.engine;
   const dismiss = () => {
-    const [before, { count }] = [reads.of(room.id), workspace.unread(room)];
-    // The read marker stops the ringing on the user's other devices. Setting it back keeps other messages unread.
-    reads.markRead(room.id, event.seq);
-    if (count > 1) reads.markUnread(room.id, before);
+    void stopOtherDevices(workspace, call).catch(() => {});
     if (!signal.aborted) tabs.postMessage(null);
     stop();
   };
-  const answer = () => {
+  const accept = () => {
+    workspace.engine.reads.markRead(room.id, event.seq);
     dismiss();
+  };
+  const answer = () => {
+    accept();
     showRoom(room.id);
     void joinHuddle(workspace, room.id);
   };
   // The message has a Join link too.
   const noticeJoin = ({ target }: MouseEvent) => {
-    if (link !== undefined && (target as Element).closest("a")?.href === link) setTimeout(dismiss);
+    if (link !== undefined && (target as Element).closest("a")?.href === link) setTimeout(accept);
   };
   addEventListener("click", noticeJoin, { signal, capture: true });
   workspace.stopped.addEventListener("abort", stop, { signal });
@@ -101,6 +102,18 @@ export function ring(workspace: Workspace, call: Call): void {
   );
   announce(title);
   playRing();
+}
+
+/** Moves the read marker past the call, and then back if that has marked other messages as read. */
+async function stopOtherDevices(workspace: Workspace, { room, event }: Call): Promise<void> {
+  const { reads, requests } = workspace.engine;
+  const [before, { count }] = [reads.of(room.id), workspace.unread(room)];
+  if (before >= event.seq) return;
+  const read = requests.send({ t: "read", cid: newCid(), room: room.id, seq: event.seq });
+  // Otherwise the gateway holds the marker back for seconds.
+  requests.retryNow();
+  await read;
+  if (count > 1) await requests.send({ t: "read", cid: newCid(), room: room.id, seq: before, unread: true });
 }
 
 function isOver(workspace: Workspace, { room, event, isInView }: Call): boolean {
