@@ -44,23 +44,25 @@ export function installProbe() {
   /** The microphones send at least 0.5. */
   const AUDIBLE = 0.1;
 
-  let context;
+  const RATE = 48_000;
+
+  /** Returns 50 ms of samples. Firefox does not run an AudioContext on a machine without speakers. */
+  async function record(track) {
+    const recorder = new MediaRecorder(new MediaStream([track]));
+    const recorded = new Promise((resolve) => recorder.addEventListener("dataavailable", resolve));
+    recorder.start();
+    setTimeout(() => recorder.stop(), 500);
+    const bytes = await (await recorded).data.arrayBuffer();
+    const audio = await new OfflineAudioContext(1, 1, RATE).decodeAudioData(bytes);
+    return audio.getChannelData(0).slice(-0.15 * RATE, -0.1 * RATE);
+  }
+
   let meter;
   window.probe = {
     /** Returns those of the frequencies that the page is playing, once for each track that has them. */
     async tones(frequencies) {
-      context ??= new AudioContext();
-      const taps = audibleTracks().map((track) => {
-        const input = context.createMediaStreamSource(new MediaStream([track]));
-        return { input, analyser: input.connect(context.createAnalyser()) };
-      });
-      await new Promise((filled) => setTimeout(filled, 300));
-      return taps.flatMap(({ input, analyser }) => {
-        const samples = new Float32Array(analyser.fftSize);
-        analyser.getFloatTimeDomainData(samples);
-        input.disconnect();
-        return frequencies.filter((hertz) => amplitude(samples, context.sampleRate, hertz) > AUDIBLE);
-      });
+      const recordings = await Promise.all(audibleTracks().map(record));
+      return recordings.flatMap((samples) => frequencies.filter((hertz) => amplitude(samples, RATE, hertz) > AUDIBLE));
     },
 
     /** The selected candidates and the decoded video frames of each open connection. */
