@@ -109,10 +109,7 @@ async function stopOtherDevices(workspace: Workspace, { room, event }: Call): Pr
   const { reads, requests } = workspace.engine;
   const [before, { count }] = [reads.of(room.id), workspace.unread(room)];
   if (before >= event.seq) return;
-  const read = requests.send({ t: "read", cid: newCid(), room: room.id, seq: event.seq });
-  // Otherwise the gateway holds the marker back for seconds.
-  requests.retryNow();
-  await read;
+  await requests.send({ t: "read", cid: newCid(), room: room.id, seq: event.seq });
   if (count > 1) await requests.send({ t: "read", cid: newCid(), room: room.id, seq: before, unread: true });
 }
 

@@ -6,10 +6,10 @@ import { test } from "node:test";
 
 import { PASSWORD } from "../../../../support/credentials.mjs";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../../support/moved-clock.mjs";
-import { until } from "../../../../support/waiting.mjs";
 import { assertIncludes, assertStarts, expectStatus, soon } from "../../src/checks.mjs";
 import { changeAccount, connect, createToken, postRaw } from "../../src/steps.mjs";
 import { localUrl, PUBLIC_URL } from "../../src/team.mjs";
+import { startCall } from "../src/calls.mjs";
 import { addressOf, enterAddress, follow } from "../src/emails.mjs";
 import { Scene } from "../src/scene.mjs";
 import { team } from "./team.mjs";
@@ -140,11 +140,7 @@ test("names a missed call", async (t) => {
   const scene = await Scene.on(t, team);
   const user = await scene.memberWithEmail("called");
   const { id } = await scene.directRoomWith(user);
-  await owner.ok("POST", `/rooms/${id}/huddle`, {});
-  await expectStatus(owner, 204, "PATCH /team", { huddles: "off" });
-  const lastEvent = async () => (await user.ok("GET", `/rooms/${id}/events`)).events.at(-1);
-  await until("the end of the huddle", async () => (await lastEvent()).huddle?.ended_ms !== undefined);
-  await expectStatus(owner, 204, "PATCH /team", { huddles: "on" });
+  await (await startCall(owner, id)).hangUp();
   clock.advance(10);
   const [email] = await scene.expectEmails(user);
   assertStarts(email.body, "Direct messages (1)\n  Olga: Missed call\n");
