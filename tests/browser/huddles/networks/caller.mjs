@@ -82,7 +82,9 @@ class Caller {
       `--host-resolver-rules=MAP localhost ${SERVER_ADDRESS}`,
     ];
     this.browser = await chromium.launch({ executablePath: program, args });
-    this.person = await Person.open(this.browser, cluster, this.name, { gateway, reducedMotion: "reduce" });
+    // With these permissions, Chromium binds its sockets to the host's address and reveals it, as for a real user.
+    const context = { permissions: ["microphone", "camera"], reducedMotion: "reduce" };
+    this.person = await Person.open(this.browser, cluster, this.name, { gateway, ...context });
     await this.person.page.evaluate(installProbe);
   }
 

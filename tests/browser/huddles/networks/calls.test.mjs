@@ -34,6 +34,10 @@ function allRoutes(callers, check) {
   });
 }
 
+function isDirect({ local }, { host }) {
+  expect(local).toMatchObject({ candidateType: "host", address: host.address });
+}
+
 /** @type {(coturn: Coturn, relayProtocol: string) => (connection: object) => void} */
 const isRelayed =
   ({ publicAddress: address }, relayProtocol) =>
@@ -45,7 +49,7 @@ const isRelayed =
 test("four browsers connect directly, with no STUN or TURN server", async (t) => {
   const { callers } = await startCallers(t, await several(4, Host.public));
   await holdHuddle(callers);
-  await allRoutes(callers, ({ local }) => assert.equal(local.candidateType, "host"));
+  await allRoutes(callers, isDirect);
 });
 
 test("four browsers behind NAT connect through coturn", async (t) => {
@@ -86,7 +90,7 @@ test("a call reconnects after each browser's address has changed", async (t) => 
   await holdHuddle(callers);
   for (const { host } of callers) {
     await host.changeAddress();
-    await allRoutes(callers, ({ local }, caller) => assert.equal(local.address, caller.host.address));
+    await allRoutes(callers, isDirect);
     await allHearEachOther(callers);
     await allSeeEachOther(callers);
   }
