@@ -186,6 +186,11 @@ const SPECIAL = {
   "POST /rooms/{room}/actions": ({ blocks }) => [{ seq: blocks.seq, id: blocks.button }],
   "POST /rooms/{room}/commands": () => [{ text: "/probe" }],
   "POST /rooms/{room}/messages": () => [{ body: "probe" }],
+  "POST /rooms/{room}/huddle/check": ({ huddle: { host } }) => [
+    { people: [{ id: host.client.id, peer: "probe" }] },
+  ],
+  "frame huddle_here": ({ huddle: { host, reader } }) => [{ seq: host.seq, peer: reader?.peer ?? "probe" }],
+  "frame huddle_signal": ({ huddle: { host } }) => [{ to: host.peer, data: "probe" }],
   "POST /rooms/{room}/polls": () => [{ question: "probe", options: ["a", "b"] }],
   "GET /rooms/{room}/messages/{seq}/poll": ({ poll }) => [{ seq: poll }],
   "PUT /rooms/{room}/messages/{seq}/poll/vote": ({ poll }) => [{ seq: poll, choices: [1] }],

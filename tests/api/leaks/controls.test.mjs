@@ -29,6 +29,7 @@ const VISIBLE = {
   "GET /rooms/{id}/export": "author blocks filename message name reply topic",
   "GET /rooms/{room}/events": "author blocks filename later message preview queued reply topic",
   "GET /rooms/{room}/files": "filename message",
+  "GET /rooms/{room}/huddle": "participant",
   "GET /rooms/{room}/members": "author",
   "GET /rooms/{room}/messages/{seq}/images/{id}": "blockimage",
   "GET /rooms/{room}/messages/{seq}/previews": "preview",
@@ -39,8 +40,8 @@ const VISIBLE = {
   "GET /threads": "message name",
   "GET /unread": "name topic",
   "GET /views/{id}/images/{image}": "viewimage",
-  "new WebSocket": "author blocks filename message name preview reply topic",
-  "open WebSocket": "ephemeral later newname",
+  "new WebSocket": "author blocks filename message name participant preview reply topic",
+  "open WebSocket": "ephemeral later laterparticipant latersignal newname",
   "slack chat.scheduledMessages.list": "draft",
   "slack conversations.history": "blocks filename message",
   "slack conversations.info": "name topic",
@@ -96,7 +97,7 @@ async function checkPreview(team, reads) {
   await probe(scene, "token", reads);
   const seen = scene.markers.sightings.filter(({ kind }) => CONTENTS.includes(kind));
   const expected = Object.keys(VISIBLE).filter(
-    (name) => /^GET \/(rooms\/|files|search)/.test(name) && !name.endsWith("/members"),
+    (name) => /^GET \/(rooms\/|files|search)/.test(name) && !/\/(members|huddle)$/.test(name),
   );
   assert.deepEqual(new Set(seen.map(({ channel }) => channel)), new Set(expected));
   assert.deepEqual(scene.markers.report(PERSONAL), []);

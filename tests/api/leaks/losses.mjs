@@ -168,8 +168,9 @@ const importAgain = (change) => async (scene) => {
   await change(scene.origin, scene);
   source.post(room, host, `${KEYWORD} ${scene.markers.of("laterimport")}`);
   await queueImport(scene.team, source);
-  // The import may have removed the owner too, who writes the later messages.
+  // The import may have removed the owner too, who writes the later messages, and the huddle's host.
   await inviteOwner(scene);
+  await scene.request({ t: "invite", user: scene.huddle.host.client.id });
   const found = await scene.origin.hostSession.ok("GET", "/rooms");
   const histories = found.rooms
     .filter((one) => one.joined)

@@ -23,8 +23,17 @@ export const BLOCKS = ["blocks", "blockimage"];
 /** The author's scheduled message and Home tab, which no one else may ever read. */
 export const PERSONAL = ["scheduled", "scheduledfile", "view", "viewimage"];
 /** What is written only after access has ended. */
-export const LATER = ["later", "newname", "ephemeral", "laterimport"];
-export const ROOM = [...MESSAGES, ...BLOCKS, ...PERSONAL, ...LATER, "name", "topic", "imported"];
+export const LATER = ["later", "newname", "ephemeral", "laterimport", "laterparticipant", "latersignal"];
+export const ROOM = [
+  ...MESSAGES,
+  ...BLOCKS,
+  ...PERSONAL,
+  ...LATER,
+  "participant",
+  "name",
+  "topic",
+  "imported",
+];
 /** What the list of public rooms does not show. */
 export const CONTENTS = ROOM.filter((kind) => !["name", "newname", "topic"].includes(kind));
 /** A reader who is signed out also loses the list of people and their own scheduled message. */
@@ -35,6 +44,8 @@ export const EVERYTHING = [...ROOM, "author", "draft"];
 export class Markers {
   /** @type {Sighting[]} */
   sightings = [];
+  /** Ids that the server has chosen, and the kinds that they count as. @type {Map<string, string>} */
+  aliases = new Map();
   #tag = `0${randomBytes(4).toString("hex")}`;
   #pattern = new RegExp(`mk([a-z]+)${this.#tag}`, "g");
 
@@ -49,6 +60,8 @@ export class Markers {
    */
   scan(reader, channel, text) {
     for (const [, kind] of text.matchAll(this.#pattern)) this.sightings.push({ reader, channel, kind });
+    for (const [id, kind] of this.aliases)
+      if (text.includes(id)) this.sightings.push({ reader, channel, kind });
   }
 
   /** @param {Partial<Sighting>} wanted */

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { newCid, newSecret } from "../../support/credentials.mjs";
 import { until } from "../../support/waiting.mjs";
 import { slackId } from "./arguments.mjs";
+import { Huddle } from "./huddle.mjs";
 import { KEYWORD, Markers } from "./markers.mjs";
 import { BOT_PERMISSIONS, connectIdle, newBot, newToken, signUp } from "./readers.mjs";
 import { SlowBot } from "./slow-bot.mjs";
@@ -120,6 +121,7 @@ export class Scene {
     this.poll = (await author.ok("POST", `/rooms/${room}/polls`, poll)).seq;
     this.messages.push(this.poll);
     await author.ok("PUT", `/rooms/${room}/messages/${this.poll}/poll/vote`, { choices: [0] });
+    this.huddle = await Huddle.start(this);
     await this.#plantBlocks();
     await this.#plantHomeTab();
     const at_ms = team.clock.now() + 30 * DAY_MS;
@@ -185,6 +187,7 @@ export class Scene {
         this.slowBot = new SlowBot(client, (text) => markers.scan(reader, "Socket Mode", text));
       else await client.ok("PUT", "/me/push", team.receivers.subscription(listen(reader, "push")));
     }
+    await this.huddle.admitReader();
     // Otherwise a push for an older message could still be ahead of the one that `queue` causes.
     await this.post(this.text("subscribed"));
     await this.waitForDeliveries("subscribed");
@@ -218,6 +221,7 @@ export class Scene {
     await this.request({ t: "rename", name: markers.of("newname") });
     const [channel, user] = [slackId("C", room), slackId("U", this.person.id)];
     await team.poster.slack("chat.postEphemeral", { channel, user, text: markers.of("ephemeral") });
+    await this.huddle.continue();
     await this.request({ t: "send", body: this.text("later") });
   }
 }

@@ -414,6 +414,36 @@ mod tests {
     }
 
     #[test]
+    fn accepts_only_turn_urls_that_browsers_do() {
+        let errors_of = |url: &str, secret: &str| {
+            errors(&Options {
+                turn_urls: vec![url.to_owned()],
+                turn_secret: secret.to_owned(),
+                ..Options::default()
+            })
+        };
+        for url in [
+            "turn:a.example",
+            "turns:a.example:443?transport=tcp",
+            "turn:[2001:db8::1]:3478",
+        ] {
+            assert!(!errors_of(url, "secret").contains("turn_"), "{url}");
+            assert!(errors_of(url, "").contains("turn_secret"), "{url}");
+        }
+        assert!(!errors_of("stun:a.example:3478", "").contains("turn_"));
+        for url in [
+            "a.example:3478",
+            "turn://a.example",
+            "turn:",
+            "turn:a:99999",
+            "turn:me@a",
+            "stun:a?transport=udp",
+        ] {
+            assert!(errors_of(url, "secret").contains(url), "{url}");
+        }
+    }
+
+    #[test]
     fn reports_all_errors_at_once() {
         let report = errors(&Options {
             listen: "nonsense".to_owned(),

@@ -63,6 +63,13 @@ pub(super) async fn vote(base: &str, people: &[(Client, Account)]) -> Result<()>
     Ok(())
 }
 
+/// The owner starts a huddle. It is still running when the cluster stops.
+pub(super) async fn start_huddle(base: &str, people: &[(Client, Account)]) -> Result<()> {
+    let owner = &people[0].1;
+    ask(base, &owner.token, "POST", "rooms/1/huddle", json!({})).await?;
+    Ok(())
+}
+
 /// Ben blocks `stranger` and hides their conversation, and the owner puts Ben under legal hold.
 pub(super) async fn restrict(
     base: &str,

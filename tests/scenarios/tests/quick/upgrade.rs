@@ -46,8 +46,8 @@ fixtures! {
     restores_the_backup_of_07c3d153: restores("state20-log2"),
     opens_the_data_of_6904fd17: opens("state23-log2"),
     restores_the_backup_of_6904fd17: restores("state23-log2"),
-    opens_the_current_data: opens("state25-log2"),
-    restores_the_current_backup: restores("state25-log2"),
+    opens_the_current_data: opens("state26-log2"),
+    restores_the_current_backup: restores("state26-log2"),
 }
 
 #[test]

@@ -37,6 +37,7 @@ mod features {
     mod files;
     mod first_message;
     mod groups;
+    mod huddles;
     mod invitations;
     mod jobs;
     mod later;
