@@ -2,9 +2,9 @@
 
 use proto::v1::{command::Body, *};
 
+use crate::support::bots::edit_with;
 use crate::support::history::GENERAL;
 use crate::support::sign_in::{ADMIN, ANN, Answer, BEN, NO_ONE, Team};
-use crate::support::{delete, edit};
 
 fn join(team: &mut Team, user: u64, room: u64) -> Answer<u64> {
     match team.answer(user, Body::JoinHuddle(JoinHuddle { room }))? {
@@ -76,10 +76,11 @@ fn deleting_its_message_ends_a_huddle() {
     let mut team = Team::new();
     let seq = join(&mut team, ANN, GENERAL).unwrap();
     assert_eq!(
-        team.send(ANN, edit(GENERAL, seq, "text")),
+        team.send(ANN, edit_with(GENERAL, seq, "text", "")),
         Err(RefusalCode::BadRequest)
     );
-    team.applied(ANN, delete(GENERAL, seq));
+    let room = GENERAL;
+    team.applied(ANN, Body::DeleteMessage(DeleteMessage { room, seq }));
     assert_eq!(running(&team, ANN, GENERAL), None);
     assert_eq!(team.messages(GENERAL).pop().unwrap().huddle, None);
 }
