@@ -104,7 +104,9 @@ pub(crate) fn find_answer<'a>(
             return message_posted(event, place).map(Some);
         }
         (kind::ACCOUNT_CREATED, Some(user)) => {
-            let name = account_name(connection, UserId(user), Slot(from_sql(place)))?;
+            // Differs from the original answer if a later command of the same batch renamed the account.
+            let created = EventId::last_of(Slot(from_sql(place)));
+            let name = event_rows::name_at(connection, UserId(user), created)?;
             outcome::Result::AccountCreated(AccountCreated { user, name })
         }
         (kind::DONE, None) => outcome::Result::Done(Done {}),
@@ -330,15 +332,4 @@ fn message_posted(
             timestamp_ms: posted.timestamp_ms,
         }),
     })
-}
-
-/// The account's name at the end of `slot`. It differs from the name in the original answer if a later
-/// command of the same batch renamed the account.
-fn account_name(connection: &Connection, user: UserId, slot: Slot) -> rusqlite::Result<String> {
-    connection.value(
-        "SELECT coalesce((SELECT name FROM former_names WHERE user = ?1 AND until > ?2
-                          ORDER BY until LIMIT 1), name)
-         FROM accounts WHERE id = ?1",
-        params![user, EventId::last_of(slot).to_sql()],
-    )
 }

@@ -14,7 +14,7 @@ use rusqlite::types::ValueRef;
 use rusqlite::{Row, Statement, params_from_iter};
 
 use crate::model::error::StorageError;
-use crate::model::ids::{EventId, from_sql};
+use crate::model::ids::{EventId, UserId, from_sql};
 use crate::storage::{checksum, event_kind};
 
 /// The columns that [`room_event()`] reads. A LEFT JOIN, so that SQLite starts with the events and
@@ -28,6 +28,21 @@ pub(crate) const ROOM_EVENT_COLUMNS: &str =
           WHEN e.kind IN (72, 73) THEN EXISTS (SELECT 1 FROM events target
             WHERE target.room = e.room AND target.seq = e.reply_to AND target.deleted = 1) END
      FROM events e LEFT JOIN accounts a ON a.id = e.author";
+
+/// The name that an account had at the time of an event.
+pub(crate) fn name_at(
+    connection: &rusqlite::Connection,
+    user: UserId,
+    event: EventId,
+) -> rusqlite::Result<String> {
+    connection
+        .prepare_cached(
+            "SELECT coalesce((SELECT name FROM former_names WHERE user = ?1 AND until > ?2
+                              ORDER BY until LIMIT 1), name)
+             FROM accounts WHERE id = ?1",
+        )?
+        .query_row((user, event.to_sql()), |row| row.get(0))
+}
 
 /// The number of columns before the checksum.
 const ROOM_EVENT_VALUES: usize = 9;

@@ -17,7 +17,7 @@ use rusqlite::types::ValueRef;
 use rusqlite::{Connection, Row, params, params_from_iter};
 
 use crate::model::error::StorageError;
-use crate::model::ids::{EventId, RoomId, Seq, from_sql, to_sql};
+use crate::model::ids::{EventId, RoomId, Seq, UserId, from_sql, to_sql};
 use crate::storage::sql::Sql as _;
 use crate::storage::{checksum, event_rows};
 
@@ -216,12 +216,10 @@ impl Finder {
         let Some((id, mut event)) = self.find(connection, room, seq)?.cloned() else {
             return Ok(None);
         };
-        event.author_name = connection.value(
-            "SELECT coalesce((SELECT name FROM former_names WHERE user = ?1 AND until > ?2
-                              ORDER BY until LIMIT 1), name)
-             FROM accounts WHERE id = ?1",
-            [to_sql(event.author), id.to_sql()],
-        )?;
+        // Votes, link previews and the end of a huddle have no author.
+        if event.author != 0 {
+            event.author_name = event_rows::name_at(connection, UserId(event.author), id)?;
+        }
         Ok(Some(event))
     }
 }

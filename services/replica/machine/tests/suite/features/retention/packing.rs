@@ -8,6 +8,7 @@ use proto::v1::*;
 
 use crate::support::history::{DAY_MS, GENERAL, entry, expire, retention, said, text};
 use crate::support::sign_in::{ANN, BEN, NO_ONE, OWNER, Team};
+use crate::support::workspace::{lunch_poll, poll_message};
 use crate::support::{delete, edit, pin, post, react, reply};
 
 /// Lets all messages so far expire.
@@ -82,6 +83,18 @@ fn keeps_every_page_of_the_history() {
     assert_eq!(page(HistoryRange::Newest), events[events.len() - 7..]);
     let replayed = team.fixture.replayed_after(Slot::GENESIS);
     assert!(format!("{replayed:?}").contains("kept"));
+}
+
+#[test]
+fn keeps_events_without_an_author() {
+    let mut team = Team::new();
+    let (room, seq) = (GENERAL, team.head(GENERAL) + 1);
+    team.applied(ANN, poll_message(room, lunch_poll()));
+    team.applied(ANN, command::Body::ClosePoll(ClosePoll { room, seq }));
+    expire_all(&mut team);
+    let events = team.events(GENERAL);
+    assert_eq!((pack(&mut team), unpacked(&team)), (1, 0));
+    assert_eq!(team.events(GENERAL), events);
 }
 
 #[test]
