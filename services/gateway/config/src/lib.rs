@@ -217,11 +217,11 @@ impl Options {
             errors.check(
                 is_ice_url(url),
                 "turn_urls",
-                format!("`{url}` must be turn:HOST:PORT, turns:HOST:PORT or stun:HOST:PORT; a TURN URL can end with ?transport=tcp or ?transport=udp"),
+                format!("`{url}` must be turn:HOST:PORT, turns:HOST:PORT or stun:HOST:PORT; a TURN URL can end with ?transport=tcp, and turn: also with ?transport=udp"),
             );
         }
         errors.check(
-            !self.turn_secret.is_empty() || !self.turn_urls.iter().any(|url| url.starts_with("turn")),
+            !self.turn_secret.trim().is_empty() || !self.turn_urls.iter().any(|url| url.starts_with("turn")),
             "turn_secret",
             "must be set to the TURN server's static-auth-secret, because turn_urls has a TURN server",
         );
@@ -257,12 +257,15 @@ fn is_ice_url(url: &str) -> bool {
         .split_once('?')
         .map_or((rest, None), |(a, b)| (a, Some(b)));
     let has_valid_query = match scheme {
-        "turn" | "turns" => matches!(query, None | Some("transport=udp" | "transport=tcp")),
+        "turn" => matches!(query, None | Some("transport=udp" | "transport=tcp")),
+        "turns" => matches!(query, None | Some("transport=tcp")),
         "stun" => query.is_none(),
         _ => return false,
     };
     has_valid_query
-        && !authority.contains(|c: char| c.is_whitespace() || "/\\@#".contains(c))
+        && authority
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || "-._:[]".contains(c))
         && !authority.ends_with(':')
         && web_url(&format!("http://{authority}")).is_some_and(|url| url.port() != Some(0))
 }
@@ -437,6 +440,8 @@ mod tests {
             "turn:",
             "turn:a:99999",
             "turn:me@a",
+            "turn:türn.example",
+            "turns:a?transport=udp",
             "stun:a?transport=udp",
         ] {
             assert!(errors_of(url, "secret").contains(url), "{url}");

@@ -153,7 +153,9 @@ impl Error {
             | ErrorCode::NotAdmitted
             | ErrorCode::RoomArchived => StatusCode::FORBIDDEN,
             ErrorCode::NotFound => StatusCode::NOT_FOUND,
-            ErrorCode::NameTaken | ErrorCode::HuddleFull => StatusCode::CONFLICT,
+            ErrorCode::NameTaken | ErrorCode::HuddleFull | ErrorCode::TurnMissing => {
+                StatusCode::CONFLICT
+            }
             ErrorCode::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
             ErrorCode::RateLimited | ErrorCode::Locked => StatusCode::TOO_MANY_REQUESTS,
             ErrorCode::ProviderFailed => StatusCode::BAD_GATEWAY,

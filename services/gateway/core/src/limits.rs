@@ -314,6 +314,11 @@ pub(crate) const DRAIN_SPREAD_MS: u32 = 2000;
 
 /// The participants of one huddle. Each browser sends its audio and video to every other one.
 pub const HUDDLE_PEOPLE_MAX: usize = 8;
+/// How often a user can start a huddle in one room.
+const HUDDLE_STARTS: token_bucket::Rate = token_bucket::Rate {
+    burst: 10,
+    per_second: 1.0 / 30.0,
+};
 /// A seat expires after this time without a heartbeat. Browsers send one every 5 s.
 pub(crate) const HUDDLE_SEAT_VALIDITY: Duration = Duration::from_secs(20);
 /// How often a heartbeat checks that its huddle is still running.

@@ -221,6 +221,8 @@ pub enum ErrorCode {
     RoomArchived,
     /// The huddle has its maximum number of participants.
     HuddleFull,
+    /// Huddles are set to relay only, but there is no TURN server.
+    TurnMissing,
     /// A size limit was exceeded.
     TooLarge,
     /// A rate or count limit was exceeded.

@@ -175,10 +175,8 @@ fn current(body: &Body) -> Policy {
         Body::VoteInPoll(_) => allow_in(AnyAccount, CHANGES_MESSAGES),
         Body::ClosePoll(_) => allow_in(Managers, CHANGES_MESSAGES),
 
-        // Huddles. Bots cannot take part.
-        Body::JoinHuddle(_) => allow_in(AnyAccount, CHANGES_MESSAGES)
-            .retain(Recent)
-            .wake_jobs(),
+        // Huddles. Bots cannot take part. The first join posts a message, whose answer must be kept forever.
+        Body::JoinHuddle(_) => allow_in(AnyAccount, CHANGES_MESSAGES).wake_jobs(),
         Body::EndHuddle(_) => allow(Anonymous).retain(Retention::None).wake_jobs(),
 
         // Producers.

@@ -87,7 +87,31 @@ test("a user has one seat, and a closed socket gives it up without ending the ca
   assert.deepEqual(await revoked(ben, tab), []);
 });
 
-test("drops whoever leaves the room or is signed out", async (t) => {
+test("calling again or calling back starts a new huddle, but not endlessly", async (t) => {
+  const {
+    room,
+    all: [ann, ben],
+  } = await roomWith(t, 2);
+  const { seq: first } = await ann.join();
+  await ben.sees([ann]);
+  await ann.socket.close();
+  await ben.sees([]);
+  assert.ok((await ben.join()).seq > first);
+  const { of, huddle } = await ended(ben);
+  assert.deepEqual([of, huddle.answered], [first, undefined]);
+
+  for (const _ of upTo(9)) {
+    const { seq } = ben;
+    ben.socket.send({ t: "huddle_leave" });
+    await ben.sees([]);
+    assert.ok((await ben.join()).seq > seq);
+  }
+  ben.socket.send({ t: "huddle_leave" });
+  await ben.sees([]);
+  assert.equal((await ben.client.send("POST", `/rooms/${room.id}/huddle`, {})).code, "rate_limited");
+});
+
+test("drops a user who leaves the room or is signed out", async (t) => {
   const { room, all } = await roomWith(t, 3);
   const [ann, ben, cleo] = all;
   for (const one of all) await one.join();

@@ -1,4 +1,4 @@
-//! Limits the open sockets, per user and in total, and the sign-ups on this gateway.
+//! Limits the open sockets, per user and in total, and the sign-ups and new huddles on this gateway.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use crate::errors::Error;
 use crate::limits::token_bucket::{Rate, TokenBucket};
 use crate::telemetry::overload::limit_reached;
-use frames::ids::UserId;
+use frames::ids::{RoomId, UserId};
 use gateway_config::Options;
 
 #[derive(Debug)]
@@ -21,6 +21,7 @@ pub struct UserLimiter {
     users: Mutex<HashMap<UserId, u32>>,
     sign_up_rate: Rate,
     sign_ups: Mutex<TokenBucket>,
+    huddles: Mutex<HashMap<(UserId, RoomId), TokenBucket>>,
 }
 
 /// Permission for an open socket. Returned when dropped.
@@ -44,6 +45,7 @@ impl UserLimiter {
             users: Mutex::default(),
             sign_up_rate,
             sign_ups: Mutex::new(TokenBucket::new(sign_up_rate, Instant::now())),
+            huddles: Mutex::default(),
         }
     }
 
@@ -70,6 +72,20 @@ impl UserLimiter {
         Some(SocketPermit {
             limiter: Arc::clone(self),
             user,
+        })
+    }
+
+    /// Counts the start of a huddle, which can ring on other users' devices.
+    pub fn count_huddle(&self, user: UserId, room: RoomId) -> Result<(), Error> {
+        let (rate, now) = (super::HUDDLE_STARTS, Instant::now());
+        let mut buckets = self.huddles.lock().unwrap_or_else(PoisonError::into_inner);
+        super::prune(&mut buckets, |bucket| !bucket.is_full(rate, now));
+        let bucket = buckets
+            .entry((user, room))
+            .or_insert_with(|| TokenBucket::new(rate, now));
+        let taken = bucket.take_and_report(rate, now);
+        taken.map_err(|ms| {
+            Error::rate_limited("too many huddles in this room; try again shortly", ms)
         })
     }
 

@@ -72,8 +72,14 @@ impl Huddles {
         self.seats().people(room)
     }
 
-    /// How long a huddle has been empty, if that is long enough to end it. `known_since`: when the caller learned
-    /// that it is running.
+    /// How long a huddle has been empty, unless participants who were talking may still reconnect.
+    pub fn deserted_for(&self, room: RoomId, seq: Seq, is_answered: bool) -> Option<Duration> {
+        let (since, has_left) = self.seats().vacated(room, seq)?;
+        (has_left || !is_answered).then(|| since.elapsed())
+    }
+
+    /// How long a huddle has been empty, if that is long enough to end it; `Duration::MAX` if this gateway has seen
+    /// none of its seats. `known_since`: when the caller learned that it is running.
     pub fn abandoned_for(&self, room: RoomId, seq: Seq, known_since: Instant) -> Option<Duration> {
         self.seats()
             .abandoned_for(room, seq, known_since, Instant::now())

@@ -33,7 +33,7 @@ pub(crate) fn routes() -> Routes<Chat> {
         get "/api/v1/rooms/{room}/huddle" => show, "getHuddle", "Get a room's running huddle and its participants",
             |op| op.fails(&[NotMember]);
         post "/api/v1/rooms/{room}/huddle" => join, "joinHuddle", "Start or join a room's huddle",
-            |op| op.fails(&[NotMember, RoomArchived, HuddleFull]);
+            |op| op.fails(&[NotMember, RoomArchived, HuddleFull, TurnMissing]);
         post "/api/v1/rooms/{room}/huddle/check" => check, "checkHuddlePeers",
             "Find the peers that have lost access to a huddle",
             |op| op.fails(&[NotMember]);
@@ -72,12 +72,12 @@ async fn join(
     JsonBody(OnlyCid { cid }): JsonBody<OnlyCid>,
 ) -> Result<Json<HuddleJoined>, Error> {
     let (replicas, user, room) = (&chat.auth.replicas, caller.user.id, room_id(&room)?);
-    let found = read(replicas, user, room).await?;
+    let mut found = read(replicas, user, room).await?;
     let ice_servers = turn::ice_servers(&chat.auth.config, user, now_ms());
     let relay_only = found.mode() == HuddleMode::RelayOnly;
     if relay_only && ice_servers.iter().all(|server| server.credential.is_none()) {
         let message = "huddles are set to relay only, but there is no TURN server: an operator must set turn_urls";
-        return Err(Error::new(ErrorCode::Forbidden, message));
+        return Err(Error::new(ErrorCode::TurnMissing, message));
     }
     let others = chat
         .huddles
@@ -87,6 +87,17 @@ async fn join(
     if found.running.is_some() && others.count() >= HUDDLE_PEOPLE_MAX {
         let message = format!("a huddle can have at most {HUDDLE_PEOPLE_MAX} people");
         return Err(Error::new(ErrorCode::HuddleFull, message));
+    }
+    // Calling again or calling back must ring, instead of joining the empty huddle.
+    if let Some(running) = found.running
+        && let seq = Seq(running.seq)
+        && let Some(empty) = chat.huddles.deserted_for(room, seq, running.caller == 0)
+    {
+        job::end(replicas, (room, seq), empty).await?;
+        found.running = None;
+    }
+    if found.running.is_none() {
+        chat.auth.user_limiter.count_huddle(user, room)?;
     }
     let seq = match found.running {
         // The log records only the start, and that someone answered.

@@ -4,4 +4,4 @@
 
 mod commands;
 mod queries;
-pub(crate) mod rows;
+mod rows;

@@ -474,7 +474,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 191] {
+        for unknown in [0, 195] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

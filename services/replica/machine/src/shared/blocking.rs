@@ -5,7 +5,7 @@
 
 use rusqlite::{Connection, params};
 
-use crate::model::error::CommandError;
+use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
@@ -21,6 +21,18 @@ pub(crate) fn has_blocked(
         "SELECT 1 FROM blocked_accounts WHERE user = ?1 AND blocked = ?2",
         params![user, other],
     )
+}
+
+/// Whether the room is the conversation of two users, and one has blocked the other.
+pub(crate) fn is_closed(connection: &Connection, room: RoomId) -> Result<bool, StorageError> {
+    let query = "SELECT kind, name_folded FROM rooms WHERE id = ?1";
+    let found = connection.find_row(query, [room], |row| row.try_into())?;
+    let (kind, key): (i64, String) = found.unwrap_or_default();
+    let [first, second] = room_kind::people_of(kind, &key)?[..] else {
+        return Ok(false);
+    };
+    let (first, second) = (UserId(first), UserId(second));
+    Ok(has_blocked(connection, first, second)? || has_blocked(connection, second, first)?)
 }
 
 /// Whether the author's messages in this room must not notify the user. Applies only to direct rooms.

@@ -72,6 +72,42 @@ impl Context<'_> {
         )
     }
 
+    pub(crate) fn rewrite_message(
+        &self,
+        room: RoomId,
+        seq: Seq,
+        change: impl FnOnce(&mut proto::v1::MessageEvent),
+    ) -> Result<(), StorageError> {
+        self.rewrite_event(self.event_id_at(room, seq)?, |kind| {
+            if let room_event::Kind::Message(message) = kind {
+                change(message);
+            }
+        })
+    }
+
+    pub(crate) fn event_id_at(&self, room: RoomId, seq: Seq) -> rusqlite::Result<i64> {
+        let query = "SELECT eid FROM events WHERE room = ?1 AND seq = ?2";
+        self.connection.value(query, rusqlite::params![room, seq])
+    }
+
+    pub(crate) fn rewrite_event(
+        &self,
+        eid: i64,
+        change: impl FnOnce(&mut room_event::Kind),
+    ) -> Result<(), StorageError> {
+        let query = format!("{} WHERE e.eid = ?1", event_rows::ROOM_EVENT_COLUMNS);
+        let mut statement = self.connection.prepare_cached(&query)?;
+        let (id, mut event) =
+            statement.query_row([eid], |row| Ok(event_rows::room_event(row)))??;
+        if let Some(kind) = &mut event.kind {
+            change(kind);
+        }
+        let mut update = self
+            .connection
+            .prepare_cached(event_rows::UPDATE_ROOM_EVENT)?;
+        event_rows::write_room_event(&mut update, id, &mut event)
+    }
+
     /// Stores an event of a user's own stream under the next `user_seq`.
     pub(crate) fn emit_user_event(
         &mut self,

@@ -36,6 +36,20 @@ pub(crate) fn row_at(
     found.next()?.map(event_rows::room_event).transpose()
 }
 
+/// When a huddle started. `None`: the message is missing, deleted or not a huddle.
+pub(crate) fn huddle_start_ms(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> Result<Option<u64>, StorageError> {
+    Ok(
+        row_at(connection, room, seq)?.and_then(|(_, event)| match event.kind? {
+            room_event::Kind::Message(message) => message.huddle.and(Some(event.timestamp_ms)),
+            _ => None,
+        }),
+    )
+}
+
 /// Whether this event is a message. Deleted messages count, but packed ones do not.
 pub(crate) fn is_message(
     connection: &Connection,

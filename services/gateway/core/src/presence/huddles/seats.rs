@@ -55,8 +55,7 @@ impl Room {
         let old = index.map(|index| &self.seats[index].wire);
         let same = old.filter(|old| old.peer == wire.peer);
         wire.taken_ms = same.map_or(0, |old| old.taken_ms).max(wire.taken_ms);
-        self.is_changed |= same.is_none() || self.seq.0 != wire.seq;
-        self.seq = Seq(wire.seq);
+        self.is_changed |= same.is_none();
         let seat = Seat {
             wire: wire.clone(),
             connection,
@@ -113,13 +112,20 @@ impl Seats {
         self.rooms.is_empty()
     }
 
-    fn room_of(&mut self, seat: &HuddleSeat, now: Instant) -> &mut Room {
-        self.rooms.entry(RoomId(seat.room)).or_insert_with(|| Room {
+    /// The seat's huddle, which replaces an earlier one of the room. `None`: a later one is running.
+    fn room_of(&mut self, seat: &HuddleSeat, now: Instant) -> Option<&mut Room> {
+        let new = || Room {
             seq: Seq(seat.seq),
             seats: Vec::new(),
             vacated: (now, false),
             is_changed: false,
-        })
+        };
+        let room = self.rooms.entry(RoomId(seat.room)).or_insert_with(new);
+        // After a restore, a new huddle can have a lower `seq`.
+        if room.seq.0 < seat.seq || room.seq.0 > seat.seq && room.seats.is_empty() {
+            *room = new();
+        }
+        (room.seq.0 == seat.seq).then_some(room)
     }
 
     /// `seat.taken_ms` is 0 unless the user has just chosen this tab. Returns the seat for the other gateways.
@@ -129,7 +135,7 @@ impl Seats {
         connection: u64,
         now: Instant,
     ) -> Result<HuddleSeat, HuddleRejection> {
-        let room = self.room_of(&seat, now);
+        let room = self.room_of(&seat, now).ok_or(HuddleRejection::Ended)?;
         match room.seats.iter().find(|own| own.wire.user == seat.user) {
             None if room.seats.len() >= HUDDLE_PEOPLE_MAX => return Err(HuddleRejection::Full),
             None => {}
@@ -161,13 +167,17 @@ impl Seats {
     }
 
     pub(super) fn on_relayed(&mut self, seat: HuddleSeat, now: Instant) {
-        let room = self.room_of(&seat, now);
         if seat.state() != State::Present {
             // The peer may have reconnected here before its old gateway noticed.
             let is_gone = |own: &Seat| own.wire.peer == seat.peer && own.connection.is_none();
-            room.remove(is_gone, seat.state(), now);
+            if let Some(room) = self.rooms.get_mut(&RoomId(seat.room)) {
+                room.remove(is_gone, seat.state(), now);
+            }
             return;
         }
+        let Some(room) = self.room_of(&seat, now) else {
+            return;
+        };
         let is_preferred = |Seat { wire, .. }: &Seat| {
             wire.user == seat.user && wire.peer != seat.peer && rank(wire) > rank(&seat)
         };
@@ -180,8 +190,11 @@ impl Seats {
     pub(super) fn flush(&mut self, now: Instant) -> Vec<(RoomId, ServerFrame)> {
         let mut frames = Vec::new();
         self.rooms.retain(|id, room| {
-            let has_expired = |seat: &Seat| seat.heard + HUDDLE_SEAT_VALIDITY <= now;
-            while room.remove(has_expired, State::Disconnected, now).is_some() {}
+            let has_expired = |seat: &mut Seat| seat.heard + HUDDLE_SEAT_VALIDITY <= now;
+            for seat in room.seats.extract_if(.., has_expired) {
+                room.vacated = (room.vacated.0.max(seat.heard), false);
+                room.is_changed = true;
+            }
             if std::mem::take(&mut room.is_changed) {
                 frames.push((*id, room.frame(*id)));
             }
@@ -222,6 +235,13 @@ impl Seats {
         Some((seat.wire.user, seat.connection?))
     }
 
+    /// When the huddle's last seat ended, and whether its user left on purpose. `None`: it has seats, or this
+    /// gateway has seen none.
+    pub(super) fn vacated(&self, room: RoomId, seq: Seq) -> Option<(Instant, bool)> {
+        let room = self.rooms.get(&room)?;
+        (room.seq == seq && room.seats.is_empty()).then_some(room.vacated)
+    }
+
     pub(super) fn abandoned_for(
         &self,
         room: RoomId,
@@ -229,16 +249,16 @@ impl Seats {
         known_since: Instant,
         now: Instant,
     ) -> Option<Duration> {
-        let (since, has_left) = match self.rooms.get(&room).filter(|room| room.seq == seq) {
-            Some(room) if !room.seats.is_empty() => return None,
-            Some(room) => room.vacated,
-            None => (known_since, false),
+        let is_seen = self.rooms.get(&room).is_some_and(|room| room.seq == seq);
+        let (since, has_left) = match is_seen {
+            true => self.vacated(room, seq)?,
+            false => (known_since, false),
         };
         let end = match has_left {
             true => since + HUDDLE_END_AFTER_LEAVING,
             false => since.max(self.listening_since) + HUDDLE_END_AFTER_VANISHING,
         };
-        (end <= now).then(|| now - since)
+        (end <= now).then(|| if is_seen { now - since } else { Duration::MAX })
     }
 }
 
@@ -295,6 +315,29 @@ mod tests {
     }
 
     #[test]
+    fn a_later_huddle_starts_without_the_seats_of_an_earlier_one() {
+        let now = Instant::now();
+        let mut seats = Seats::new(now);
+        seats.enter(seat(1, "a", 1), 1, now).unwrap();
+        seats.on_relayed(
+            HuddleSeat {
+                seq: 8,
+                ..seat(2, "b", 2)
+            },
+            now,
+        );
+        seats.on_relayed(seat(3, "c", 3), now);
+        assert_eq!(
+            seats.enter(seat(1, "a", 0), 1, now),
+            Err(HuddleRejection::Ended)
+        );
+        assert_eq!(
+            Vec::from_iter(seats.people(ROOM).iter().map(|one| one.id.0)),
+            [2]
+        );
+    }
+
+    #[test]
     fn waits_longer_for_a_vanished_browser_and_after_an_outage() {
         let start = Instant::now();
         let at = |seconds| start + Duration::from_secs(seconds);
@@ -308,13 +351,13 @@ mod tests {
         assert_eq!(abandoned(&seats, 5, 100), None);
         assert_eq!(seats.flush(at(20)).len(), 1);
         assert_eq!(
-            [64, 65].map(|now| abandoned(&seats, 5, now)),
+            [44, 45].map(|now| abandoned(&seats, 5, now)),
             [None, Some(45)]
         );
         seats.listening_since = at(60);
         assert_eq!(
             [104, 105].map(|now| abandoned(&seats, 5, now)),
-            [None, Some(85)]
+            [None, Some(105)]
         );
 
         seats.enter(seat(1, "a", 0), 1, at(70)).unwrap();
@@ -323,7 +366,8 @@ mod tests {
             [71, 72].map(|now| abandoned(&seats, 5, now)),
             [None, Some(2)]
         );
-        assert_eq!(abandoned(&seats, 6, 72), None, "the room's next huddle");
+        let unseen = [72, 105].map(|now| abandoned(&seats, 6, now));
+        assert_eq!(unseen, [None, Some(u64::MAX)], "the room's next huddle");
         seats.flush(at(70) + REMEMBERED_FOR);
         assert!(seats.is_empty());
     }

@@ -67,6 +67,20 @@ impl HuddleJob {
     }
 }
 
+/// Ends a huddle that has been empty for this long.
+pub(super) async fn end(
+    replicas: &Replicas,
+    (room, seq): Key,
+    empty: Duration,
+) -> Result<(), Error> {
+    let body = command::Body::EndHuddle(EndHuddle {
+        room: room.0,
+        seq: seq.0,
+        empty_ms: empty.as_millis().try_into().unwrap_or(u64::MAX),
+    });
+    replicas.submit_once(UserId(0), body).await.map(drop)
+}
+
 /// The state machine announces each start and end.
 impl Subscriber for HuddleJob {
     fn invalidate(&self) {
@@ -104,12 +118,7 @@ impl Kind for HuddleJob {
         let Some(empty) = self.abandoned_for(*key) else {
             return Ok(Attempt::Idle);
         };
-        let body = command::Body::EndHuddle(EndHuddle {
-            room: key.0.0,
-            seq: key.1.0,
-            empty_ms: empty.as_millis() as u64,
-        });
-        self.replicas.submit_once(UserId(0), body).await?;
+        end(&self.replicas, *key, empty).await?;
         self.running().remove(key);
         Ok(Attempt::Done(None))
     }

@@ -15,7 +15,8 @@ pub(super) fn ice_servers(config: &Config, user: UserId, now_ms: u64) -> Vec<Ice
     let username = format!("{}:{}", now_ms / 1000 + VALID_FOR_SECONDS, user.0);
     let key = hmac::Key::new(
         hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY,
-        config.turn_secret.as_bytes(),
+        // A secret from a file often ends with a newline.
+        config.turn_secret.trim().as_bytes(),
     );
     let credential = BASE64.encode(hmac::sign(&key, username.as_bytes()));
     let server = |url: &String| IceServer {

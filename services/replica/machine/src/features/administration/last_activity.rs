@@ -25,6 +25,7 @@ pub(crate) const fn is_activity(body: &Body) -> bool {
             | Body::CreateSession(_)
             | Body::StartSession(_)
             | Body::PostMessage(_)
+            | Body::JoinHuddle(_)
             | Body::AddReaction(_)
             | Body::MarkRead(_)
             | Body::MarkThreadRead(_)

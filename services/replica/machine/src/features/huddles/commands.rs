@@ -14,6 +14,7 @@ use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
+use crate::storage::lookup;
 
 /// For bots, exports and clients that cannot show huddles. It has no words, so it suits every language.
 const TEXT: &str = "🎧";
@@ -78,9 +79,9 @@ impl Context<'_> {
         let Some(running) = running.filter(|running| running.seq == seq.0) else {
             return Ok(Answer::done());
         };
-        rows::delete(self.connection, room, seq)?;
+        rows::delete(self.connection, room)?;
         if rows::is_archived(self.connection, room)?.is_some()
-            && let Some(started_ms) = rows::started_ms(self.connection, room, seq)?
+            && let Some(started_ms) = lookup::huddle_start_ms(self.connection, room, seq)?
         {
             let huddle = Some(Huddle {
                 ended_ms: started_ms.max(self.timestamp.0.saturating_sub(command.empty_ms)),

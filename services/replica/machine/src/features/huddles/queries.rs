@@ -9,6 +9,7 @@ use crate::model::ids::{RoomId, UserId, to_sql_saturating};
 use crate::model::roles::Role;
 use crate::permissions::{Read, reader_role};
 use crate::shared::authorization::joined_head;
+use crate::shared::blocking;
 use crate::shared::reader::{Caller, Reader};
 
 impl Reader {
@@ -25,7 +26,8 @@ impl Reader {
             let mode = settings::rows::read(connection)?.huddles();
             let may_join = mode != HuddleMode::Off
                 && reader_role(connection, user, Read::Room)? != Some(Role::Bot)
-                && rows::is_archived(connection, room)? == Some(false);
+                && rows::is_archived(connection, room)? == Some(false)
+                && !blocking::is_closed(connection, room)?;
             Ok(Ok(GetHuddleResponse {
                 running: rows::running(connection, room)?.filter(|_| may_join),
                 mode: mode.into(),

@@ -1,11 +1,9 @@
 //! Reads and writes the running huddles.
 
-use proto::v1::{RunningHuddle, room_event};
+use proto::v1::RunningHuddle;
 use rusqlite::{Connection, Row, params};
 
-use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, Seq, UserId, from_sql};
-use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
 
 fn from_row(row: &Row<'_>) -> rusqlite::Result<RunningHuddle> {
@@ -47,32 +45,8 @@ pub(super) fn store(
     )
 }
 
-pub(crate) fn delete(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<()> {
-    connection.run(
-        "DELETE FROM huddles WHERE room = ?1 AND seq = ?2",
-        params![room, seq],
-    )
-}
-
-/// The start of the message's huddle. `None`: the message is missing, deleted or not a huddle.
-pub(super) fn started_ms(
-    connection: &Connection,
-    room: RoomId,
-    seq: Seq,
-) -> Result<Option<u64>, StorageError> {
-    let event = lookup::event_at(connection, room, seq)?;
-    Ok(event.and_then(|event| match event.kind? {
-        room_event::Kind::Message(message) => message.huddle.and(Some(event.timestamp_ms)),
-        _ => None,
-    }))
-}
-
-pub(crate) fn is_huddle(
-    connection: &Connection,
-    room: RoomId,
-    seq: Seq,
-) -> Result<bool, StorageError> {
-    Ok(started_ms(connection, room, seq)?.is_some())
+pub(super) fn delete(connection: &Connection, room: RoomId) -> rusqlite::Result<()> {
+    connection.run("DELETE FROM huddles WHERE room = ?1", [room])
 }
 
 /// `None`: the room is deleted.

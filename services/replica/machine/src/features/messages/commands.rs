@@ -21,7 +21,7 @@ use crate::features::messages::streams;
 use crate::features::polls::rows::PollId;
 use crate::features::threads::commands::Reply;
 use crate::features::threads::thread_states::ThreadId;
-use crate::features::{audit, huddles, link_previews, mentions, polls};
+use crate::features::{audit, link_previews, mentions, polls};
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::fold::same_emoji;
@@ -202,7 +202,7 @@ impl Context<'_> {
         if (PollId { room, seq }).tally(self.connection)?.is_some() {
             return Err(CommandRefusal::PollNotEditable.into());
         }
-        if huddles::rows::is_huddle(self.connection, room, seq)? {
+        if lookup::huddle_start_ms(self.connection, room, seq)?.is_some() {
             return Err(CommandRefusal::HuddleNotEditable.into());
         }
         let newest = lookup::newest_content(self.connection, target.room, target.seq)?;
@@ -341,7 +341,10 @@ impl Context<'_> {
         self.delete_files_of(room, seq)?;
         self.delete_link_previews(room, seq)?;
         PollId { room, seq }.delete(self.connection)?;
-        huddles::rows::delete(self.connection, room, seq)?;
+        self.connection.run(
+            "DELETE FROM huddles WHERE room = ?1 AND seq = ?2",
+            params![room, seq],
+        )?;
         mentions::rows::delete(self.connection, room, seq)?;
         self.remove_from_thread(room, seq)?;
         self.connection.run(

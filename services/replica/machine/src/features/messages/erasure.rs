@@ -9,7 +9,7 @@
 //! search/document.rs), and no erased text stays in a free part of the file (open.rs).
 //! Tests: tests/suite/commands/limits.rs, tests/suite/storage/erasure.rs.
 
-use proto::v1::{MessageEvent, room_event};
+use proto::v1::MessageEvent;
 use rusqlite::params;
 
 use crate::features::messages::streams;
@@ -131,19 +131,6 @@ impl Context<'_> {
         Ok(changes)
     }
 
-    pub(crate) fn rewrite_message(
-        &self,
-        room: RoomId,
-        seq: Seq,
-        change: impl FnOnce(&mut MessageEvent),
-    ) -> Result<(), StorageError> {
-        self.rewrite_event(self.event_id_at(room, seq)?, |kind| {
-            if let room_event::Kind::Message(message) = kind {
-                change(message);
-            }
-        })
-    }
-
     /// Records the deletion of a text that has no event, such as a reminder or a scheduled message,
     /// so that replicas wipe it from their logs.
     pub(crate) fn note_discarded_text(&self) -> rusqlite::Result<()> {
@@ -161,28 +148,5 @@ impl Context<'_> {
             "INSERT OR IGNORE INTO discarded_texts (slot, at_ms) VALUES (?1, ?2)",
             [self.slot.0, self.timestamp.0].map(to_sql),
         )
-    }
-
-    pub(crate) fn event_id_at(&self, room: RoomId, seq: Seq) -> rusqlite::Result<i64> {
-        let query = "SELECT eid FROM events WHERE room = ?1 AND seq = ?2";
-        self.connection.value(query, params![room, seq])
-    }
-
-    pub(crate) fn rewrite_event(
-        &self,
-        eid: i64,
-        change: impl FnOnce(&mut room_event::Kind),
-    ) -> Result<(), StorageError> {
-        let query = format!("{} WHERE e.eid = ?1", event_rows::ROOM_EVENT_COLUMNS);
-        let mut statement = self.connection.prepare_cached(&query)?;
-        let (id, mut event) =
-            statement.query_row([eid], |row| Ok(event_rows::room_event(row)))??;
-        if let Some(kind) = &mut event.kind {
-            change(kind);
-        }
-        let mut update = self
-            .connection
-            .prepare_cached(event_rows::UPDATE_ROOM_EVENT)?;
-        event_rows::write_room_event(&mut update, id, &mut event)
     }
 }

@@ -481,6 +481,7 @@ fn denies_everything_to_deactivated_accounts() {
                             | Body::FinishComparison(_)
                             | Body::ReportIdentity(_)
                             | Body::EndExpiredSessions(_)
+                            | Body::EndHuddle(_)
                             | Body::ExpireMessages(_)
                     );
                     let answer = workspace.answer(SUBJECT, body.clone());

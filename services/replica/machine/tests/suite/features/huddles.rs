@@ -102,6 +102,7 @@ fn no_one_joins_while_huddles_are_off_or_across_a_block() {
     let (user, blocked) = (BEN, true);
     team.applied(ANN, Body::BlockPerson(BlockPerson { user, blocked }));
     assert_eq!(join(&mut team, BEN, room), forbidden);
+    assert_eq!([ANN, BEN].map(|user| running(&team, user, room)), [None; 2]);
     end(&mut team, room, seq, 0);
     assert_eq!(join(&mut team, BEN, room), forbidden);
 }
