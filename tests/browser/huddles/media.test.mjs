@@ -158,7 +158,7 @@ test("a call ends when an admin turns huddles off, or requires a TURN server tha
   await call(t, "policy");
   for (const [huddles, reason] of [
     ["off", "off"],
-    ["relay_only", "forbidden"],
+    ["relay_only", "turn_missing"],
   ]) {
     await api(alice, "PATCH", "/team", { huddles });
     for (const person of [alice, bob]) {

@@ -36,12 +36,18 @@ test("explains a denied microphone, and joins once it is allowed", async () => {
   await expect(ann.id("huddle-panel")).toBeFocused();
 });
 
-test("explains a denied camera, and stays in the call", async () => {
+test("explains a denied camera until it works, and stays in the call", async () => {
   await ann.id("huddle-camera").click();
   await expect(ann.id("huddle-problem")).toContainText("allow the camera for this site");
   await ann.id("huddle-dismiss").click();
   await expect(ann.id("huddle-problem")).toHaveCount(0);
   await expect(ann.id("huddle-panel")).toHaveAttribute("data-state", "connected");
+  await ann.id("huddle-camera").click();
+  await expect(ann.id("huddle-problem")).toHaveCount(1);
+  await ann.context.grantPermissions(["microphone", "camera"]);
+  await ann.id("huddle-camera").click();
+  await expect(ann.id("huddle-problem")).toHaveCount(0);
+  await ann.id("huddle-camera").click();
 });
 
 test("explains that plain HTTP has no microphone", async (t) => {

@@ -5,7 +5,7 @@ import { before, test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
-import { FAKE_DEVICES } from "../src/huddles.mjs";
+import { FAKE_DEVICES, inOneHuddle, PATIENT } from "../src/huddles.mjs";
 import { Person } from "../src/page.mjs";
 import { request } from "../src/requests.mjs";
 import { checkScreen } from "../src/screens.mjs";
@@ -15,7 +15,7 @@ import { setUp } from "../src/setup.mjs";
 const SIZES = { phone: [390, 844], desktop: [1280, 800] };
 const DEVICE = { permissions: ["microphone", "notifications"] };
 
-const { browser, cluster, users } = await setUp({
+const { browser, cluster, users, signUp } = await setUp({
   chromium: { ...FAKE_DEVICES, full: true },
   users: ["Ben", "Ann"].map((name) => [name, DEVICE]),
 });
@@ -61,9 +61,10 @@ test("a huddle in a room shows its participants and then its duration, and does 
 
   const row = ben.id("message").last();
   await expect(row).toHaveAttribute("aria-label", /^Ben, Started a huddle, /);
-  await row.click({ button: "right" });
-  await expect(ben.page.getByRole("menuitem", { name: /^Delete/ })).toBeVisible();
-  await expect(ben.page.getByRole("menuitem", { name: /^Edit/ })).toHaveCount(0);
+  await row.hover();
+  await row.getByTestId("action-more").click();
+  await expect(ben.id("menu-delete")).toBeVisible();
+  await expect(ben.id("menu-edit")).toHaveCount(0);
   await ben.page.keyboard.press("Escape");
 });
 
@@ -106,6 +107,35 @@ test("answering joins the huddle and stops the other device", async () => {
   await expect(card(ann).getByTestId("huddle-card-people")).toHaveText(/^(Ben and Ann|Ann and Ben)$/);
   await hangUp(ann, ben);
   await expect(card(ann)).toContainText("Lasted");
+  await ann.enter("general");
+});
+
+test("a call rings again after a reload, and after a second caller has hung up", async (t) => {
+  await call();
+  await expectRinging(1);
+  await ann.page.reload();
+  await expect(ann.id("incoming-call")).toContainText("Ben is calling");
+  const cleo = await signUp(t, "Cleo", DEVICE);
+  await cleo.send("/msg @Ann");
+  await cleo.enter("Ann");
+  await cleo.id("huddle-button").click();
+  await expect(ann.id("incoming-call")).toContainText("Cleo is calling");
+  await cleo.id("huddle-leave").click();
+  await expect(ann.id("incoming-call")).toContainText("Ben is calling");
+  await hangUp(ben);
+  await expectRinging(0);
+});
+
+test("blocking the caller ends the call on both sides", async () => {
+  await call();
+  await ann.id("answer-call").click();
+  await inOneHuddle(ann, ben);
+  const blocked = `/me/blocked/${(await api(ben, "GET", "/me")).user.id}`;
+  await api(ann, "PUT", blocked, { blocked: true });
+  await expect(ann.id("huddle-problem")).toHaveAttribute("data-reason", "forbidden");
+  await expect(ben.id("huddle-panel")).toHaveCount(0, PATIENT);
+  await api(ann, "PUT", blocked, { blocked: false });
+  await ann.id("huddle-dismiss").click();
   await ann.enter("general");
 });
 

@@ -2,6 +2,7 @@
 
 import { teamWords } from "../core/i18n/team/words.ts";
 import { isDeserted } from "../core/store/deserted.ts";
+import { huddles } from "../core/store/huddles.ts";
 import { mayPost } from "../core/store/room-controls.ts";
 import { teamSettings } from "../core/store/team.ts";
 import type { Workspace } from "../core/store/workspace.ts";
@@ -16,13 +17,9 @@ import { openPane } from "./room-pane.tsx";
 export function CallButton({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
   const team = teamSettings.value;
-  if (
-    team === undefined ||
-    room.archived ||
-    !mayPost(workspace.me.value, room) ||
-    !hasSomeoneToCall(workspace, room)
-  )
-    return null;
+  if (team === undefined || room.archived || !hasSomeoneToCall(workspace, room)) return null;
+  if (!mayPost(workspace.me.value, room))
+    return huddles.value.has(room.id) ? <HuddleButton room={room.id} /> : null;
   const startCall = async (event: MouseEvent) => {
     // A double click would split the room between two calls.
     if (event.detail < 2 && (await postCallLink(workspace, room.id))) openPane.toLatest();

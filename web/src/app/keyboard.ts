@@ -15,7 +15,7 @@ import { useWorkspace } from "../ui/use-workspace.ts";
 import { isTyping, stopTyping } from "../ui/typing-hand.ts";
 
 const IS_MAC = /^(?:Mac|iP)/.test(navigator.platform);
-const REGIONS = ["rooms", "huddle", "history", "composer", "panel"];
+const REGIONS = ["rooms", "huddle", "history", "composer", "call", "panel"];
 
 export function useKeyboard(): void {
   const workspace = useWorkspace();

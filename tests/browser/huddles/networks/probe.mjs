@@ -62,7 +62,9 @@ export function installProbe() {
     /** Returns those of the frequencies that the page is playing, once for each track that has them. */
     async tones(frequencies) {
       const recordings = await Promise.all(audibleTracks().map(record));
-      return recordings.flatMap((samples) => frequencies.filter((hertz) => amplitude(samples, RATE, hertz) > AUDIBLE));
+      return recordings.flatMap((samples) =>
+        frequencies.filter((hertz) => amplitude(samples, RATE, hertz) > AUDIBLE),
+      );
     },
 
     /** The selected candidates and the decoded video frames of each open connection. */

@@ -1,9 +1,10 @@
 // Rings for an incoming call, and shows who started it. It never takes the focus, because the user may be typing.
 
 import { effect } from "@preact/signals";
+import type { ComponentChildren } from "preact";
 
 import { teamWords } from "../../core/i18n/team/words.ts";
-import type { MessageEvent } from "../../core/protocol/event.ts";
+import type { MessageEvent, RoomId } from "../../core/protocol/event.ts";
 import { callRoom, huddles } from "../../core/store/huddles.ts";
 import { newCid } from "../../core/store/session.ts";
 import { accountName } from "../../core/store/stored-name.ts";
@@ -20,7 +21,7 @@ import { preferences } from "./preferences.ts";
 import { notifies } from "./reason.ts";
 import { playRing } from "./sound.ts";
 
-const RING_MS = 30_000;
+const RING_MS = 45_000;
 const REPEAT_MS = 2_500;
 
 interface Call {
@@ -32,18 +33,18 @@ interface Call {
   isInView: boolean;
 }
 
-let ringing: AbortController | undefined;
+/** The calls that are ringing, oldest first. Only the newest one is shown. */
+const ringing = new Map<RoomId, { stop(): void; notice: ComponentChildren }>();
 
-/** Replaces any call that is still ringing. */
+/** Replaces any call that is still ringing in the same room. */
 export function ring(workspace: Workspace, call: Call): void {
   if (workspace.stopped.aborted) return;
   const { room, event, link } = call;
-  ringing?.abort();
+  ringing.get(room.id)?.stop();
   const own = new AbortController();
-  ringing = own;
   const { signal } = own;
   const stop = () => own.abort();
-  const tabs = new BroadcastChannel(`${accountName(workspace.user.id)}.call`);
+  const tabs = new BroadcastChannel(`${accountName(workspace.user.id)}.call.${room.id}`);
   tabs.onmessage = stop;
   const dismiss = () => {
     void stopOtherDevices(workspace, call).catch(() => {});
@@ -65,7 +66,7 @@ export function ring(workspace: Workspace, call: Call): void {
   };
   addEventListener("click", noticeJoin, { signal, capture: true });
   workspace.stopped.addEventListener("abort", stop, { signal });
-  const repeat = setInterval(playRing, REPEAT_MS);
+  const repeat = setInterval(() => urgentNotice.peek() === notice && playRing(), REPEAT_MS);
   const timeout = setTimeout(stop, RING_MS);
   const unwatch = effect(() => {
     if (isOver(workspace, call)) setTimeout(stop);
@@ -75,14 +76,15 @@ export function ring(workspace: Workspace, call: Call): void {
     clearTimeout(timeout);
     unwatch();
     tabs.close();
-    urgentNotice.value = null;
+    ringing.delete(room.id);
+    urgentNotice.value = [...ringing.values()].at(-1)?.notice ?? null;
   });
 
   const text = teamWords.value.calls;
   // The account's name, because a bot can post under any name.
   const title = text.calling(workspace.named(event.author).name);
-  urgentNotice.value = (
-    <div class="call-card incoming-call" data-testid="incoming-call">
+  const notice = (
+    <div class="call-card incoming-call" data-testid="incoming-call" data-region="call" tabIndex={-1}>
       {link === undefined ? <HeadphonesIcon /> : <CameraIcon />}
       <div>
         <strong>{title}</strong>
@@ -100,6 +102,8 @@ export function ring(workspace: Workspace, call: Call): void {
       )}
     </div>
   );
+  ringing.set(room.id, { stop, notice });
+  urgentNotice.value = notice;
   announce(title);
   playRing();
 }

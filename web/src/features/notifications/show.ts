@@ -23,6 +23,7 @@ import { currentPreferences, followPreferences, preferences } from "./preference
 import { notifies, ringingCall } from "./reason.ts";
 import { ring } from "./ring.tsx";
 import { playSound } from "./sound.ts";
+import { followWaitingCalls } from "./waiting-calls.ts";
 
 const TEXT_CHARS_MAX = 200;
 
@@ -50,7 +51,9 @@ export function showNotifications(workspace: Workspace): () => void {
   const until = new AbortController();
   followPreferences(workspace, until.signal);
   if (ability() === "granted" && workspace.storage.notifications === "on") void subscribe().catch(() => {});
+  const notifiedHuddles = new Map<RoomId, Seq>();
   newEvents.notify = async (room, event) => {
+    if (event.kind === "message" && event.huddle !== undefined) notifiedHuddles.set(room.id, event.seq);
     if (isSilenced(workspace.blocked.peek(), room, event)) return;
     const current = await currentPreferences();
     if (!notifies(room, event, workspace.user.id, current, new Date())) return;
@@ -62,6 +65,7 @@ export function showNotifications(workspace: Workspace): () => void {
       // The message may be deleted while its notification appears.
       void show(workspace, room, event, current.hide_text, call !== undefined).then(() => update(workspace));
   };
+  until.signal.addEventListener("abort", followWaitingCalls(workspace, notifiedHuddles, newEvents.notify));
   navigator.serviceWorker?.addEventListener(
     "message",
     ({ data }: { data: Partial<Opened> }) => {

@@ -89,11 +89,12 @@ export class ActiveCall {
   private start(): void {
     const { workspace, room } = this;
     const joined = workspace.room(room);
+    const partner =
+      joined === undefined || workspace.isNotes(joined) ? undefined : workspace.partnerIn(joined);
     const seat = new Seat({
       clock,
       room,
-      isOneToOne:
-        joined !== undefined && workspace.partnerIn(joined) !== undefined && !workspace.isNotes(joined),
+      isOneToOne: partner !== undefined,
       join: () => joinHuddle(room, newCid()),
       send: (frame) => workspace.engine.sendIfConnected(frame),
       renewed: () => this.update(),
@@ -119,6 +120,10 @@ export class ActiveCall {
       },
     );
     this.watch(
+      () => workspace.blocked.value,
+      () => partner !== undefined && workspace.blocked.peek().has(partner) && this.ended("forbidden"),
+    );
+    this.watch(
       () => chosenDevices.value,
       () =>
         this.connections.forEach((connection) => void connection.setSpeaker(chosenDevices.peek().speaker)),
@@ -126,7 +131,11 @@ export class ActiveCall {
   }
 
   private received(frame: ServerFrame): void {
-    if (frame.t === "huddle_rejected" && frame.room === this.room) this.seat?.rejected(frame.reason);
+    if (frame.t === "huddle_rejected" && frame.room === this.room)
+      this.seat?.rejected(frame.reason, this.mesh.hasConnection);
+    // If the peer's gateway hangs, its seat stays listed until it expires.
+    if (frame.t === "ev" && frame.room === this.room && ["left", "removed"].includes(frame.ev.kind))
+      this.mesh.checkAll();
     if (frame.t !== "huddle_signal") return;
     const signal = parseSignal(frame.data);
     if (signal !== undefined) this.mesh.members.get(frame.from)?.link.received(signal);

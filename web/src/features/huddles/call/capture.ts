@@ -118,6 +118,7 @@ export class Capture {
       this.context.resume().catch(() => {});
     }
     this.streams.value = { ...this.streams.peek(), [source]: stream };
+    if (problem.peek()?.startsWith(source)) problem.value = undefined;
     // Browsers reveal the names of devices only after access is allowed.
     void listDevices();
   }

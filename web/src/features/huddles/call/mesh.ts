@@ -67,7 +67,13 @@ export class Mesh<Link extends MeshLink> {
       if (isReplaced || hasVanished) this.remove(peer);
       else link.tick(isListed);
     }
-    if (now >= this.checkAtMs) this.checkUnlisted(now);
+    const unlisted = [...this.members.values()].filter(({ isListed }) => !isListed);
+    if (now >= this.checkAtMs) this.check(unlisted);
+  }
+
+  /** Someone has left the room. */
+  checkAll(): void {
+    this.check([...this.members.values()]);
   }
 
   /** The peer has left or lost access. */
@@ -92,11 +98,10 @@ export class Mesh<Link extends MeshLink> {
     this.members.delete(peer);
   }
 
-  private checkUnlisted(now: number): void {
-    const people = [...this.members.values()].filter(({ isListed }) => !isListed).map(({ person }) => person);
-    if (people.length === 0) return;
-    this.checkAtMs = now + CHECK_MS;
-    this.options.check(people).then(
+  private check(members: readonly Member<Link>[]): void {
+    if (members.length === 0) return;
+    this.checkAtMs = this.options.clock.now() + CHECK_MS;
+    this.options.check(members.map(({ person }) => person)).then(
       (revoked) => {
         for (const peer of revoked) this.drop(peer);
       },

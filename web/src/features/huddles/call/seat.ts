@@ -15,7 +15,7 @@ export interface SeatOptions {
   send(frame: BestEffortFrame): void;
   /** `ticket` has changed. */
   renewed(): void;
-  ended(reason: EndReason): void;
+  ended(reason?: EndReason): void;
 }
 
 export const HEARTBEAT_MS = 5_000;
@@ -35,6 +35,7 @@ const REASONS: Partial<Record<ErrorCode, EndReason>> = {
   not_found: "access_lost",
   not_member: "access_lost",
   room_archived: "access_lost",
+  turn_missing: "turn_missing",
   unauthenticated: "access_lost",
 };
 
@@ -90,12 +91,14 @@ export class Seat {
     return this.isSeated;
   }
 
-  rejected(reason: HuddleRejection): void {
+  rejected(reason: HuddleRejection, hasConnection: boolean): void {
     // Before that, the frame is about an earlier call.
     if (this.ticket === undefined) return;
+    if (reason !== "ended") this.end(reason === "not_member" ? "access_lost" : reason);
     // After a long outage, the server has ended a huddle whose participants are still talking.
-    if (reason === "ended") this.renew();
-    else this.end(reason === "not_member" ? "access_lost" : reason);
+    else if (hasConnection || !this.wasSeated) this.renew();
+    // A new huddle would ring again.
+    else this.end();
   }
 
   /** Joins again at the next update, for the current huddle and settings. */
@@ -121,7 +124,7 @@ export class Seat {
       this.options.renewed();
     } catch (error) {
       const { code, retryMs = 0 } = error as RequestFailed;
-      const reason = REASONS[code];
+      const reason = code === "rate_limited" && !this.wasSeated ? "too_often" : REASONS[code];
       if (reason !== undefined && !(reason === "full" && this.isSeated)) this.end(reason);
       else this.joinAtMs = clock.now() + Math.max(retryMs, this.wasSeated ? HEARTBEAT_MS : RETRY_MS);
     } finally {
@@ -138,7 +141,7 @@ export class Seat {
     send({ t: "huddle_here", room, seq, peer, ...(!this.wasSeated && { take: true }) });
   }
 
-  private end(reason: EndReason): false {
+  private end(reason?: EndReason): false {
     if (!this.isClosed) this.options.ended(reason);
     return false;
   }

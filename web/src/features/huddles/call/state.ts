@@ -18,8 +18,10 @@ export type EndReason =
   | "full"
   /** An admin has turned huddles off. */
   | "off"
-  /** The user may not post in the room, or the team requires a TURN server and has none. */
+  /** The user may not post in the room, or a block has closed the conversation. */
   | "forbidden"
+  | "turn_missing"
+  | "too_often"
   /** The user has joined from another tab or device. */
   | "moved"
   /** The user was removed from the room, or the room was archived. */

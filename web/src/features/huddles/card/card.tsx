@@ -6,7 +6,6 @@ import { language, listOf } from "../../../core/i18n/language.ts";
 import { teamWords } from "../../../core/i18n/team/words.ts";
 import type { MessageEvent, RoomId } from "../../../core/protocol/event.ts";
 import { callRoom, huddles } from "../../../core/store/huddles.ts";
-import { mayPost } from "../../../core/store/room-controls.ts";
 import { changesOf, currentMessage } from "../../../core/sync/current-message.ts";
 import { Avatar } from "../../../ui/avatar.tsx";
 import { HeadphonesIcon } from "../../../ui/icons.tsx";
@@ -45,15 +44,16 @@ export function HuddleCard({ room: roomId, event }: HuddleCardProps) {
     missed: calls.missed,
     noAnswer: text.noAnswer,
   }[outcome];
+  const lastedMs = (huddle.ended_ms ?? 0) - event.ts;
   // A result in the search may be outdated, so only a huddle with participants can be joined.
-  const canJoin = people.length > 0 && room !== undefined && mayPost(workspace.me.value, room);
+  const canJoin = people.length > 0;
   return (
     <div class="call-card huddle-card" data-testid="huddle-card" data-outcome={outcome}>
       <HeadphonesIcon />
       <div>
         <strong>{title}</strong>
-        {outcome === "ended" && (
-          <span>{text.lasted(durationOf((huddle.ended_ms ?? 0) - event.ts, language.value))}</span>
+        {outcome === "ended" && lastedMs > 0 && (
+          <span>{text.lasted(durationOf(lastedMs, language.value))}</span>
         )}
         {outcome === "running" && people.length > 0 && (
           <p data-testid="huddle-card-people">

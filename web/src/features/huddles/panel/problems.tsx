@@ -17,7 +17,16 @@ import { panelWords } from "./texts/words.ts";
 /** The gateway enforces this limit. */
 const PEOPLE_MAX = 8;
 /** Trying again cannot help. */
-const FINAL: readonly EndReason[] = ["insecure", "unsupported", "off", "forbidden", "access_lost"];
+const FINAL: readonly EndReason[] = [
+  "insecure",
+  "unsupported",
+  "off",
+  "forbidden",
+  "turn_missing",
+  "access_lost",
+];
+/** The team's video call service can help. */
+const WITH_LINK: readonly EndReason[] = ["full", "off", "turn_missing", "insecure", "unsupported"];
 
 function Problem({ reason, text, children }: { reason: string; text: string; children?: ComponentChildren }) {
   return (
@@ -58,9 +67,9 @@ export function CallProblems() {
 export function Ended({ reason, room }: { reason: EndReason; room: RoomId }) {
   const workspace = useWorkspace();
   const { problems, controls } = panelWords.value;
-  const offersLink = reason === "full" && teamSettings.value?.call_url !== undefined;
-  const text =
-    reason === "full" ? problems[offersLink ? "fullWithLink" : "full"](PEOPLE_MAX) : problems[reason];
+  const offersLink = WITH_LINK.includes(reason) && teamSettings.value?.call_url !== undefined;
+  const full = problems[offersLink ? "fullWithLink" : "full"](PEOPLE_MAX);
+  const text = { ...problems, full, turn_missing: words.value.errors.turn_missing }[reason];
   const startCall = () => {
     leave();
     showFromSidebar(room);

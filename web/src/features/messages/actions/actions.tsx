@@ -138,6 +138,8 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
       },
     },
     (is_own || workspace.may_moderate) &&
+      // The participants of a running huddle would continue in a new one.
+      (current.huddle === undefined || current.huddle.ended_ms !== undefined) &&
       !current.deleted && {
         name: "delete",
         label: `${is_own ? text.delete : text.remove}…`,

@@ -27,7 +27,7 @@ function start(isOneToOne = false) {
   const clock = new FakeClock();
   const server = { joins: 0, seq: 10, error: undefined as RequestFailed | undefined };
   const sent: BestEffortFrame[] = [];
-  const ends: EndReason[] = [];
+  const ends: (EndReason | undefined)[] = [];
   const seat: Seat = new Seat({
     clock,
     room: 5,
@@ -81,7 +81,13 @@ test("retries joining on transient errors, but not for ever", async () => {
 });
 
 test("reports why the server rejects the user", async () => {
-  const reasons = { huddle_full: "full", not_member: "access_lost", forbidden: "forbidden" } as const;
+  const reasons = {
+    huddle_full: "full",
+    not_member: "access_lost",
+    forbidden: "forbidden",
+    turn_missing: "turn_missing",
+    rate_limited: "too_often",
+  } as const;
   for (const [code, reason] of Object.entries(reasons)) {
     const { server, ends, run } = start();
     server.error = new RequestFailed(code as keyof typeof reasons, "", false);
@@ -95,8 +101,15 @@ test("continues with the same peer id in a new huddle after a long outage", asyn
   await run(2 * TICKET_MS, undefined, true);
   server.error = undefined;
   server.seq = 11;
-  seat.rejected("ended");
+  seat.rejected("ended", true);
   assert.deepEqual([(await run(1_000, [], true)).at(-1), ends], [{ ...HERE, seq: 11 }, []]);
+});
+
+test("starts no new huddle if its own has ended and nobody is connected", async () => {
+  const { seat, server, ends, run } = await seated();
+  seat.rejected("ended", false);
+  await run(2_000, []);
+  assert.deepEqual([ends, server.joins], [[undefined], 1]);
 });
 
 test("renews the TURN credentials before they expire", async () => {
