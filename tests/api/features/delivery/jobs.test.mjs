@@ -88,7 +88,7 @@ test("shows admins the last error without addresses or messages", async (t) => {
     ["GET /jobs"],
     ["POST /jobs/test-mail", { ...OLGA, language: "en" }],
   );
-  assert.deepEqual(column((await owner.ok("GET", "/jobs")).jobs, "error"), Array(6).fill(undefined));
+  assert.deepEqual(column((await owner.ok("GET", "/jobs")).jobs, "error"), Array(8).fill(undefined));
   assert.equal((await waitForJob(owner, "mail", "enabled")).enabled, false);
 
   const cy = await scene.member("Cy");

@@ -65,6 +65,7 @@ test("lets admins manage groups and settings that survive a crash", async (t) =>
     ...settings,
     public_rooms_readable: true,
     device_history: true,
+    huddles: "on",
   });
   assert.deepEqual(await newcomer.ok("GET", "/settings"), { sign_up: "open", has_accounts: true });
   assert.deepEqual((await newcomer.ok("GET", "/groups")).groups, [

@@ -90,7 +90,7 @@ async fn run(
         let _permit = permit;
         match program {
             Program::Hook(hook) => {
-                slash_commands::run(integrations, hook, caller.user, room, text).await
+                slash_commands::run(integrations, *hook, caller.user, room, text).await
             }
             Program::Bot(bot) => {
                 let (bots, user) = (&integrations.bots, &caller.user);

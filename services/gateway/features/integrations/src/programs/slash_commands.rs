@@ -19,14 +19,14 @@ use gateway_shared::team::team_domain;
 /// The program that answers a slash command.
 pub(crate) enum Program {
     /// The hook includes its secret.
-    Hook(OutgoingHook),
+    Hook(Box<OutgoingHook>),
     Bot(Box<BotInfo>),
 }
 
 pub(crate) async fn find(integrations: &Integrations, name: &str) -> Result<Program, Error> {
     let mut hooks = hooks(&integrations.replicas, UserId(0)).await?.into_iter();
     if let Some(hook) = hooks.find(|hook| !hook.command.is_empty() && hook.command == name) {
-        return Ok(Program::Hook(hook));
+        return Ok(Program::Hook(Box::new(hook)));
     }
     let has_it = |bot: &BotInfo| bots::commands(bot).any(|command| command.name == name);
     let bots = bots::list(&integrations.replicas, UserId(0)).await?;
