@@ -174,7 +174,12 @@ async fn subscribe(base: &str, anna: &Account, ben: &Account, outside: &mut Outs
     let address = json!({"email": "anna@chat.invalid", "language": "de"});
     ask(base, &anna.token, "PUT", "me/email", address).await?;
     let link = format!("{base}{}", outside.mailed_link().await?);
-    let confirmed = wire::http().post(link).send().await?;
+    let mut confirmed = wire::http().post(&link).send().await?;
+    // On a fast machine, the sign-ins before have used up the attempts of this IP address.
+    if let Some(seconds) = confirmed.headers().get("retry-after") {
+        sleep(Duration::from_secs(seconds.to_str()?.parse()?)).await;
+        confirmed = wire::http().post(&link).send().await?;
+    }
     confirmed.error_for_status()?;
     Ok(())
 }
