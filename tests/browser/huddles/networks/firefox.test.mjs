@@ -48,7 +48,9 @@ for (const isFirefoxFirst of [false, true]) {
     async (t) => {
       const { cluster, callers } = await startCallers(t, [await Host.public()]);
       const both = [...callers, await startFirefox(t, cluster)];
-      await holdHuddle(isFirefoxFirst ? both.toReversed() : both);
+      if (isFirefoxFirst) both.reverse();
+      for (const caller of both) await caller.probe("setOfferer", caller === both[0]);
+      await holdHuddle(both);
     },
   );
 }

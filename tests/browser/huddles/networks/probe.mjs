@@ -41,8 +41,8 @@ export function installProbe() {
     }
     return (2 * Math.hypot(real, imaginary)) / samples.length;
   }
-  /** The microphones send at least 0.5. */
-  const AUDIBLE = 0.1;
+  /** Chromium's fake microphone sends 0.5, and Firefox's 0.1. */
+  const AUDIBLE = 0.05;
 
   const RATE = 48_000;
 
@@ -87,6 +87,19 @@ export function installProbe() {
             };
           }),
       ),
+
+    /** The peer with the lower id makes the offer. Joins again until the random id is in the right half. */
+    setOfferer(isOfferer) {
+      const send = window.fetch;
+      window.fetch = async (url, options) => {
+        for (;;) {
+          const response = await send(url, options);
+          if (!String(url).endsWith("/huddle") || !response.ok) return response;
+          const isLow = (await response.clone().json()).peer < "8";
+          if (isLow === isOfferer) return response;
+        }
+      };
+    },
 
     /** Everything that the other browsers have said about their addresses. */
     remoteDescriptions: () => connections.map((connection) => connection.remoteDescription?.sdp).join("\n"),

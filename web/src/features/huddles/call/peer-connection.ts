@@ -178,7 +178,8 @@ export class PeerConnection implements Negotiable {
       if (isFirst) this.startMedia();
       this.localCandidates = [];
       await this.rtc.setLocalDescription();
-      this.local = { sdp: this.rtc.localDescription?.sdp ?? "", candidates: this.localCandidates };
+      const sdp = withoutStrayFeedback(this.rtc.localDescription?.sdp ?? "");
+      this.local = { sdp, candidates: this.localCandidates };
       this.options.described();
     });
   }
@@ -208,4 +209,11 @@ export class PeerConnection implements Negotiable {
   private send(message: DirectMessage): void {
     if (this.channel.readyState === "open") this.channel.send(JSON.stringify(message));
   }
+}
+
+/** Firefox keeps the `rtcp-fb` lines of codecs that it does not offer, and Chromium rejects such an offer. */
+function withoutStrayFeedback(sdp: string): string {
+  return sdp.replace(/^a=rtcp-fb:(\d+) .*\r\n/gm, (line, type) =>
+    sdp.includes(`a=rtpmap:${type} `) ? line : "",
+  );
 }
