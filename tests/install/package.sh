@@ -82,11 +82,20 @@ copy_to_bucket() {
     has "$(cat "$work/refused")" NoSuchBucket
 }
 
+# has_no_dead_links DIRECTORY
+has_no_dead_links() {
+    grep -roE --include='*.md' '\]\([^):# ]+[#)]' "$1" | while IFS=: read -r page link; do
+        link=${link#??}
+        [ -e "$(dirname "$page")/${link%?}" ] || fail "$page links to ${link%?}, which the package lacks"
+    done
+}
+
 test_archive() {
     for version in 1.0 1.1; do
         mkdir "$work/unpacked-$version"
         tar -xzf "$work/$version"/*.tar.gz -C "$work/unpacked-$version" --strip-components=1
     done
+    has_no_dead_links "$work/unpacked-1.1"
     data="$work/chat of the team"
     old=$work/unpacked-1.0/chatterbox
     new=$work/unpacked-1.1/chatterbox

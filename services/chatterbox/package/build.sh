@@ -79,6 +79,7 @@ tarball() {
     for part in $parts; do ln -s chatterbox "$root/$part"; done
     cp "$here"/systemd/* "$root/systemd/"
     documents "$root/docs"
+    node "$here/links.mjs" "$root" .
     tar --create --sort=name --owner=0 --group=0 --numeric-owner \
         --mtime="@$SOURCE_DATE_EPOCH" -C "$work" "$name" | gzip -n >"$out/$name.tar.gz"
     print "$out/$name.tar.gz"
@@ -95,6 +96,7 @@ debian() {
     # It is the place for secrets. postinst lets the group of the service read it.
     install -m 600 "$here/debian/default" "$root/etc/default/chatterbox"
     documents "$root/usr/share/doc/chatterbox"
+    node "$here/links.mjs" "$root/usr/share/doc/chatterbox" docs
     cp LICENSE "$root/usr/share/doc/chatterbox/copyright"
     # The newest glibc whose symbols the program uses.
     glibc=$(grep -ao 'GLIBC_2\.[0-9]*' "$work/chatterbox" | sort -uV | tail -n 1)
