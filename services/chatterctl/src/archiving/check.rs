@@ -100,10 +100,10 @@ async fn verify(
         "problems found: {}. Use `chatterbox restore --dry-run` to see what can still be restored",
         tally.problems
     );
-    output.line(&format!(
-        "All {} objects match their checksums.",
-        tally.intact
-    ))?;
+    output.line(&match tally.intact {
+        1 => "The object matches its checksum.".to_owned(),
+        count => format!("All {count} objects match their checksums."),
+    })?;
     Ok(recovered)
 }
 

@@ -59,6 +59,7 @@ fn compare(digests: &[(String, Digest)]) -> Result<String, String> {
     }
     Ok(match compared {
         0 => "nothing to compare: no two replicas stopped at the same slot".to_owned(),
+        1 => "1 state matches another replica's state at the same slot".to_owned(),
         _ => format!("{compared} states match another replica's state at the same slot"),
     })
 }

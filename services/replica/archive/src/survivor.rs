@@ -113,7 +113,7 @@ impl Survivor {
         if let Some(slot) = restored.damaged.first() {
             let count = restored.damaged.len();
             return Err(refuse(format!(
-                "{count} rows of its log are damaged, the first at slot {slot}; {ALTERNATIVE}"
+                "its log is damaged at slot {slot} (damaged rows: {count}); {ALTERNATIVE}"
             )));
         }
         let left_out = truncate_at_gap(&mut restored);
