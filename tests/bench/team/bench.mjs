@@ -110,6 +110,7 @@ for (const [name, binary] of Object.entries(binaries)) {
   cleanUp = () => team.shutDown();
   for (const step of steps) {
     const start = performance.now();
+    team.wrongMax = 0;
     const figures = await STEPS[step](team).catch((error) => {
       console.error(error);
       team.isHealthy = false;

@@ -22,6 +22,8 @@ export class Team {
   users = [];
   /** @type {Cluster | undefined} */
   cluster;
+  /** The most lost, duplicated or reordered deliveries that any measurement of the current step has found. */
+  wrongMax = 0;
 
   /**
    * @param {Parameters<typeof Cluster.start>[0]} clusterOptions
@@ -140,13 +142,14 @@ export class Team {
       (await within(DRAIN_SECONDS, isDrained, 500)) &&
       (await within(3, () => users.every((user) => user.loading === 0)));
     const audit = ledger.audit(users, period);
+    this.wrongMax = Math.max(this.wrongMax, audit.lost + audit.duplicated + audit.reordered);
     return {
       ...figures,
       "delivery: median, ms": period.quantile(0.5),
       "delivery: p99, ms": period.quantile(0.99),
       "messages posted": period.messages.length,
       "deliveries still pending": audit.pending,
-      "lost, duplicated or reordered": audit.lost + audit.duplicated + audit.reordered,
+      "lost, duplicated or reordered": this.wrongMax,
       "requests that failed for good": period.visibleErrors,
       ...Object.fromEntries(
         Object.entries(cpu).map(([name, used]) => [`${name}, % of a core`, (100 * used) / seconds]),
