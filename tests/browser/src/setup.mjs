@@ -8,6 +8,12 @@ import { Cluster } from "../../support/cluster.mjs";
 import { skipFile, TEST_FILE } from "../../support/not-run.mjs";
 import { findChromium, launch, OUTPUT, Person } from "./page.mjs";
 
+// Tests expect "Today" for what they have just written. Before midnight, they run two time zones further west.
+if (new Date().getHours() === 23) {
+  const hoursWest = Math.round(new Date().getTimezoneOffset() / 60) + 2;
+  process.env.TZ = `Etc/GMT${hoursWest < 0 ? "" : "+"}${hoursWest}`;
+}
+
 /**
  * `cluster`: options of `Cluster.start`. `chromium`: those of `findChromium`, and further `flags`.
  * `users`: their names, or pairs of a name and options of `Person.open`. They sign up in this order, so the
