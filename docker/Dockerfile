@@ -75,7 +75,7 @@ RUN mkdir -p /out/data /out/tls/own /out/tls/ca \
 
 # --- The runtime image ----------------------------------------------------------------------
 FROM ${RUNTIME_IMAGE}
-ARG VERSION=1.0.0
+ARG VERSION=1.1.0
 ARG REVISION=unknown
 ARG CREATED=1970-01-01T00:00:00Z
 LABEL org.opencontainers.image.title="Chatterbox Messenger" \

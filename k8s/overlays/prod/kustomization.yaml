@@ -21,7 +21,7 @@ components:
   - ../../components/keep-voters
   - ../../components/tls
 images:
-  - {name: chatterbox, newName: registry.example.org/chatterbox, newTag: 1.0.0}
+  - {name: chatterbox, newName: registry.example.org/chatterbox, newTag: 1.1.0}
 patches:
   - path: spread.yaml
   - path: storage.yaml

@@ -1,5 +1,5 @@
 # This overlay as values of the chart.
-image: {repository: registry.example.org/chatterbox, tag: 1.0.0}
+image: {repository: registry.example.org/chatterbox, tag: 1.1.0}
 tls: {source: existing}
 ingress: {enabled: true, host: chat.example.org, className: nginx, secretName: chat-certificate}
 backups: {bindAtOnce: false}
