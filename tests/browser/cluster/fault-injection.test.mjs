@@ -77,9 +77,9 @@ test("keeps a message that is sent while the leader is killed", async () => {
   await member.send("who leads now?");
   await owner.sees("who leads now?");
   await owner.id("cluster-timeline").filter({ hasText: "took over as leader after" }).waitFor();
-  // The killed leader has restarted once it is a follower.
-  const node = killed.slice(1);
-  await owner.page.locator(`[data-node="${node}"][data-role="follower"]`).waitFor();
+  // The killed leader can appear as a follower before its failure is noticed, so only its uptime shows the restart.
+  await expect(row(killed)).toContainText(/up (\d+ ms|\d(\.\d)? s)/);
+  await expect(row(killed)).toHaveAttribute("data-role", "follower");
   await allReplicasUp();
   const texts = (await member.messages()).map((message) => message.text);
   assert.equal(texts.filter((text) => text.includes("who leads now?")).length, 1);

@@ -6,7 +6,7 @@ import path from "node:path";
 /** @typedef {Record<string, number>} Sample */
 
 const MIB = 2 ** 20;
-/** What a message may add to the databases. An expired one keeps its space. */
+/** What a message may add to the databases. */
 const MESSAGE_BYTES = 1024;
 
 /** The processes that faults do not stop while resources are measured. */

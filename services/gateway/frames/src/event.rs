@@ -139,7 +139,7 @@ pub enum EventKind {
         emoji: String,
     },
     /// `author` removed a reaction. If `emoji` is empty, the event instead means that the message's
-    /// link previews, files or poll result changed.
+    /// link previews, files or poll result changed, or that its huddle ended.
     ReactionRemoved {
         of: Seq,
         emoji: String,

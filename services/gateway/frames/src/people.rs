@@ -38,7 +38,7 @@ pub enum AccountRole {
     Member,
     /// Sees only the rooms they were added to and the people in those rooms.
     Guest,
-    /// An integration's account, with the same permissions as a guest.
+    /// An integration's account, with a guest's permissions and any that an admin has granted it.
     Bot,
 }
 

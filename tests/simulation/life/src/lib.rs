@@ -19,6 +19,10 @@
 //! | `counts-once` | No code, recovery code, challenge or password link is accepted twice. |
 //! | `second-factor` | An account with a second factor gets no session without it. |
 //! | `as-granted` | Each person has the role and the state that accepted commands gave; no provider demotes an owner. |
+//! | `key-once` | An imported message is stored once. |
+//! | `as-due` | Retention and erasure delete what is due, and nothing that is on hold. |
+//! | `unread` | A room's unread count matches its messages. |
+//! | `erased` | An erased account keeps no personal details. |
 //!
 //! To add a command, give it a weight in `kind.rs` and draw its fields in `generator/bodies.rs`.
 

@@ -32,9 +32,9 @@ pub(crate) fn routes() -> Routes<Chat> {
         get "/api/v1/settings" => settings, "getSettings", "Get the sign-up mode and team name";
         patch "/api/v1/settings" => change_settings,
             "changeSettings", "Change the sign-up mode, team name or access to public rooms";
-        get "/api/v1/team" => team, "getTeam", "Get the default rooms and video call URL";
+        get "/api/v1/team" => team, "getTeam", "Get the team settings";
         patch "/api/v1/team" => change_team,
-            "changeTeam", "Change the default rooms or video call URL";
+            "changeTeam", "Change the team settings";
     };
     own.merge(invitations::routes()).merge(groups::routes())
 }
