@@ -1,4 +1,4 @@
-// An outgoing webhook that gives each message a ticket number: outgoing-webhooks.md.
+// An outgoing webhook that gives each message a ticket number: slash-commands.md.
 
 import { receive } from "./receive.mjs";
 
