@@ -181,7 +181,7 @@ impl Features {
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Violation {
-    /// Such as `lost`, `duplicated` or `reordered`; docs/test-suites.md lists them.
+    /// Such as `lost`, `duplicated` or `reordered`; docs/chaos.md lists them.
     pub kind: String,
     /// Details and evidence.
     pub words: String,
