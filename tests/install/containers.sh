@@ -161,7 +161,7 @@ replace_image() {
     holds "$(chat "$PROJECT" Eve 'a new image')" 'Ana: before the crash' 'Cem: three again' 'Eve: a new image'
 }
 
-# Follows docs/operate/backup.md.
+# Follows docs/operate/backup.md and restore.md.
 backup_and_restore() {
     compose "$PROJECT" run --name "$PROJECT-backup" operator backup /data/backup-1
     docker cp "$PROJECT-backup:/data/backup-1" "$work/backup-1"
@@ -191,7 +191,7 @@ keygen() {
     docker run --rm --user "$(id -u)" -v "$work:/mnt" "$IMAGE" /usr/local/bin/chatterbox backup keygen "$@"
 }
 
-# Follows docs/operate/archive-setup.md, and deletes all volumes before the restore.
+# Follows docs/operate/archive-setup.md and restore.md, and deletes all volumes before the restore.
 archive_and_restore() {
     compose "$RESTORED" down --volumes
     mkdir -m 777 "$work/archive"

@@ -237,7 +237,7 @@ test_machine() {
     timeout 30 sh -c "until chatterbox archive list $archive; do sleep 1; done"
     has "$(chat chatterctl Ben 'after the upgrade')" 'Ana: from the package' 'Ben: after the upgrade'
     ctl down
-    # The rest of this test uses data that is restored as in docs/operate/archive-setup.md.
+    # The rest of this test uses data that is restored as in docs/operate/restore.md.
     rm -r /var/lib/chatterbox/*
     chatterbox restore "$archive" --identity "$work/key.txt" --data /var/lib/chatterbox --port "$PORT"
     chown -R chatterbox: /var/lib/chatterbox

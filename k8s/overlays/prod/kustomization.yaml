@@ -6,7 +6,7 @@
 # - the certificates of the services: `AUTHORITY=~/chatterbox-authority k8s/cluster.sh certificates`,
 #   or use the overlay `prod-cert-manager` instead of this one;
 # - the pod network, at the end of this file: without it all users behind the ingress controller
-#   share the limits of one IP address (docs/operate/kubernetes-networking.md, "Client IP addresses");
+#   share the limits of one IP address (docs/operate/kubernetes.md, "Client IP addresses");
 # - the storage class, in storage.yaml: block storage that survives its machine, or local disks.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,4 +1,4 @@
-// Restores to a chosen point, as docs/operate/point-in-time-restore.md describes it.
+// Restores to a chosen point, as docs/operate/restore.md describes it.
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";

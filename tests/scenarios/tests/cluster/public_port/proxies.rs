@@ -179,7 +179,7 @@ impl Environment {
             let text = text
                 .replace("127.0.0.1:1050", gateway)
                 // A second gateway, which is down.
-                .replace("127.0.0.1:1060", &format!("127.0.0.1:{}", ports::free()))
+                .replace("127.0.0.1:1052", &format!("127.0.0.1:{}", ports::free()))
                 .replace("127.0.0.1:4180", &format!("127.0.0.1:{}", self.login))
                 .replace(" /etc/", &format!(" {}/etc/", root.display()));
             let text = replace_number(&replace_number(&text, "443", https), "80", http);
