@@ -15,7 +15,7 @@ export interface components {
         /** @enum {string} */
         AccessChangeKind: "older_export" | "needs_review" | "private_room" | "public_room" | "deactivated" | "role_lowered" | "removed" | "not_added" | "new_admin" | "matched" | "added" | "other_readers";
         /**
-         * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
+         * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with a guest's permissions and any that an admin has granted it.
          * @enum {string}
          */
         AccountRole: "owner" | "admin" | "moderator" | "member" | "guest" | "bot";
@@ -893,7 +893,7 @@ export interface components {
             /** @description Like `uses`, but 0 means unlimited. */
             max_uses?: number | null;
             /**
-             * @description The role for invited users: member or guest. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
+             * @description The role for invited users: member or guest. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with a guest's permissions and any that an admin has granted it.
              * @enum {string}
              */
             role: "member" | "guest";
@@ -2075,7 +2075,7 @@ export interface components {
             /** @description The language of the email, such as `de`. */
             language?: string;
             /**
-             * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
+             * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with a guest's permissions and any that an admin has granted it.
              * @enum {string}
              */
             role: "member" | "guest";
@@ -2831,7 +2831,7 @@ export interface components {
             /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description `author` removed a reaction. If `emoji` is empty, the event instead means that the message's  link previews, files or poll result changed. */
+        /** @description `author` removed a reaction. If `emoji` is empty, the event instead means that the message's  link previews, files or poll result changed, or that its huddle ended. */
         ReactionRemovedEvent: {
             /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
             author: components["schemas"]["Person"];
@@ -3238,7 +3238,7 @@ export interface components {
                 /** @description Creates an account when a new user first signs in. */
                 creates_accounts: boolean;
                 /**
-                 * @description The role for users who match no entry in `roles`. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
+                 * @description The role for users who match no entry in `roles`. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with a guest's permissions and any that an admin has granted it.
                  * @enum {string}
                  */
                 default_role: "member" | "guest";
@@ -3293,7 +3293,7 @@ export interface components {
                     /** @description A group at the identity provider. */
                     group: string;
                     /**
-                     * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
+                     * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with a guest's permissions and any that an admin has granted it.
                      * @enum {string}
                      */
                     role: "admin" | "moderator" | "member" | "guest";
@@ -3901,7 +3901,7 @@ export interface components {
                 /** @description Creates an account when a new user first signs in. */
                 creates_accounts: boolean;
                 /**
-                 * @description The role for users who match no entry in `roles`. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
+                 * @description The role for users who match no entry in `roles`. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with a guest's permissions and any that an admin has granted it.
                  * @enum {string}
                  */
                 default_role: "member" | "guest";
@@ -3956,7 +3956,7 @@ export interface components {
                     /** @description A group at the identity provider. */
                     group: string;
                     /**
-                     * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
+                     * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with a guest's permissions and any that an admin has granted it.
                      * @enum {string}
                      */
                     role: "admin" | "moderator" | "member" | "guest";
