@@ -72,6 +72,7 @@ export const REQUESTS = {
     return [`${scene.poll}/vote`, { choices: [...Array(20).keys()] }];
   },
   "POST /rooms/{room}/messages/{seq}/poll/close": ({ poll }) => [`${poll}/close`, {}],
+  "POST /rooms/{room}/huddle": ({ own }) => [`/rooms/${own}/huddle`, {}],
   "PATCH /rooms/{room}/controls": ({ own }) => [`/rooms/${own}/controls`, { allow_replies: true }],
   "PUT /rooms/{room}/hidden": ({ direct }) => [`/rooms/${direct}/hidden`, { hidden: true }],
   "PUT /me/blocked/{user}": ({ owner }) => [`/me/blocked/${owner.id}`, { blocked: ++serial % 2 === 0 }],
@@ -124,12 +125,13 @@ export const LEFT_OUT = {
   "it sends the command of a frame":
     /^\S+ \/(rooms|direct-rooms)$|^\S+ \/rooms\/.*\/(join|leave|members|remove|name|topic|archived|notifications|read|react|pin|\{seq\})$/,
   "only admins and owners may use it":
-    /^\S+ \/(bots|groups|hooks|import|invitations|jobs|legal-holds|link-previews|outgoing-hooks|people|providers|retention|settings|team|unclaimed)|\/(retention|delete|make-private|legal-hold)$/,
+    /^\S+ \/(bot-manifests|bots|groups|hooks|import|invitations|jobs|legal-holds|link-previews|oauth|outgoing-hooks|people|providers|retention|settings|team|unclaimed)|\/(retention|delete|make-private|legal-hold)$/,
   "it changes how the account itself signs in, or needs no account":
     /^\S+ \/(sign-|check-invitation|mail\/|me\/(confirm|deactivate|passkey|password|providers|recovery|sessions|sign-in|totp))/,
   "it needs an outside server": /^\S+ \/me\/(email|push)|\/previews\/remove$/,
   "it is passed on to a bot, and not stored": /^\S+ \/(apps|views)\/|\/(actions|commands|options)$/,
   "it sends the commands of PUT /files/{id} in parts": /^\S+ \/uploads/,
+  "it only reads": /\/huddle\/check$/,
   "it exists only in a demo cluster": /^POST \/demo\//,
 };
 
