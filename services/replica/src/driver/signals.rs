@@ -175,22 +175,16 @@ impl Signals {
         *self.committed.borrow()
     }
 
-    /// Waits until the state is committed up to this slot, and requests that commit at once.
-    ///
-    /// # Errors
-    /// None in practice: the channel's sender is part of `self`, so it stays open. If the apply
+    /// Waits until the state is committed up to this slot, and requests that commit at once. If the apply
     /// thread has ended, this waits forever.
-    pub(crate) async fn wait_for_commit(
-        &self,
-        required: Slot,
-    ) -> Result<(), watch::error::RecvError> {
+    pub(crate) async fn wait_for_commit(&self, required: Slot) {
         let mut committed = self.committed.subscribe();
         if *committed.borrow() >= required {
-            return Ok(());
+            return;
         }
         let _waiting = WaitingReader::register(self);
-        committed.wait_for(|slot| *slot >= required).await?;
-        Ok(())
+        // This cannot fail, because `self` owns the sender.
+        drop(committed.wait_for(|slot| *slot >= required).await);
     }
 
     /// Wakes the apply thread, which then commits its open transaction.

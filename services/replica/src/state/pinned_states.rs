@@ -73,14 +73,11 @@ impl PinnedStates {
         let (reply, pinned) = oneshot::channel();
         self.0.set(Some((slot, reply)));
         let guard = RequestGuard(&self.0);
-        match timeout(HASH_SLOT_TIMEOUT, self.0.signals.wait_for_commit(slot)).await {
-            Ok(Ok(())) => {}
-            Ok(Err(_)) => return Err(RpcError::Stopping),
-            Err(_) => {
-                let (applied, required) = (self.0.signals.applied(), slot);
-                return Err(RpcError::Behind { applied, required });
-            }
-        }
+        let committed = timeout(HASH_SLOT_TIMEOUT, self.0.signals.wait_for_commit(slot)).await;
+        committed.map_err(|_elapsed| RpcError::Behind {
+            applied: self.0.signals.applied(),
+            required: slot,
+        })?;
         drop(guard);
         let hash = self.hash(slot, pinned, permit);
         self.0.signals.vitals.unless_stalled(hash).await

@@ -133,14 +133,11 @@ impl Reads {
 /// Waits until every connection sees `min_slot`, and everything that this replica has applied.
 pub(crate) async fn wait_for_slot(signals: &Signals, min_slot: Slot) -> Result<(), RpcError> {
     let required = min_slot.max(signals.applied());
-    match timeout(READ_SLOT_TIMEOUT, signals.wait_for_commit(required)).await {
-        Ok(Ok(())) => Ok(()),
-        Ok(Err(_)) => Err(RpcError::Stopping),
-        Err(_) => {
-            let applied = signals.committed();
-            Err(RpcError::Behind { applied, required })
-        }
-    }
+    let committed = timeout(READ_SLOT_TIMEOUT, signals.wait_for_commit(required)).await;
+    committed.map_err(|_elapsed| RpcError::Behind {
+        applied: signals.committed(),
+        required,
+    })
 }
 
 async fn within<T>(

@@ -127,9 +127,7 @@ impl SearchIndex {
             // Read `target` last, so that it includes the slots of both the round and the wipe.
             let (round, wipe) = (self.schedule().begin(Instant::now()), wipes.wanted());
             let target = self.signals.applied();
-            if self.signals.wait_for_commit(target).await.is_err() {
-                return;
-            }
+            self.signals.wait_for_commit(target).await;
             while self.indexed() < target {
                 let has_worked = self.batch(&mut *self.writer.lock().await, target);
                 if !has_worked {
