@@ -246,9 +246,11 @@ fn of_message(
     reasons.remove(&author);
     let text = lookup::newest_text(connection, message.room, message.seq)?;
     let text = text.unwrap_or_default();
-    for user in with_keywords(connection, &text)? {
-        if user != author {
-            reasons.entry(user).or_insert(Reason::Keyword);
+    if connection.exists("SELECT 1 FROM notification_keywords LIMIT 1", [])? {
+        for user in with_keywords(connection, &text)? {
+            if user != author {
+                reasons.entry(user).or_insert(Reason::Keyword);
+            }
         }
     }
     reasons.retain(|user, _| only.is_none_or(|only| only == *user));
@@ -368,9 +370,6 @@ pub(crate) fn with_keywords(
     connection: &Connection,
     text: &str,
 ) -> Result<Vec<UserId>, StorageError> {
-    if !connection.exists("SELECT 1 FROM notification_keywords LIMIT 1", [])? {
-        return Ok(Vec::new());
-    }
     let terms = Terms::of(text);
     let mut candidates = BTreeSet::new();
     for (first, last) in terms.index_ranges() {
