@@ -1,8 +1,10 @@
-// A step of `make test-versions`: this version's archiver follows a cluster through a rolling upgrade.
+// A step of `make test-versions`: an archive follows a cluster through a rolling upgrade. If the old version has
+// an archiver, that one begins the archive.
 //
 //   node tests/install/versions-archive.mjs OLD_BINARY
 
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { copyFile, rename, stat } from "node:fs/promises";
 import path from "node:path";
@@ -16,6 +18,8 @@ import { Team } from "../support/team.mjs";
 import { eventually, until } from "../support/waiting.mjs";
 
 /** @typedef {import("../support/cluster.mjs").Cluster} Cluster */
+
+const OLD = process.argv[2];
 
 /** Running processes keep their version. @type {(cluster: Cluster, binary: string) => Promise<void>} */
 async function install(cluster, binary) {
@@ -36,7 +40,7 @@ async function upgrade(cluster, name) {
 }
 
 test("an archive that spans a rolling upgrade has every message and file", async (t) => {
-  const team = await Team.start({ t, replicas: 3, prepare: (cluster) => install(cluster, process.argv[2]) });
+  const team = await Team.start({ t, replicas: 3, prepare: (cluster) => install(cluster, OLD) });
   const { cluster, owner } = team;
   const room = await owner.create("plans");
   const sent = [];
@@ -53,9 +57,32 @@ test("an archive that spans a rolling upgrade has every message and file", async
     await archive.archived(sent.at(-1));
   };
 
+  const startArchiver = () => archive.start().ended.then(({ stdout, stderr }) => console.log(stdout, stderr));
+  const checkRestore = async () => {
+    // A second base backup would hide a gap.
+    assert.match(await archive.run("archive", "check", archive.location).output(), /Base backups: 1$/m);
+    const restored = await archive.restore();
+    assert.deepEqual(
+      await restored.owner.texts(room),
+      sent.map(({ text }) => text),
+    );
+    for (const { file, content } of sent)
+      assert.ok(content.equals(await restored.owner.bytes(`/files/${file}`)));
+    await restored.cluster.stop();
+    t.diagnostic(`restored ${sent.length} messages with their files`);
+  };
+
   await post();
   const archive = new Archive(team);
-  archive.start().ended.then(({ stdout, stderr }) => console.log(stdout, stderr));
+  if (spawnSync(OLD, ["archive", "--help"]).status === 0) {
+    archive.program = OLD;
+    startArchiver();
+    await postDuring(archive.archived());
+    await archive.stop();
+    archive.program = CHATTERBOX;
+    await checkRestore();
+  }
+  startArchiver();
   await postDuring(archive.archived());
   await install(cluster, CHATTERBOX);
   for (const name of [...(await cluster.followers()), await cluster.leader(), "gateway-1", "membership"])
@@ -65,15 +92,5 @@ test("an archive that spans a rolling upgrade has every message and file", async
     async () => (await owner.ok("GET", "/admin/overview")).archive?.newest_ms,
   );
   await archive.stop("SIGKILL");
-
-  // A second base backup would hide a gap.
-  assert.match(await archive.run("archive", "check", archive.location).output(), /Base backups: 1$/m);
-  const restored = await archive.restore();
-  assert.deepEqual(
-    await restored.owner.texts(room),
-    sent.map(({ text }) => text),
-  );
-  for (const { file, content } of sent)
-    assert.ok(content.equals(await restored.owner.bytes(`/files/${file}`)));
-  t.diagnostic(`restored ${sent.length} messages with their files`);
+  await checkRestore();
 });

@@ -4,6 +4,7 @@
 #
 #   ONLY=trial,upgrade,chart,chaos,archive,disasters
 #                                              the stories to run; tests/k8s/stories has a file for each
+#   FROM=07c3d153                              the release whose chart is upgraded; 1.0.0 by default
 #   KEEP=1                                     uses a lab that runs, and leaves it as it is at the end
 #   CHATTERBOX_PROGRAM=FILE                    uses this binary instead of building the work tree
 set -eu
@@ -21,7 +22,7 @@ cd "$(dirname "$0")/../.."
 
 # The releases that the stories `upgrade` and `chart` upgrade from.
 KUSTOMIZE_RELEASE=2925fb2b
-CHART_RELEASE=07c3d153
+CHART_RELEASE=${FROM:-6904fd17}
 IMAGE=registry.example.org/chatterbox
 STORIES=$(print "${ONLY:-trial,upgrade,chart,chaos,archive,disasters}" | tr , ' ')
 # The default of ten minutes for a pod would only hide a failure.

@@ -33,6 +33,8 @@ export class Archive {
   archiver;
   /** More variables for the commands. @type {Record<string, string>} */
   env = {};
+  /** The binary that runs the commands. */
+  program = CHATTERBOX;
 
   /**
    * @param {Team} team stops everything that this archive starts
@@ -46,7 +48,7 @@ export class Archive {
 
   /** Starts `chatterbox` with the bucket's credentials. @type {(...args: string[]) => Command} */
   run(...args) {
-    const command = new Command(CHATTERBOX, args, {
+    const command = new Command(this.program, args, {
       env: { ...process.env, ...this.bucket?.env, ...this.env },
     });
     this.team.onStop(() => command.kill());

@@ -42,7 +42,7 @@ has_recorded_a_backup() { chat_status --json | grep '"last_backup_ms":[1-9]'; }
 
 check_the_upgraded_chart() {
     holds "$(chat Finn 'after the upgrade')" 'Fay: before the upgrade' 'Finn: after the upgrade'
-    # The release cannot record a backup, so this shows that the cluster accepts new commands.
+    # Before 1.0.0, no backup was recorded, so after such a release this shows that new commands are accepted.
     cluster backup
     within 10 has_recorded_a_backup
     for pod in replica-0 membership-0 deployment/gateway; do
