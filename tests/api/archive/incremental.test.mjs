@@ -283,12 +283,14 @@ test("a copy that is being replaced no longer counts as finished", async () => {
 test("a backup waits while another deletes chunks, and then uploads what it needs", async () => {
   const series = new Series();
   await series.backUp();
-  const lock = `${series.store}/locks/other`;
-  await bucket.write(lock, Buffer.from("1"));
+  const locks = ["one", "other"].map((name) => `${series.store}/locks/${name}`);
+  for (const lock of locks) await bucket.write(lock, Buffer.from("1"));
   const command = series.start();
-  await until("the wait", () => bucket.requests.filter((request) => request.endsWith(lock)).length > 1);
+  const isPolled = (lock) => bucket.requests.filter((request) => request.endsWith(lock)).length > 1;
+  await until("the wait", () => locks.every(isPolled));
+  assert.equal((await bucket.keys(`${series.store}/locks`)).length, 2, "it waits for both locks at once");
   await bucket.remove(`${series.store}/chunks`);
-  await bucket.remove(lock);
+  for (const lock of locks) await bucket.remove(lock);
   assert.match(await command.output(), /Waiting for another backup/);
   await assertFetches(await series.newest());
 });

@@ -8,6 +8,7 @@ use std::time::Duration;
 use anyhow::anyhow;
 use bucket::Bucket;
 use bytes::Bytes;
+use futures_util::future::try_join_all;
 use terminal::Output;
 use tokio::time::{Instant, sleep, timeout_at};
 use uuid::Uuid;
@@ -63,26 +64,32 @@ async fn write(locks: &Bucket, name: &str, deadline: Instant) -> anyhow::Result<
 
 /// Waits until the locks that exist now are released or stale.
 pub(super) async fn await_release(locks: &Bucket, output: &mut Output) -> anyhow::Result<()> {
-    for name in locks.list("").await? {
+    let names = locks.list("").await?;
+    for name in &names {
         output.line(&format!(
             "Waiting for another backup that is deleting unused files (lock: {}/{name}) …",
             locks.url()
         ))?;
-        let (mut seen, mut since) = (None, Instant::now());
-        loop {
-            let asked = Instant::now();
-            let Some(content) = locks.find(&name).await? else {
-                break;
-            };
-            if seen.as_ref() != Some(&content) {
-                (seen, since) = (Some(content), Instant::now());
-            } else if asked >= since + STALE_AFTER {
-                // Without permission to delete, the next backup waits again.
-                let _ = locks.delete(&name).await;
-                break;
-            }
-            sleep(POLL_INTERVAL).await;
-        }
     }
+    // Failed backups can leave many locks, so all of them share one waiting period.
+    try_join_all(names.iter().map(|name| await_one(locks, name))).await?;
     Ok(())
+}
+
+async fn await_one(locks: &Bucket, name: &str) -> anyhow::Result<()> {
+    let (mut seen, mut since) = (None, Instant::now());
+    loop {
+        let asked = Instant::now();
+        let Some(content) = locks.find(name).await? else {
+            return Ok(());
+        };
+        if seen.as_ref() != Some(&content) {
+            (seen, since) = (Some(content), Instant::now());
+        } else if asked >= since + STALE_AFTER {
+            // Without permission to delete, the next backup waits again.
+            let _ = locks.delete(name).await;
+            return Ok(());
+        }
+        sleep(POLL_INTERVAL).await;
+    }
 }
