@@ -99,6 +99,8 @@ const INTERRUPTIONS = 12;
 labTest("an interrupted `join` succeeds when it is repeated", {}, async (lab, t) => {
   const hosts = [await lab.addHost("chat-1")];
   await hosts[0].run(`chatterbox up --advertise ${hosts[0].address}`);
+  // Without `--data`, this must find the package's cluster instead of starting another.
+  await hosts[0].run("chatterbox up --replicas 3 && test ! -e data");
   let joinMs;
   for (const name of ["chat-2", "chat-3"]) {
     hosts.push(await lab.addHost(name));

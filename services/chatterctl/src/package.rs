@@ -22,6 +22,8 @@ const START_TIMEOUT: Duration = Duration::from_secs(10);
 pub(crate) fn redirect(command: &Command) -> anyhow::Result<()> {
     let needs_supervisor = match command {
         Command::Up(args) if args.server.is_any_set() && !args.foreground => true,
+        // With `--port`, the command is meant for a second cluster.
+        Command::Up(args) if args.port.is_none() && !args.foreground && is_in_use() => true,
         Command::Join(args) => !args.up.foreground,
         Command::Server(_) | Command::Logs(_) => false,
         // A machine that runs the services separately has the directory too, with a stopped cluster.

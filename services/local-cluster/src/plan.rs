@@ -148,6 +148,11 @@ impl Plan {
         }
     }
 
+    /// The port from `--metrics`, or 0.
+    pub fn metrics_port(&self) -> u16 {
+        self.metrics_port.unwrap_or(0)
+    }
+
     /// Sets continuous archiving. It is not inherited from `before`.
     pub fn archiving(self, archiving: Option<Archiving>) -> Self {
         Self { archiving, ..self }

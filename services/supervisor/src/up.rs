@@ -57,6 +57,34 @@ pub(crate) fn prepare_directory(directory: &Path) -> anyhow::Result<PathBuf> {
     Ok(data)
 }
 
+/// Names the options that differ from the running cluster's, and that it cannot apply.
+fn report_ignored(
+    args: &UpArgs,
+    running: &Plan,
+    is_change: bool,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    let differs = |given: Option<u16>, current: u16| given.is_some_and(|given| given != current);
+    let moves_host = args.host.is_some_and(|host| host != running.listens_on());
+    for (option, is_ignored) in [
+        ("--host", moves_host && !is_change),
+        ("--port", differs(args.port, running.port)),
+        ("--base-port", differs(args.base_port, running.base_port)),
+        ("--gateways", differs(args.gateways, running.gateways)),
+        ("--metrics", differs(args.metrics, running.metrics_port())),
+    ] {
+        if is_ignored {
+            output.line(&format!(
+                "{option} takes effect only at startup: run `chatterbox down` first."
+            ))?;
+        }
+    }
+    if !is_change && differs(args.replicas, running.replicas) {
+        output.line("--replicas cannot change the size of this cluster.")?;
+    }
+    Ok(())
+}
+
 pub(crate) async fn start(
     args: UpArgs,
     purpose: Purpose,
@@ -73,7 +101,6 @@ pub(crate) async fn start(
         .as_ref()
         .and_then(|state| state.plan.archiving.clone());
     if starting.is_none() {
-        let host = before.as_ref().map(|state| state.plan.listens_on());
         let changes_server =
             purpose == Purpose::Join || args.replicas.is_some() || args.host.is_some();
         let is_change = args.server.is_any_set() || (changes_server && server_file::exists(&data));
@@ -86,8 +113,8 @@ pub(crate) async fn start(
                 "Already running: {url}  (chatterbox status, chatterbox down)"
             ))?;
         }
-        if !is_change && args.host.is_some() && args.host != host {
-            output.line("--host takes effect only at startup: run `chatterbox down` first.")?;
+        if let Some(state) = &before {
+            report_ignored(&args, &state.plan, is_change, output)?;
         }
         if archiving.is_some() && archiving != archived {
             output.line(

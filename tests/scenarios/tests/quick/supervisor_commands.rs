@@ -112,6 +112,13 @@ fn starts_controls_and_stops_a_cluster() {
         again.status.success() && stdout(&again).contains("Already running"),
         "{again:?}"
     );
+    assert!(!stdout(&again).contains("only at startup"), "{again:?}");
+    let changed = stdout(&sandbox.run(&["up", "--gateways", "2", "--metrics", "0"]));
+    assert!(
+        changed.contains("--gateways takes effect only at startup")
+            && !changed.contains("--metrics"),
+        "{changed}"
+    );
 
     let first = sandbox.pid("r2").expect("runs");
     let killed = sandbox.run(&["kill", "r2"]);
