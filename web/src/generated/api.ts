@@ -3429,7 +3429,7 @@ export interface components {
             traceparent?: string | null;
         };
         /**
-         * @description Why a scheduled message was not posted.
+         * @description Why a scheduled message was not posted. `not_member`: the author is no longer in the room.  `room_archived`: the room is archived. `thread_deleted`, `file_missing`: its thread or a file is gone.  `token_ended`: the token that scheduled it has expired or was revoked. `deactivated`: the author's  account is deactivated. `restricted`: the room's controls do not allow the message. `refused`: any  other reason.
          * @enum {string}
          */
         SendFailure: "not_member" | "room_archived" | "thread_deleted" | "file_missing" | "token_ended" | "deactivated" | "refused" | "restricted";

@@ -69,7 +69,11 @@ pub struct ScheduledMessage {
     pub failed: Option<SendFailure>,
 }
 
-/// Why a scheduled message was not posted.
+/// Why a scheduled message was not posted. `not_member`: the author is no longer in the room.
+/// `room_archived`: the room is archived. `thread_deleted`, `file_missing`: its thread or a file is gone.
+/// `token_ended`: the token that scheduled it has expired or was revoked. `deactivated`: the author's
+/// account is deactivated. `restricted`: the room's controls do not allow the message. `refused`: any
+/// other reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
