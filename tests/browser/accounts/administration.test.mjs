@@ -42,6 +42,16 @@ test("lets a moderator remove a message, and shows that to other users", async (
   await expect(ada.message("from the owner").getByTestId("action-delete")).toHaveCount(0);
 });
 
+test("lets a room's creator remove a message there", async () => {
+  await ada.createRoom("garden");
+  await dan.joinRoom("garden");
+  await dan.send("weeds");
+  await ada.act("weeds", "delete");
+  await ada.id("confirm").click();
+  await expect(dan.message("weeds")).toHaveCount(0);
+  for (const person of [ada, dan]) await person.enter("general");
+});
+
 test("lets an owner deactivate and reactivate an account", async () => {
   await openAccounts();
   await olga.id("accounts-find").fill("da");

@@ -12,6 +12,7 @@ import { dayAndTime } from "../../ui/dates.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Line } from "../message-body/message-body.tsx";
 import { fullTime } from "../time/time-names.ts";
+import { mayModerate } from "../rooms/may-manage.ts";
 import { PollOption, stepOption } from "./poll-option.tsx";
 import { pollWords } from "./texts/words.ts";
 import { usePoll } from "./use-poll.ts";
@@ -43,7 +44,8 @@ export function PollCard({ room: roomId, event, poll, isPreview }: PollCardProps
   const isBlocked = partner !== undefined && workspace.blocked.value.has(partner);
   const isOpen = endedMs === undefined && !isPreview && !isBlocked && room?.archived === false;
   const isOffline = DISCONNECTED.includes(workspace.report.banner.value?.kind);
-  const mayEnd = event.author.id === workspace.user.id || (workspace.may_moderate && room?.kind !== "direct");
+  const mayEnd =
+    event.author.id === workspace.user.id || (room?.kind !== "direct" && mayModerate(workspace, room));
   const { choices } = ballot;
   const isPending = ballot.pending.value !== undefined;
   const isClosing = ballot.isClosing.value;

@@ -15,3 +15,10 @@ export function mayManage(workspace: Workspace, room: RoomSync): boolean {
   );
   return isCreator || room.controls?.creator === workspace.user.id || workspace.may_moderate;
 }
+
+/** Whether the user may remove other people's messages. `room` is undefined if the user is not a member. */
+export function mayModerate(workspace: Workspace, room: RoomSync | undefined): boolean {
+  return (
+    workspace.may_moderate || (room !== undefined && room.kind !== "direct" && mayManage(workspace, room))
+  );
+}

@@ -5,6 +5,7 @@ import type { VNode } from "preact";
 import { laterWords } from "../../later/texts/words.ts";
 import { withoutMarks } from "../../../core/markdown/marks.ts";
 import { mayPost } from "../../../core/store/room-controls.ts";
+import { mayModerate } from "../../rooms/may-manage.ts";
 import { allWords } from "../../../core/i18n/on-demand/words.ts";
 import { panelWords } from "../../../core/i18n/panels/words.ts";
 import { laterOf } from "../../later/store.ts";
@@ -137,7 +138,7 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
         inspecting.value = event;
       },
     },
-    (is_own || workspace.may_moderate) &&
+    (is_own || mayModerate(workspace, workspace.room(room))) &&
       // The participants of a running huddle would continue in a new one.
       (current.huddle === undefined || current.huddle.ended_ms !== undefined) &&
       !current.deleted && {
