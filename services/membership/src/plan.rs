@@ -370,11 +370,13 @@ fn best_standby(view: &View, old: Option<&Voter>) -> Result<u64, String> {
 
 fn describe_lagging(standby: &Standby) -> String {
     let node = standby.node;
+    let chunks = |count: u64| format!("{count} file chunk{}", if count == 1 { "" } else { "s" });
     match (standby.stuck_chunks, standby.missing_chunks) {
         (0, 0 | u64::MAX) => format!("standby r{node} has not caught up yet"),
-        (0, missing) => format!("standby r{node} still has to fetch {missing} file chunks"),
+        (0, missing) => format!("standby r{node} still has to fetch {}", chunks(missing)),
         (stuck, _) => format!(
-            "standby r{node} cannot get {stuck} file chunks: see `chatterbox status` for the reason"
+            "standby r{node} cannot get {}: see `chatterbox status` for the reason",
+            chunks(stuck)
         ),
     }
 }

@@ -137,13 +137,18 @@ fn unknown(error: &str) -> String {
     format!("cannot be asked whether it has all files: {error}")
 }
 
+fn chunks(count: u64) -> String {
+    format!("{count} file chunk{}", if count == 1 { "" } else { "s" })
+}
+
 fn readiness(status: &GetStatusResponse, slot: Slot, force: bool) -> Readiness {
     let doubtful = status.doubtful_chunks;
     let excused = status.lost_chunks.saturating_add(doubtful);
     let failed = status.unavailable_chunks.saturating_sub(excused);
     if failed > 0 {
         return Readiness::Stuck(format!(
-            "lacks {failed} file chunks that it could not fetch or store; see its log for the reason"
+            "lacks {} that it could not fetch or store; see its log for the reason",
+            chunks(failed)
         ));
     }
     // An older version reports neither a slot nor reasons, so all its unavailable chunks count as failed.
@@ -151,13 +156,14 @@ fn readiness(status: &GetStatusResponse, slot: Slot, force: bool) -> Readiness {
     if status.files_checked_to.or(of_older_program) < Some(slot.0) {
         return Readiness::Fetching(match status.missing_chunks {
             0 | u64::MAX => "has not checked all its files yet; wait until it has".to_owned(),
-            count => format!("lacks {count} file chunks; wait until it has fetched them"),
+            count => format!("lacks {}; wait until it has caught up", chunks(count)),
         });
     }
     if doubtful > 0 && !force {
         return Readiness::Stuck(format!(
-            "lacks {doubtful} file chunks that may exist only on an unreachable voter; start that \
-             voter, or accept their loss with `chatterbox node replace --force`"
+            "lacks {} that may exist only on an unreachable voter; start that voter, or accept the \
+             loss with `chatterbox node replace --force`",
+            chunks(doubtful)
         ));
     }
     Readiness::Ready

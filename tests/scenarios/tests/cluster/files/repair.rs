@@ -186,7 +186,7 @@ async fn gives_up_a_chunk_only_if_no_voter_has_it_or_by_force() -> Result<()> {
     let (old, new) = (format!("r{}", dead + 1), format!("r{node}"));
     let (output, done) = cluster.ctl(&["node", "replace", &old, &new]).await?;
     ensure!(
-        !done && output.contains("only on an unreachable voter"),
+        !done && output.contains("1 file chunk that may exist only on an unreachable voter"),
         "{output}"
     );
     let (output, done) = cluster
@@ -198,7 +198,10 @@ async fn gives_up_a_chunk_only_if_no_voter_has_it_or_by_force() -> Result<()> {
     let status = cluster.until(next, TIMEOUT, |status| status.lost_chunks == 1);
     ensure!(status.await?.missing_chunks == 0);
     let (shown, _) = cluster.ctl(&["status"]).await?;
-    ensure!(shown.contains("are missing from all voters"), "{shown}");
+    ensure!(
+        shown.contains("1 file chunk is missing from all voters"),
+        "{shown}"
+    );
     let next = format!("r{node}");
     let (output, done) = cluster.ctl(&["node", "replace", &new, &next]).await?;
     ensure!(done, "{output}");
