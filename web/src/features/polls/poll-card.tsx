@@ -12,7 +12,7 @@ import { dayAndTime } from "../../ui/dates.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Line } from "../message-body/message-body.tsx";
 import { fullTime } from "../time/time-names.ts";
-import { mayModerate } from "../rooms/may-manage.ts";
+import { mayModerate } from "../../core/store/may-manage.ts";
 import { PollOption, stepOption } from "./poll-option.tsx";
 import { pollWords } from "./texts/words.ts";
 import { usePoll } from "./use-poll.ts";

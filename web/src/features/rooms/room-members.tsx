@@ -21,7 +21,7 @@ import { ChoosePerson } from "../people/people.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
 import { useCloseWithRoom } from "../../ui/use-close-with-room.ts";
 import { useRequest } from "../../ui/use-request.ts";
-import { mayManage } from "./may-manage.ts";
+import { mayManage } from "../../core/store/may-manage.ts";
 
 /** Fewer are found at a glance. */
 const FIND_MEMBERS_MIN = 10;
@@ -36,7 +36,12 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   const list = useSearch(typed.value, (query) => api.members(room.id, workspace.engine.seen_slot, query));
   const people = list.items;
   const current = people.value.map((person) => workspace.named(person));
-  const { shown, hidden_count, showMore, ...loading } = useMatches(typed.value, current, ({ name }) => name, list);
+  const { shown, hidden_count, showMore, ...loading } = useMatches(
+    typed.value,
+    current,
+    ({ name }) => name,
+    list,
+  );
   const { members } = room;
   const version = membersVersion(room);
   const loaded = useRef(version);
@@ -80,10 +85,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
         </button>
       )}
       {is_adding.value ? (
-        <ChoosePerson
-          without={people.value.map(({ id }) => id)}
-          choose={(chosen) => void add(chosen)}
-        />
+        <ChoosePerson without={people.value.map(({ id }) => id)} choose={(chosen) => void add(chosen)} />
       ) : (
         Math.max(members, people.value.length) >= FIND_MEMBERS_MIN && (
           <FindField typed={typed} label={text.find} testid="find-member" />

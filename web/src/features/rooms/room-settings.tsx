@@ -20,7 +20,7 @@ import { RoomName } from "./room-name.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
 import { useCloseWithRoom } from "../../ui/use-close-with-room.ts";
 import { useRequest } from "../../ui/use-request.ts";
-import { mayManage } from "./may-manage.ts";
+import { mayManage } from "../../core/store/may-manage.ts";
 import { leave, leaveWarning, moveOnWhenGone } from "./leave.ts";
 
 const ControlsSection = onDemand(() => import("../room-controls/section.tsx"), "ControlsSection");
@@ -35,9 +35,10 @@ export function RoomSettings({ room, close }: RoomDialogProps) {
       {room.archived && <p class="warning">{text.archiveHint}</p>}
       {room.kind === "direct" && <p class="hint">{text.directHint}</p>}
       {room.kind === "private" && <p class="hint">{text.privateHint}</p>}
-      {is_shared && !room.archived && workspace.me.value.role !== "guest" && mayPost(workspace.me.value, room) && (
-        <Details room={room} />
-      )}
+      {is_shared &&
+        !room.archived &&
+        workspace.me.value.role !== "guest" &&
+        mayPost(workspace.me.value, room) && <Details room={room} />}
       {is_shared && mayManage(workspace, room) && (
         <Suspense fallback={null}>
           <ControlsSection room={room} onDeleted={() => moveOnWhenGone(workspace, room)} />
@@ -66,11 +67,9 @@ function Details({ room }: { room: RoomSync }) {
     // The requests outlive the dialog.
     unsaved.saved();
     // Two requests, so that each refusal stands at its field.
-    if (new_topic !== room.topic)
-      void describing.send(() => engine.setTopic(room.id, new_topic), saved);
+    if (new_topic !== room.topic) void describing.send(() => engine.setTopic(room.id, new_topic), saved);
     if (new_name === "") renaming.refuse(allWords.value.newRoom.missing);
-    else if (new_name !== room.name)
-      void renaming.send(() => engine.renameRoom(room.id, new_name), saved);
+    else if (new_name !== room.name) void renaming.send(() => engine.renameRoom(room.id, new_name), saved);
     else if (new_topic === room.topic) saved();
   };
   return (

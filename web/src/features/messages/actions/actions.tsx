@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { laterWords } from "../../later/texts/words.ts";
 import { withoutMarks } from "../../../core/markdown/marks.ts";
 import { mayPost } from "../../../core/store/room-controls.ts";
-import { mayModerate } from "../../rooms/may-manage.ts";
+import { mayModerate } from "../../../core/store/may-manage.ts";
 import { allWords } from "../../../core/i18n/on-demand/words.ts";
 import { panelWords } from "../../../core/i18n/panels/words.ts";
 import { laterOf } from "../../later/store.ts";
@@ -14,13 +14,7 @@ import { deleting, editing, inspecting, panel } from "../../../ui/navigation/vie
 import type { Workspace } from "../../../core/store/workspace.ts";
 import { copy } from "../../../ui/clipboard.ts";
 import { BookmarkIcon, CopyIcon, EditIcon, PinIcon, SearchIcon, SmileIcon } from "../../../ui/icons.tsx";
-import {
-  HistoryIcon,
-  LinkIcon,
-  MarkUnreadIcon,
-  ReplyIcon,
-  TrashIcon,
-} from "../../../ui/on-demand-icons.ts";
+import { HistoryIcon, LinkIcon, MarkUnreadIcon, ReplyIcon, TrashIcon } from "../../../ui/on-demand-icons.ts";
 import { tell } from "../../../ui/toast.tsx";
 import { ClockIcon, ForwardIcon, QuoteIcon } from "../../later/icons.tsx";
 import { save } from "../../later/requests.ts";
@@ -72,7 +66,12 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
         icon: <QuoteIcon />,
         run: () => quote(workspace, message, inThread),
       },
-    !current.deleted && { name: "forward", label: later.forward.open, icon: <ForwardIcon />, step: "forward" },
+    !current.deleted && {
+      name: "forward",
+      label: later.forward.open,
+      icon: <ForwardIcon />,
+      step: "forward",
+    },
     !current.deleted && {
       name: "save",
       label: isSaved ? later.unsave : later.save,
@@ -98,19 +97,22 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
       icon: <LinkIcon />,
       run: () => void copy(permalink(room, seq)),
     },
-    !current.deleted && mayPost(workspace.me.value, limits) && {
-      name: "pin",
-      label: current.pinned ? text.unpin : text.pin,
-      icon: <PinIcon />,
-      run: () => void pin(),
-    },
+    !current.deleted &&
+      mayPost(workspace.me.value, limits) && {
+        name: "pin",
+        label: current.pinned ? text.unpin : text.pin,
+        icon: <PinIcon />,
+        run: () => void pin(),
+      },
     // Own and imported messages are never unread. The history on the device has no read marker to move.
-    !is_own && !event.imported && !workspace.room(room)?.isStale && {
-      name: "unread",
-      label: text.markUnread,
-      icon: <MarkUnreadIcon />,
-      run: () => void markUnread(workspace, room, event),
-    },
+    !is_own &&
+      !event.imported &&
+      !workspace.room(room)?.isStale && {
+        name: "unread",
+        label: text.markUnread,
+        icon: <MarkUnreadIcon />,
+        run: () => void markUnread(workspace, room, event),
+      },
     is_own &&
       event.poll === undefined &&
       event.huddle === undefined &&

@@ -1,7 +1,7 @@
 // Permission check for the room management controls.
 
-import type { Workspace } from "../../core/store/workspace.ts";
-import type { RoomSync } from "../../core/sync/room-sync.ts";
+import type { Workspace } from "./workspace.ts";
+import type { RoomSync } from "../sync/room-sync.ts";
 
 /**
  * Returns true if the user is a moderator or created the room. The creator is
