@@ -2,7 +2,6 @@
 // message, and by a button for screen readers.
 
 import { useSignal } from "@preact/signals";
-import { Suspense } from "preact/compat";
 import { useEffect, useRef, useState } from "preact/hooks";
 
 import { words } from "../../../core/i18n/language.ts";
@@ -14,7 +13,7 @@ import { contentOf } from "../../message-view/summary.ts";
 import { menu } from "../../../ui/navigation/view-state.ts";
 import { SmileIcon } from "../../../ui/icons.tsx";
 import { NextIcon } from "../../../ui/on-demand-icons.ts";
-import { onDemand } from "../../../ui/on-demand.ts";
+import { TimeDialog } from "../../time/time-picker.tsx";
 import { remind } from "../../later/requests.ts";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
 import { hasReacted, react } from "./reactions.ts";
@@ -26,9 +25,6 @@ import { isInThread } from "./quote.ts";
 import { Reactors } from "./reactors.tsx";
 import { RemindMenu } from "./remind-menu.tsx";
 import { Sheet } from "./sheet.tsx";
-
-// The library that reads times must not delay the toolbar of a message.
-const TimeDialog = onDemand(() => import("../../time/time-picker.tsx"), "TimeDialog");
 
 type Step = "actions" | "remind" | "time" | "forward" | "reactors";
 
@@ -81,23 +77,19 @@ export function MessageMenu(props: MessageProps) {
   if (shown.value === "forward") return <Forward message={props} close={close} />;
   if (shown.value === "time")
     return (
-      <Suspense fallback={null}>
-        <TimeDialog
-          title={laterWords.value.remind}
-          confirm={laterWords.value.setReminder}
-          presets={["hours3", "nextWeek"]}
-          choose={remindAt}
-          close={close}
-        />
-      </Suspense>
+      <TimeDialog
+        title={laterWords.value.remind}
+        confirm={laterWords.value.setReminder}
+        presets={["hours3", "nextWeek"]}
+        choose={remindAt}
+        close={close}
+      />
     );
   return (
     <Sheet
       label={text.label}
       // The room and a thread may both show the message; only one of them its toolbar.
-      beside={[".message-actions", ".message-line"].map(
-        (part) => `article[data-seq="${event.seq}"] ${part}`,
-      )}
+      beside={[".message-actions", ".message-line"].map((part) => `article[data-seq="${event.seq}"] ${part}`)}
       close={close}
     >
       <div class="message-menu" data-testid="message-menu">
