@@ -68,7 +68,7 @@ test("an archive that spans a rolling upgrade has every message and file", async
     );
     for (const { file, content } of sent)
       assert.ok(content.equals(await restored.owner.bytes(`/files/${file}`)));
-    await restored.cluster.stop();
+    await restored.cluster.ctl("down");
     t.diagnostic(`restored ${sent.length} messages with their files`);
   };
 

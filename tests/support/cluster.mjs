@@ -37,6 +37,16 @@ const NO_SEND_LIMIT = gatewayEnv({
 /** In a debug build a normal password hash takes a second. */
 const TEST_SETTINGS = { ...NO_SEND_LIMIT, ...gatewayEnv({ argon2_memory_kib: 8, argon2_passes: 1 }) };
 
+/**
+ * Omits the settings that an older binary would reject as unknown.
+ * @type {(program: string, settings: Record<string, string>) => Promise<Record<string, string>>}
+ */
+async function knownTo(program, settings) {
+  if (program === CHATTERBOX) return settings;
+  const { stdout } = await run(program, ["gateway", "--help"]);
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => stdout.includes(`${name}]`)));
+}
+
 /** Listens on a port; undefined if another process does. */
 function listen(port) {
   return new Promise((resolve) => {
@@ -70,6 +80,8 @@ export async function reservePorts() {
 }
 
 export class Cluster {
+  #defaults = {};
+
   /**
    * @param {object} [options]
    * @param {number} [options.replicas] three are for tests that break one, or that look at the cluster
@@ -106,7 +118,14 @@ export class Cluster {
     const sizes = ["--replicas", String(replicas), "--gateways", String(gateways)];
     const patience = production ? ["--timeout", "300"] : [];
     await prepare?.(cluster);
-    await cluster.ctl("up", ...sizes, "--port", String(cluster.port), ...patience);
+    cluster.#defaults = production ? {} : await knownTo(cluster.program, TEST_SETTINGS);
+    try {
+      await cluster.ctl("up", ...sizes, "--port", String(cluster.port), ...patience);
+    } catch (error) {
+      // The services that did start would outlive the test.
+      await cluster.ctl("down").catch(() => undefined);
+      throw error;
+    }
     return cluster;
   }
 
@@ -121,7 +140,7 @@ export class Cluster {
   }
 
   #environment() {
-    return { ...process.env, ...(!this.production && TEST_SETTINGS), ...this.env };
+    return { ...process.env, ...this.#defaults, ...this.env };
   }
 
   /** Runs `chatterbox node`. */
@@ -311,13 +330,11 @@ export class Cluster {
  */
 export async function withLoadCluster(program, work) {
   const port = Number(process.env.PORT ?? 1450);
-  let cluster;
-  // Known before the start, so that a failed one leaves no process behind.
-  const prepare = (starting) => (cluster = starting);
+  const env = await knownTo(program, NO_SEND_LIMIT);
+  const cluster = await Cluster.start({ program, port, replicas: 3, production: true, env });
   try {
-    await Cluster.start({ program, port, replicas: 3, production: true, env: NO_SEND_LIMIT, prepare });
     return await work(cluster);
   } finally {
-    await cluster?.stop();
+    await cluster.stop();
   }
 }
