@@ -96,6 +96,11 @@ pub async fn channel(address: &str) -> anyhow::Result<Channel> {
     connect(address, &endpoint(address)?).await
 }
 
+/// Connects to a replica at the first call, so it may be down until then.
+pub fn lazy_channel(address: &str) -> anyhow::Result<Channel> {
+    Ok(mutual().connect_lazy(&endpoint(address)?, &[Role::Replica]))
+}
+
 /// A new connection, and the timeout for one call on it, which grows with the time that connecting took.
 async fn channel_for_call(address: &str) -> anyhow::Result<(Channel, Duration)> {
     let began = std::time::Instant::now();

@@ -6,6 +6,7 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, readdir, readFile, rm, stat, truncate, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { CHATTERBOX } from "../../support/cluster.mjs";
 import { Command } from "../../support/command.mjs";
@@ -31,7 +32,7 @@ async function backUpAcrossCrash(part, meanwhile) {
   const backup = team.run("backup", target);
   await backup.holdWhen(async () => existsSync(`${target}.partial/${part}`));
   await team.cluster.halt(["r1"]);
-  await meanwhile?.();
+  await meanwhile?.(backup);
   backup.resume();
   await team.cluster.revive();
   return backup.output();
@@ -50,7 +51,12 @@ test("starts a backup again if its replica has lost the snapshot", async () => {
 });
 
 test("waits for a replica that restarts before it has sent the files", async () => {
-  assert.doesNotMatch(await backUpAcrossCrash("state.db"), /skipped/);
+  // The replica is still down when the backup first connects to it for the files.
+  const stayDown = (backup) => {
+    backup.resume();
+    return sleep(5_000);
+  };
+  assert.doesNotMatch(await backUpAcrossCrash("state.db", stayDown), /skipped/);
 });
 
 test("drops the files of an interrupted restore of another backup", async () => {

@@ -28,7 +28,7 @@ const PARALLEL: usize = 16;
 /// Where the content comes from, and where it goes.
 struct Transfer<'a> {
     destination: &'a Arc<Destination>,
-    /// The replicas that respond, by name.
+    /// The replicas that responded when the backup began, by name.
     replicas: Vec<(&'a str, FilesClient<Channel>)>,
     voters: &'a [String],
     allow_missing: bool,
@@ -46,7 +46,7 @@ pub(super) async fn fetch(
 ) -> anyhow::Result<()> {
     let transfer = Transfer {
         destination,
-        replicas: connect(view).await,
+        replicas: connect(view).await?,
         voters: &view.voter_names,
         allow_missing,
     };
@@ -101,18 +101,22 @@ pub(super) async fn fetch(
     Ok(())
 }
 
-async fn connect(view: &View) -> Vec<(&str, FilesClient<Channel>)> {
+async fn connect(view: &View) -> anyhow::Result<Vec<(&str, FilesClient<Channel>)>> {
     let mut replicas: Vec<_> = view.replicas.iter().collect();
     replicas.retain(|replica| replica.is_reachable());
     // Followers first, to keep the load off the leader.
     replicas.sort_by_key(|replica| replica.role == "leader");
-    let mut clients = Vec::new();
+    let (mut clients, mut down) = (Vec::new(), Vec::new());
     for replica in replicas {
-        if let Ok(channel) = remote::channel(&replica.address).await {
-            clients.push((replica.name.as_str(), FilesClient::new(channel)));
-        }
+        let (list, channel) = match remote::channel(&replica.address).await {
+            Ok(channel) => (&mut clients, channel),
+            Err(_) => (&mut down, remote::lazy_channel(&replica.address)?),
+        };
+        list.push((replica.name.as_str(), FilesClient::new(channel)));
     }
-    clients
+    // A replica that is down may be restarting. It is asked last, so that no chunk waits for it needlessly.
+    clients.append(&mut down);
+    Ok(clients)
 }
 
 /// What became of a chunk.
