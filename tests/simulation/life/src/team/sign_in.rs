@@ -1,6 +1,6 @@
 //! Follows second factors, password links and providers, and what providers and operators change.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
@@ -13,6 +13,9 @@ use proto::v1::{
 
 use crate::marks::Place;
 use crate::team::{Account, Purpose, Team};
+
+/// From this batch version on, a sign-in demotes nobody while a sync awaits approval.
+const SAFE_SYNCS_VERSION: u32 = 14;
 
 #[derive(Default, Debug)]
 pub(crate) struct SignIn {
@@ -27,8 +30,10 @@ pub(crate) struct SignIn {
     pub(crate) addresses: BTreeMap<u64, String>,
     /// Also the deleted ones, in the order of their ids.
     pub(crate) providers: Vec<Provider>,
-    /// The provider, the subject and the account of each link.
+    /// The provider, the subject and the account of each link, including removed links.
     pub(crate) identities: Vec<(u64, String, u64)>,
+    /// The provider and the account of each current link.
+    linked: BTreeSet<(u64, u64)>,
 }
 
 #[derive(Clone, Default, Debug)]
@@ -76,9 +81,23 @@ impl Team {
                 known.links.insert(link.secret_hash.clone(), true);
                 self.change(account.user, |account| account.password_slot = slot);
             }
-            (Body::ChangeSignIn(change), _) => {
-                if let Some(change_sign_in::Change::Provider(saved)) = &change.change {
-                    known.learn_provider(saved, slot);
+            (Body::ChangeSignIn(change), _) => match &change.change {
+                Some(change_sign_in::Change::Provider(saved)) => {
+                    known.learn_provider(saved, slot, self.version >= SAFE_SYNCS_VERSION);
+                }
+                Some(change_sign_in::Change::Sync(request)) => {
+                    if let Some(provider) = known.provider(request.provider) {
+                        provider.held_sync.take_if(|_| request.approve != 0);
+                        provider.sync_request = slot;
+                    }
+                }
+                _ => {}
+            },
+            (Body::FinishComparison(finish), _) => {
+                if let Some(provider) = known.provider(finish.provider)
+                    && provider.sync_request <= finish.request
+                {
+                    (provider.held_sync, provider.sync_request) = (finish.held.clone(), 0);
                 }
             }
             (Body::RestoreAccess(restore), _) => self.learn_restored_access(restore),
@@ -101,7 +120,10 @@ impl Team {
             Some(Change::MakeOwner(_)) => self.change(restore.user, |account| {
                 (account.role, account.active) = (Role::Owner, true);
             }),
-            Some(Change::UnlinkProvider(_)) | None => {}
+            Some(Change::UnlinkProvider(provider)) => {
+                self.sign_in.linked.remove(&(*provider, restore.user));
+            }
+            None => {}
         }
     }
 
@@ -111,11 +133,17 @@ impl Team {
         known
             .identities
             .push((apply.provider, apply.subject.clone(), found.user));
+        let is_new_link = known.linked.insert((apply.provider, found.user));
         let provider = known.providers.iter().find(|one| one.id == apply.provider);
         let default_role = provider.and_then(|one| Role::try_from(one.default_role).ok());
         let before = self.accounts.get(&found.user).map(|one| one.role);
         let stays_guest =
             before == Some(Role::Guest) && apply.grants.iter().any(|one| one.is_default_role);
+        let only_promotes = self.version >= SAFE_SYNCS_VERSION
+            && provider.is_some_and(|one| one.held_sync.is_some())
+            && apply.occasion() != Occasion::Present
+            && !is_new_link
+            && self.accounts.get(&found.user).is_some_and(|one| one.active);
         let account = self.accounts.entry(found.user).or_insert_with(|| Account {
             name: found.name.clone(),
             purpose: Purpose::Person,
@@ -131,6 +159,7 @@ impl Team {
             && account.active
             && !account.is_owner()
             && !stays_guest
+            && !(only_promotes && role > account.role)
         {
             account.role = role;
         }
@@ -161,6 +190,9 @@ impl SignIn {
             Some(Change::RemoveTotp(_)) => factors.step = None,
             Some(Change::AddPasskey(new)) => factors.passkeys.push(new.id.clone()),
             Some(Change::RemovePasskey(id)) => factors.passkeys.retain(|one| one != id),
+            Some(Change::UnlinkProvider(provider)) => {
+                self.linked.remove(&(*provider, user));
+            }
             _ => {}
         }
         if !factors.has_any() {
@@ -168,13 +200,21 @@ impl SignIn {
         }
     }
 
+    fn provider(&mut self, id: u64) -> Option<&mut Provider> {
+        self.providers.iter_mut().find(|one| one.id == id)
+    }
+
     /// No answer names the id of a new provider. It has the next one.
-    fn learn_provider(&mut self, saved: &Provider, version: u64) {
+    fn learn_provider(&mut self, saved: &Provider, version: u64, has_safe_syncs: bool) {
         let next = self.providers.len() as u64 + 1;
-        match self.providers.iter_mut().find(|one| one.id == saved.id) {
+        match self.provider(saved.id) {
             Some(known) => {
+                let stops_syncing = !saved.enabled || (known.is_synced() && !saved.is_synced());
                 *known = Provider {
                     version,
+                    held_sync: known
+                        .held_sync
+                        .take_if(|_| has_safe_syncs && !stops_syncing),
                     ..saved.clone()
                 }
             }
