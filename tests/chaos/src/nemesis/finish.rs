@@ -15,7 +15,7 @@ use crate::record::{Outcome, Violation};
 const SETTLE: Duration = Duration::from_secs(1);
 /// The signals may show a replica's damage this long before the view does.
 const DAMAGE_NOTICE_MS: u64 = 5_000;
-/// A process that ended this often is not restarted until the end of the run.
+/// A process that ended this often is not restarted until the end of the run, unless its log is corrupt.
 const EXITS_MAX: u32 = 3;
 
 impl<G: Environment> Nemesis<G> {
@@ -231,7 +231,7 @@ impl<G: Environment> Nemesis<G> {
             if *exits > EXITS_MAX {
                 continue;
             }
-            let first = *exits == 1;
+            let (first, is_last) = (*exits == 1, *exits == EXITS_MAX);
             let tail = self.environment.tail(&name);
             self.log
                 .line(&format!("ended     {name} ended unexpectedly:\n{tail}"));
@@ -245,7 +245,15 @@ impl<G: Environment> Nemesis<G> {
                     ),
                 });
             }
-            self.environment.start(&name).await?;
+            if disk && is_last && tail.contains("log.db is malformed") {
+                // The replica finds some damage only when it compacts its log, and then stops each time.
+                self.log
+                    .line(&format!("replaced  the damaged disk of {name}"));
+                self.exits.remove(&name);
+                self.replace_disk(&name).await?;
+            } else {
+                self.environment.start(&name).await?;
+            }
         }
         Ok(())
     }
