@@ -1,8 +1,8 @@
 //! Watches the cluster as an operator would, and records what is really the case, for the claims
 //! C8 and C9.
 //!
-//! The signals are `chatterbox status` ([`signals`]) and the alerts ([`prometheus`]). The facts are
-//! messages sent at each gateway ([`sends`]), restores of the archive ([`restores`]), and the
+//! The signals are `chatterbox status` (`signals`) and the alerts (`prometheus`). The facts are
+//! messages sent at each gateway (`sends`), restores of the archive (`restores`), and the
 //! nemesis's record of its faults.
 
 mod prometheus;

@@ -1,7 +1,7 @@
 //! The rate limit on the writes of each account: `sends_per_second` and `sends_burst`.
 //!
 //! The router counts every command, so no route, frame or job can skip the limit by accident. The
-//! exceptions are listed in [`is_exempt`] and [`Exemption`].
+//! exceptions are listed in `is_exempt` and [`Exemption`].
 //!
 //! A request can need several commands, and must not fail between two of them. So only its first
 //! write can be rejected. That write's account then pays for all other commands of the request, even

@@ -1,6 +1,6 @@
 //! Follows the applied log of one replica, and passes its events to the hub, the job runner and bots.
 //!
-//! In: the `Tail` stream of a replica. Out: [`LogConsumer::apply`], in the order of the slots.
+//! In: the `Tail` stream of a replica. Out: `LogConsumer::apply`, in the order of the slots.
 //! Must hold: the consumer gets each slot exactly once, even when the gateway switches replicas. A
 //! new stream begins after the consumer's last slot, and effects up to that slot are dropped.
 //! Tests: services/gateway/tests/faults/tail.rs

@@ -1,6 +1,6 @@
 //! Installs a bot by Slack's OAuth v2: docs/integrate/slack-oauth.md.
 //!
-//! [`consent`] gives an admin a code, and [`exchange`] turns the code into a token.
+//! [`consent`] gives an admin a code, and `exchange` turns the code into a token.
 //! Must hold: codes and tokens are random, and the log has only their hashes. A backup contains the key from
 //! which client secrets are derived, so a code must not be derived from that key.
 //! Tests: tests/api/bots/shared-cluster/oauth.test.mjs and tests/api/bots/bolt-oauth.test.mjs.

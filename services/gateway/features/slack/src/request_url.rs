@@ -1,6 +1,6 @@
 //! Request URLs: a bot receives events and calls as signed HTTP requests.
 //!
-//! [`job`] sends the events from one gateway, and [`courier`] sends the calls from every gateway. Admins
+//! [`job`] sends the events from one gateway, and `courier` sends the calls from every gateway. Admins
 //! use [`settings`]. Tests: tests/api/bots/shared-cluster/request-url.test.mjs.
 
 pub(crate) mod courier;

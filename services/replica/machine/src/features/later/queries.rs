@@ -55,7 +55,7 @@ impl Reader {
         })
     }
 
-    /// The next scheduled messages to send at this time, in order: see [`in_turn`].
+    /// The next scheduled messages to send at this time, in order: see `in_turn`.
     pub fn due_messages(&mut self, now_ms: u64) -> Result<View<Vec<SendScheduled>>, Error> {
         self.read(|connection| {
             let due = connection.rows(
@@ -79,7 +79,7 @@ impl Reader {
         })
     }
 
-    /// The next reminders to send at this time, in order: see [`in_turn`]. Before batch version 12, a
+    /// The next reminders to send at this time, in order: see `in_turn`. Before batch version 12, a
     /// time of 2^63 or more was stored as a negative number; such a reminder is never due.
     pub fn due_reminders(&mut self, now_ms: u64) -> Result<View<Vec<Reminder>>, Error> {
         self.read(|connection| {
