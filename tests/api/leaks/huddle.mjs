@@ -25,8 +25,7 @@ export class Huddle {
     const { host, scene } = this;
     const { seq, peer } = await host.client.ok("POST", `/rooms/${scene.room}/huddle`, {});
     scene.markers.aliases.set(peer, kind);
-    Object.assign(host, { seq, peer }).here({ take: true });
-    await host.sees((peers) => peers.includes(peer));
+    await host.takeSeat({ seq, peer });
   }
 
   /** Gives a seat to the open socket of a reader who is a person in the room. */

@@ -87,6 +87,17 @@ test("a user has one seat, and a closed socket gives it up without ending the ca
   assert.deepEqual(await revoked(ben, tab), []);
 });
 
+test("a heartbeat does not cancel the `take` that precedes it", async (t) => {
+  const [ann] = (await roomWith(t, 1)).all;
+  await ann.join();
+  Object.assign(ann, await ann.client.ok("POST", `/rooms/${ann.room}/huddle`, {}));
+  // The gateway reads the second frame while it asks a replica about the first.
+  ann.here({ take: true });
+  ann.here();
+  await ann.sees((peers) => peers.includes(ann.peer) || ann.frames("huddle_rejected").length > 0);
+  assert.deepEqual(ann.frames("huddle_rejected"), []);
+});
+
 test("calling again or calling back starts a new huddle, but not endlessly", async (t) => {
   const {
     room,

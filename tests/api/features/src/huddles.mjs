@@ -12,14 +12,19 @@ export class Participant {
 
   /** Starts or joins the huddle as a new peer, and waits for the seat. */
   async join() {
-    Object.assign(this, await this.client.ok("POST", `/rooms/${this.room}/huddle`, { cid: newCid() }));
-    this.here({ take: true });
+    return this.takeSeat(await this.client.ok("POST", `/rooms/${this.room}/huddle`, { cid: newCid() }));
+  }
+
+  /** Like the web app, it repeats `take` in its heartbeats until it has the seat. */
+  async takeSeat(joined) {
+    Object.assign(this, joined, { take: true }).here();
     await this.sees((peers) => peers.includes(this.peer));
-    return this;
+    return Object.assign(this, { take: false });
   }
 
   here(fields) {
-    this.socket.send({ t: "huddle_here", room: this.room, seq: this.seq, peer: this.peer, ...fields });
+    const { room, seq, peer, take } = this;
+    this.socket.send({ t: "huddle_here", room, seq, peer, take, ...fields });
   }
 
   /** Sends a heartbeat, and returns the reason for its rejection. */

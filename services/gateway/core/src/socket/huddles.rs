@@ -27,11 +27,17 @@ const RATE: Rate = Rate {
 /// A requested seat, and what a replica says about its room.
 type Checked = (HuddleSeat, Result<GetHuddleResponse, Error>);
 
+/// A requested seat, while a replica is asked about its room.
+struct Check {
+    seat: HuddleSeat,
+    found: BoxFuture<'static, Result<GetHuddleResponse, Error>>,
+}
+
 pub(super) struct HuddleState {
     bucket: TokenBucket,
     /// The socket's seat, and when its huddle was last found to be running. Boxed, because few sockets have one.
     seat: Option<Box<(HuddleSeat, Instant)>>,
-    check: Option<BoxFuture<'static, Checked>>,
+    check: Option<Box<Check>>,
 }
 
 impl HuddleState {
@@ -48,9 +54,10 @@ impl HuddleState {
         let Some(check) = &mut self.check else {
             return std::future::pending().await;
         };
-        let checked = check.await;
+        let found = (&mut check.found).await;
+        let seat = std::mem::take(&mut check.seat);
         self.check = None;
-        checked
+        (seat, found)
     }
 
     fn room(&self) -> Option<RoomId> {
@@ -60,7 +67,7 @@ impl HuddleState {
     /// When the huddle of this seat was last checked, if the socket already has the seat.
     fn checked_at(&self, wanted: &HuddleSeat) -> Option<Instant> {
         let (own, at) = self.seat.as_deref()?;
-        ((own.room, own.seq, &own.peer) == (wanted.room, wanted.seq, &wanted.peer)).then_some(*at)
+        is_same(own, wanted).then_some(*at)
     }
 
     fn pay(&mut self, extra_tokens: usize) -> Result<(), Error> {
@@ -122,21 +129,29 @@ impl Session {
                 return Ok(());
             }
         }
-        let app = Arc::clone(&self.app);
+        // A heartbeat must neither restart a slow check nor cancel the `take` of an earlier frame.
+        if let Some(check) = &mut self.huddle.check
+            && is_same(&check.seat, &seat)
+        {
+            check.seat.taken_ms = check.seat.taken_ms.max(seat.taken_ms);
+            return Ok(());
+        }
+        let (app, seq) = (Arc::clone(&self.app), seat.seq);
         let request = GetHuddleRequest {
             user: seat.user,
             room: seat.room,
         };
-        self.huddle.check = Some(Box::pin(async move {
+        let found = Box::pin(async move {
             let reads = &app.replicas.reads;
             let mut found = reads.query(request).await;
             // The huddle may have started through another gateway a moment ago.
-            if found.as_ref().is_ok_and(|found| !is_running(found, &seat)) {
+            if found.as_ref().is_ok_and(|found| !is_running(found, seq)) {
                 let latest = reads.query_leader(request).await;
                 found = latest.and_then(|found| found.ok_or_else(Error::behind));
             }
-            (seat, found)
-        }));
+            found
+        });
+        self.huddle.check = Some(Box::new(Check { seat, found }));
         Ok(())
     }
 
@@ -150,7 +165,7 @@ impl Session {
             Ok(_) if !peers::belongs_to(&seat.peer, &self.connection.token_hash) => {
                 HuddleRejection::Moved
             }
-            Ok(found) if !is_running(&found, &seat) => HuddleRejection::Ended,
+            Ok(found) if !is_running(&found, seat.seq) => HuddleRejection::Ended,
             Ok(_) => {
                 self.enter_huddle(seat, Instant::now());
                 return;
@@ -209,6 +224,10 @@ impl Session {
     }
 }
 
-fn is_running(found: &GetHuddleResponse, seat: &HuddleSeat) -> bool {
-    found.running.is_some_and(|running| running.seq == seat.seq)
+fn is_same(a: &HuddleSeat, b: &HuddleSeat) -> bool {
+    (a.room, a.seq, &a.peer) == (b.room, b.seq, &b.peer)
+}
+
+fn is_running(found: &GetHuddleResponse, seq: u64) -> bool {
+    found.running.is_some_and(|running| running.seq == seq)
 }
