@@ -118,6 +118,8 @@ test("finds an attachment with or without `data` in its path, and reports one th
     ],
     missing_files: [{ name: "lost.txt", reason: "not_included" }],
   });
+  const exported = await team.run("export", team.path("papers.zip")).output();
+  assert.match(exported, /Files without content, of which only the name was exported: 1\./);
 });
 
 test("orders posts and replies by time, and keeps all that share a millisecond", async () => {

@@ -59,10 +59,14 @@ fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<String> {
     } else {
         "\nPrivate rooms and direct messages were not exported; add --private to include them."
     };
+    let missing = match exported.missing_files {
+        0 => String::new(),
+        count => format!("\nFiles without content, of which only the name was exported: {count}."),
+    };
     Ok(match args.json {
         true => serde_json::to_string(&exported)?,
         false => format!(
-            "{name} contains {}.{hint}\nManifest SHA-256 (also recorded in the audit log): {}",
+            "{name} contains {}.{missing}{hint}\nManifest SHA-256 (also recorded in the audit log): {}",
             counts(exported.counts),
             exported.manifest_sha256
         ),

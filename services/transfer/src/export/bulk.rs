@@ -23,10 +23,12 @@ const RESERVED: [&str; 5] = ["all", "channel", "here", "matterbot", "system"];
 /// Mattermost stops its import at a longer post.
 const POST_CHARS_MAX: usize = 16_383;
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub struct Exported {
     #[serde(flatten)]
     pub counts: TransferCounts,
+    /// How many of `counts.files` have a name but no content.
+    pub missing_files: u64,
     pub manifest_sha256: String,
 }
 
@@ -104,27 +106,18 @@ impl Team {
     }
 
     pub fn write(mut self, cluster: &dyn Cluster, out: &mut dyn Write) -> Result<Exported, Error> {
-        let (people, rooms) = (
-            self.outline.people.len() as u64,
-            self.outline.rooms.len() as u64,
-        );
-        let mut counts = TransferCounts {
-            people,
-            rooms,
-            ..TransferCounts::default()
-        };
-        let manifest_sha256 =
+        let mut summary = Exported::default();
+        summary.counts.people = self.outline.people.len() as u64;
+        summary.counts.rooms = self.outline.rooms.len() as u64;
+        summary.manifest_sha256 =
             Packer::new(cluster, &self.outline, out).pack(self.kind, |packer| {
                 // A ZIP has one entry after the other, and the lines name the files.
                 self.paths = self.write_files(cluster, packer)?;
                 packer.text("import.jsonl", |out| {
-                    self.write_lines(cluster, out, &mut counts)
+                    self.write_lines(cluster, out, &mut summary)
                 })
             })?;
-        Ok(Exported {
-            counts,
-            manifest_sha256,
-        })
+        Ok(summary)
     }
 
     fn write_files(
@@ -169,7 +162,7 @@ impl Team {
         &self,
         cluster: &dyn Cluster,
         out: &mut dyn Write,
-        counts: &mut TransferCounts,
+        summary: &mut Exported,
     ) -> Result<(), Error> {
         let info = json!({"generator": GENERATOR, "version": env!("CARGO_PKG_VERSION"), "created": time(self.outline.at_ms)});
         writeln!(
@@ -239,7 +232,7 @@ impl Team {
                 room,
                 "post",
                 &json!({"team": self.team, "channel": self.channels[&room.room]}),
-                counts,
+                summary,
             )?;
         }
         let members = |room: &OutlineRoom| {
@@ -261,7 +254,7 @@ impl Team {
                 room,
                 "direct_post",
                 &json!({"channel_members": members(room)}),
-                counts,
+                summary,
             )
         })
     }
@@ -307,16 +300,17 @@ impl Team {
         room: &OutlineRoom,
         kind: &str,
         place: &Value,
-        counts: &mut TransferCounts,
+        summary: &mut Exported,
     ) -> Result<(), Error> {
         messages::each(cluster, messages::threads(room), |root| {
-            let mut post = self.post(&root, counts);
+            let mut post = self.post(&root, summary);
             place
                 .as_object()
                 .into_iter()
                 .flatten()
                 .for_each(|(name, value)| post[name] = value.clone());
-            let (mut replies, mut bytes, before) = (cut_long_text(&mut post), 0, counts.replies);
+            let (mut replies, mut bytes, before) =
+                (cut_long_text(&mut post), 0, summary.counts.replies);
             messages::each_reply(cluster, room, &root, |reply| {
                 if bytes > THREAD_LINE_BYTES_MAX {
                     // Mattermost knows a post again by its time and text, and adds the replies.
@@ -324,17 +318,17 @@ impl Team {
                     line(out, kind, &post)?;
                     post["props"]["continued"] = true.into();
                 }
-                let mut reply = self.post(&reply, counts);
+                let mut reply = self.post(&reply, summary);
                 let rest = cut_long_text(&mut reply);
-                counts.replies += 1;
+                summary.counts.replies += 1;
                 for part in [reply].into_iter().chain(rest) {
                     bytes += part.to_string().len();
                     replies.push(part);
                 }
                 Ok(())
             })?;
-            if root.deleted && counts.replies == before {
-                counts.messages -= 1;
+            if root.deleted && summary.counts.replies == before {
+                summary.counts.messages -= 1;
                 return Ok(());
             }
             post["replies"] = replies.into();
@@ -342,7 +336,7 @@ impl Team {
         })
     }
 
-    fn post(&self, message: &ExportedMessage, counts: &mut TransferCounts) -> Value {
+    fn post(&self, message: &ExportedMessage, summary: &mut Exported) -> Value {
         let (mut attachments, mut missing) = (Vec::new(), Vec::new());
         for file in &message.files {
             match self.paths.get(&file.file) {
@@ -356,9 +350,10 @@ impl Team {
                 .iter()
                 .map(|file| json!({"name": file.name, "reason": file.reason().as_str_name()})),
         );
-        counts.messages += 1;
-        counts.reactions += message.reactions.len() as u64;
-        counts.files += (attachments.len() + missing.len()) as u64;
+        summary.counts.messages += 1;
+        summary.counts.reactions += message.reactions.len() as u64;
+        summary.counts.files += (attachments.len() + missing.len()) as u64;
+        summary.missing_files += missing.len() as u64;
         let mut props = json!({});
         if !missing.is_empty() {
             props["missing_files"] = missing.into();
