@@ -40,7 +40,7 @@ impl Progress {
         match self {
             Self::Starting | Self::Usable | Self::Joined(0, _) => None,
             Self::Joined(some, all) => Some(format!(
-                "  {some} of {all} replicas have joined the cluster"
+                "  replicas that have joined the cluster: {some} of {all}"
             )),
             Self::Led(name) => Some(format!("  {name} leads; the gateway is not ready yet")),
             Self::Ready(name) => Some(format!("  {name} leads; the gateway is ready")),
@@ -121,6 +121,14 @@ pub(crate) async fn wait(
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+}
+
+/// For a cluster that was already running. It does not wait, because scripts repeat `up`.
+pub(crate) async fn report_unready(state: &State, output: &mut Output) -> anyhow::Result<()> {
+    if !matches!(check(state).await.0, Progress::Ready(_) | Progress::Usable) {
+        output.line("WARNING: it is not ready. `chatterbox status` shows why.")?;
+    }
+    Ok(())
 }
 
 /// The progress, and the name of a process that it waits for.

@@ -72,6 +72,7 @@ fn report_ignored(
         ("--base-port", differs(args.base_port, running.base_port)),
         ("--gateways", differs(args.gateways, running.gateways)),
         ("--metrics", differs(args.metrics, running.metrics_port())),
+        ("--plain", args.plain && !running.plain),
     ] {
         if is_ignored {
             output.line(&format!(
@@ -115,6 +116,9 @@ pub(crate) async fn start(
         }
         if let Some(state) = &before {
             report_ignored(&args, &state.plan, is_change, output)?;
+            if !is_change && !server_file::exists(&data) {
+                ready::report_unready(state, output).await?;
+            }
         }
         if archiving.is_some() && archiving != archived {
             output.line(

@@ -113,6 +113,9 @@ fn starts_controls_and_stops_a_cluster() {
         "{again:?}"
     );
     assert!(!stdout(&again).contains("only at startup"), "{again:?}");
+    assert!(stdout(&again).contains("it is not ready"), "{again:?}");
+    let plain = stdout(&sandbox.run(&["up", "--plain"]));
+    assert!(plain.contains("--plain takes effect only"), "{plain}");
     let changed = stdout(&sandbox.run(&["up", "--gateways", "2", "--metrics", "0"]));
     assert!(
         changed.contains("--gateways takes effect only at startup")
