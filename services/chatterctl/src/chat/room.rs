@@ -419,13 +419,15 @@ impl Client {
         }
         self.quorum = quorum;
         let waiting = terminal::counted(self.outbox.len(), "unsent message", "unsent messages");
+        let verb = if up == 1 { "is" } else { "are" };
+        let replicas = format!("{up} of {voters} replicas {verb} up");
         let text = match quorum {
-            true => format!("— the cluster has a leader again: {up} of {voters} replicas are up —"),
+            true => format!("— the cluster has a leader again: {replicas} —"),
             // A majority is up, so the election will succeed.
             false if up > voters / 2 => {
                 "— the leader is unreachable; electing a new one —".to_owned()
             }
-            false => format!("— no quorum: {up} of {voters} replicas are up; {waiting} —"),
+            false => format!("— no quorum: {replicas}; {waiting} —"),
         };
         vec![Step::Show(text)]
     }

@@ -541,7 +541,8 @@ fn summarise(
         return format!("no leader: {up} of {voters} replicas are up, an election is in progress");
     }
     if !quorum {
-        return format!("no quorum: {down} of {voters} replicas are down");
+        let verb = if down == 1 { "is" } else { "are" };
+        return format!("no quorum: {down} of {voters} replicas {verb} down");
     }
     let tolerance = match may_fail {
         0 => "none may fail".to_owned(),

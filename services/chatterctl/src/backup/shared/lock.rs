@@ -65,7 +65,7 @@ async fn write(locks: &Bucket, name: &str, deadline: Instant) -> anyhow::Result<
 /// Waits until the locks that exist now are released or stale.
 pub(super) async fn await_release(locks: &Bucket, output: &mut Output) -> anyhow::Result<()> {
     let names = locks.list("").await?;
-    for name in &names {
+    if let Some(name) = names.first() {
         output.line(&format!(
             "Waiting for another backup that is deleting unused files (lock: {}/{name}) …",
             locks.url()
