@@ -6,6 +6,8 @@ import { test } from "node:test";
 import { managePerson, personRow, setRole } from "../src/administration.mjs";
 import { findings } from "../src/axe.mjs";
 import { expect } from "../../support/expect.mjs";
+import { upTo } from "../../support/waiting.mjs";
+import { post, roomWith } from "../src/lists.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -50,6 +52,19 @@ test("lets a room's creator remove a message there", async () => {
   await ada.id("confirm").click();
   await expect(dan.message("weeds")).toHaveCount(0);
   for (const person of [ada, dan]) await person.enter("general");
+});
+
+test("knows the creator of a room whose first event is not loaded", async (t) => {
+  const room = await roomWith(ada, "orchard", dan);
+  // Her own messages are not unread, so the room opens at its end.
+  for (const number of upTo(300)) await post(ada, room, `apple ${number}`);
+  await post(dan, room, "weeds");
+  const device = await Person.signIn(browser, cluster, "Ada", PASSWORD);
+  t.after(() => device.close());
+  await device.enter("orchard");
+  await device.act("weeds", "delete");
+  await device.id("confirm").click();
+  await expect(device.message("weeds")).toHaveCount(0);
 });
 
 test("lets an owner deactivate and reactivate an account", async () => {

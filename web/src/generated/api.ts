@@ -1883,6 +1883,8 @@ export interface components {
             /** @description The user has hidden this direct conversation. */
             hidden?: boolean;
             id: components["schemas"]["RoomId"];
+            /** @description The user manages the room as its creator. Never present in a `uev` frame. */
+            is_creator?: boolean;
             /** @description Defaults to `public`. */
             kind: components["schemas"]["RoomKind"];
             /** @description The time of the room's latest event. Present only in the `ready` frame after a `lazy` start. */

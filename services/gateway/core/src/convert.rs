@@ -229,6 +229,7 @@ pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
         members: room.members,
         system: room.system,
         last_ms: room.last_ms,
+        is_creator: room.is_creator,
         read: Seq(room.read_seq),
         unread: room.unread,
         unread_more: room.unread_more,

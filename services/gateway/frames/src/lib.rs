@@ -123,6 +123,9 @@ pub struct Joined {
     /// it.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub system: bool,
+    /// The user manages the room as its creator. Never present in a `uev` frame.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub is_creator: bool,
     /// The user's read marker.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub read: Seq,

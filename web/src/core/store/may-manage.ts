@@ -3,17 +3,15 @@
 import type { Workspace } from "./workspace.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 
-/**
- * Returns true if the user is a moderator or created the room. The creator is
- * known only if the room has controls, or while the room's first event is loaded. The gateway checks the permission again.
- */
+/** Returns true if the user is a moderator or created the room. The gateway checks the permission again. */
 export function mayManage(workspace: Workspace, room: RoomSync): boolean {
-  const isCreator = room.log.pieces.some(
+  if (workspace.may_moderate || room.isCreator || room.controls?.creator === workspace.user.id) return true;
+  // A room that the user has just created has no `isCreator` yet.
+  return room.log.pieces.some(
     (piece) =>
       piece.kind === "loaded" &&
       piece.events.some((event) => event.kind === "created" && event.author.id === workspace.user.id),
   );
-  return isCreator || room.controls?.creator === workspace.user.id || workspace.may_moderate;
 }
 
 /** Whether the user may remove other people's messages. `room` is undefined if the user is not a member. */

@@ -43,6 +43,8 @@ export class RoomSync {
   readonly is_system: boolean;
   kind: RoomKind;
   controls: RoomControls | undefined;
+  /** The user manages the room as its creator. A room that was joined a moment ago may not say so yet. */
+  isCreator: boolean;
   /** The members of a direct room; empty for other rooms. */
   readonly people: readonly UserId[];
   topic: string;
@@ -87,6 +89,7 @@ export class RoomSync {
     this.is_system = joined.system ?? false;
     this.kind = joined.kind;
     this.controls = joined.controls;
+    this.isCreator = joined.is_creator ?? false;
     this.people = joined.people ?? [];
     this.topic = joined.topic ?? "";
     this.archived = joined.archived ?? false;
@@ -110,6 +113,7 @@ export class RoomSync {
     this.isStale = false;
     this.kind = joined.kind;
     this.controls = joined.controls;
+    this.isCreator = joined.is_creator ?? false;
     this.name = joined.name;
     this.topic = joined.topic ?? "";
     this.archived = joined.archived ?? false;

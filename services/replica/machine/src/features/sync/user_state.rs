@@ -73,7 +73,8 @@ impl Reader {
             let (name, user_seq) = (row.get(0)?, row.get(1)?);
             let profile = profile_of(row, 2)?;
             let mut statement = connection.prepare_cached(
-                "SELECT r.id, r.name, r.head, r.members, r.kind, r.name_folded, r.topic, r.archived
+                "SELECT r.id, r.name, r.head, r.members, r.kind, r.name_folded, r.topic, r.archived,
+                        r.created_by = m.user
                  FROM members m CROSS JOIN rooms r ON r.id = m.room
                  WHERE m.user = ?1 AND m.room > ?2 AND r.name_folded NOT LIKE '+!%' ORDER BY m.room",
             )?;
@@ -104,6 +105,7 @@ impl Reader {
                     people: room_kind::people_of(kind, &row.get::<_, String>(5)?)?,
                     topic: row.get(6)?,
                     archived: row.get(7)?,
+                    is_creator: row.get::<_, bool>(8)? && kind != room_kind::DIRECT,
                     controls: room_controls::of(connection, RoomId(id))?,
                     ..JoinedRoom::default()
                 };
