@@ -7,6 +7,7 @@ import { managePerson, personRow, setRole } from "../src/administration.mjs";
 import { findings } from "../src/axe.mjs";
 import { expect } from "../../support/expect.mjs";
 import { upTo } from "../../support/waiting.mjs";
+import { api } from "../src/http.mjs";
 import { post, roomWith } from "../src/lists.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
@@ -56,9 +57,9 @@ test("lets a room's creator remove a message there", async () => {
 
 test("knows the creator of a room whose first event is not loaded", async (t) => {
   const room = await roomWith(ada, "orchard", dan);
-  // Her own messages are not unread, so the room opens at its end.
-  for (const number of upTo(300)) await post(ada, room, `apple ${number}`);
-  await post(dan, room, "weeds");
+  for (const number of upTo(300)) await post(dan, room, `apple ${number}`);
+  // Otherwise the room would open at its first unread message.
+  await api(ada, "POST", `/rooms/${room}/read`, { seq: await post(dan, room, "weeds") });
   const device = await Person.signIn(browser, cluster, "Ada", PASSWORD);
   t.after(() => device.close());
   await device.enter("orchard");
