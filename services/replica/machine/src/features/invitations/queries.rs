@@ -49,7 +49,8 @@ impl Reader {
     }
 
     /// The valid invitations, the newest first. `None` if `caller` has no permission to see them.
-    /// An invitation to a private room is listed without the room if `caller` is not in it.
+    /// An invitation to a private room is listed without the room if `caller` is not in it, or if the room
+    /// is deleted and its members are still being removed.
     pub fn invitations(
         &mut self,
         caller: UserId,
@@ -71,8 +72,8 @@ impl Reader {
             let invitations = connection.rows(
                 // The same conditions as in `Context::may_still_invite`.
                 "SELECT i.id, a.name, i.created_ms, i.uses_left, i.role,
-                        iif(r.kind = 1 OR EXISTS (SELECT 1 FROM members m
-                                                  WHERE m.room = i.room AND m.user = ?2),
+                        iif(r.kind = 1 OR r.name_folded NOT LIKE '+!%'
+                              AND EXISTS (SELECT 1 FROM members m WHERE m.room = i.room AND m.user = ?2),
                             i.room, 0),
                         ifnull(t.until_ms, 0), ifnull(t.unlimited, 0), ifnull(e.address, '')
                  FROM invitations i CROSS JOIN accounts a ON a.id = i.created_by
