@@ -98,6 +98,9 @@ test("offline, follows a link, keeps a poll's result, and claims nothing about u
   await api(olga, "PUT", `/rooms/${room}/messages/${seq}/poll/vote`, { choices: [1] });
   await uma.page.keyboard.press("Escape");
   await untilStored(uma, '"counts":[0,1]');
+  // A read marker that is still on its way would be lost, and leave the poll unread.
+  const unread = async () => (await api(uma, "GET", "/unread")).rooms.filter((one) => one.unread > 0);
+  await expect.poll(unread).toEqual([]);
 
   await reloadOffline(uma);
   await expectCounts(pollCard(uma, "Lunch?"), [0, 1]);
