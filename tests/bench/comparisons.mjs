@@ -78,6 +78,8 @@ const CHAT = [
     [
       ["messages stored", "messages"],
       ["memory (PSS), MiB", "pss_mib"],
+      ["the same 20 s later, MiB", "later_pss_mib"],
+      ["of which code and other mapped files, MiB", "mapped_files_mib"],
       ["CPU, % of a core", "cpu_percent"],
       ["wake-ups per second", "wake_ups_per_s"],
     ],

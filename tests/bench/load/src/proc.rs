@@ -62,8 +62,18 @@ pub fn usage(pids: &[u32]) -> Usage {
 /// of their program, counts once.
 #[must_use]
 pub fn memory_kib(pids: &[u32]) -> u64 {
-    let pss = |pid: &u32| number_after(&text(*pid, "smaps_rollup"), "\nPss:");
-    pids.iter().map(pss).sum()
+    sum_of_mappings(pids, "\nPss:")
+}
+
+/// The part of [`memory_kib`] that is mapped from files, such as code. The kernel can drop these pages.
+#[must_use]
+pub fn mapped_files_kib(pids: &[u32]) -> u64 {
+    sum_of_mappings(pids, "\nPss_File:")
+}
+
+fn sum_of_mappings(pids: &[u32], label: &str) -> u64 {
+    let kib = |pid: &u32| number_after(&text(*pid, "smaps_rollup"), label);
+    pids.iter().map(kib).sum()
 }
 
 /// How often each thread has gone to sleep. Preemptions depend on other load, and are not counted.
@@ -199,7 +209,7 @@ mod tests {
         std::thread::spawn(spin).join().unwrap();
         assert!(usage(&pids).since(before.0).cpu_us >= 4999);
         assert!(own().unwrap().since(before.1).cpu_us >= 4999);
-        assert!(memory_kib(&pids) > 0);
+        assert!((1..memory_kib(&pids)).contains(&mapped_files_kib(&pids)));
     }
 
     #[test]

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::client::{EVERYONE, Member};
 use crate::limits::IDLE_MESSAGES;
-use crate::proc::{WakeUps, memory_kib, own};
+use crate::proc::{WakeUps, mapped_files_kib, memory_kib, own};
 use crate::record::Record;
 use crate::system::System;
 use team::Team;
@@ -165,6 +165,8 @@ async fn rest(team: &Team, mut record: Record) -> Record {
     record.set("processes", pids.len() as f64);
     record.set("messages", team.board.sent() as f64);
     let mut windows = [first, idle_window(team).await, idle_window(team).await];
+    record.set("later_pss_mib", memory_kib(&pids) as f64 / 1024.0);
+    record.set("mapped_files_mib", mapped_files_kib(&pids) as f64 / 1024.0);
     windows.sort_by(|a, b| a.cpu_percent.total_cmp(&b.cpu_percent));
     let [_, median, busiest] = windows;
     record.set("cpu_percent", median.cpu_percent);
