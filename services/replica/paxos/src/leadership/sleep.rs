@@ -129,6 +129,11 @@ impl Core {
     /// previous round, and no work is waiting for the next one.
     #[must_use]
     pub fn is_asleep(&self) -> bool {
+        !self.election.sleep.round_requested && self.may_sleep()
+    }
+
+    /// Whether this node sleeps unless the next round is requested.
+    fn may_sleep(&self) -> bool {
         let election = &self.election;
         let report = |pong: &Pong| (pong.leading, pong.happy, pong.no_space);
         let mut answers = election
@@ -136,7 +141,6 @@ impl Core {
             .values()
             .zip(election.last_pongs.values());
         election.sleep.is_calm()
-            && !election.sleep.round_requested
             && (self.admission.is_admitted() || !self.is_voter())
             && !self.acceptor.paused
             && self.fetching.is_idle()
@@ -146,11 +150,12 @@ impl Core {
             })
     }
 
-    /// Shrinks the cache of applied rows once this node is asleep and all responding voters have
-    /// caught up. Any other replica is served from the disk.
+    /// Shrinks the cache of applied rows once this node may sleep and all responding voters have
+    /// caught up. Any other replica is served from the disk. A requested round does not prevent this,
+    /// because the leader's `Ping` requests every round of a follower.
     pub(crate) fn shrink_cache_if_quiet(&mut self) {
         let mut answers = self.election.current_pongs.values();
-        if self.is_asleep() && answers.all(|pong| pong.decided == self.log.decided()) {
+        if self.may_sleep() && answers.all(|pong| pong.decided == self.log.decided()) {
             self.log.shrink_cache(CACHE_BYTES_QUIET);
         }
     }

@@ -6,11 +6,12 @@ use alloc::vec::Vec;
 use crate::ids::{NodeId, ReadToken, Slot};
 use crate::input::Input;
 use crate::limits::{
-    ALERT_ROUNDS, CACHE_BYTES_QUIET, HEARTBEAT_MS, RECONNECT_MS, SLEEP_MS, TICK_MS,
+    ALERT_ROUNDS, CACHE_BYTES_QUIET, ENTRY_OVERHEAD_BYTES, HEARTBEAT_MS, RECONNECT_MS, SLEEP_MS,
+    TICK_MS,
 };
 use crate::message::{Message, Ping, Pong};
 use crate::output::Output;
-use crate::testing::{Bench, accept, accepted, ballot, entries, pong, promised_leader};
+use crate::testing::{Bench, accept, accepted, ballot, entries, pong, promised_leader, slot};
 
 fn pinged(outputs: &[Output]) -> Vec<u64> {
     let receiver = |output: &Output| match output {
@@ -24,7 +25,7 @@ fn pinged(outputs: &[Output]) -> Vec<u64> {
 }
 
 /// Runs rounds until the node sleeps. The last of them has just begun.
-fn fall_asleep(mut bench: Bench, answer: fn(u64, Pong) -> Pong) -> Bench {
+fn fall_asleep(mut bench: Bench, answer: impl Fn(u64, Pong) -> Pong) -> Bench {
     for _ in 0..2 * ALERT_ROUNDS {
         bench.round_with(&[2, 3], |peer, pong| Pong {
             calm: true,
@@ -235,4 +236,28 @@ fn frees_applied_rows_when_it_sleeps_and_no_voter_lacks_them() {
         assert_eq!(next_round_after(&mut bench), SLEEP_MS);
         assert_eq!(bench.core.log.holds(slot), is_kept);
     }
+}
+
+/// A follower's own timer never ends a round while the leader's `Ping` arrives in time.
+#[test]
+fn follower_frees_applied_rows_when_the_leader_begins_its_round() {
+    let (mut bench, b) = (Bench::new(3), ballot(1, 2));
+    let count = (CACHE_BYTES_QUIET / ENTRY_OVERHEAD_BYTES) as u64 + 1;
+    bench.receive(2, accept(b, &entries(b, count, 0), count));
+    bench.persisted();
+    let decided = bench.core.log.decided();
+    bench.step(Input::Applied { slot: decided });
+    let chain = bench.core.log.chain_at(decided).expect("a chain");
+    let mut bench = fall_asleep(bench, |peer, pong| Pong {
+        leading: (peer == 2).then_some(b),
+        happy: true,
+        decided,
+        chain,
+        ..pong
+    });
+    bench.wait(SLEEP_MS);
+    assert!(bench.core.log.holds(slot(1)));
+    bench.receive(2, ping(&bench, true));
+    bench.step(Input::Tick);
+    assert!(!bench.core.log.holds(slot(1)));
 }
