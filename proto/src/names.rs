@@ -14,6 +14,12 @@ pub const SEPARATOR: char = '\u{2063}';
 /// The characters that begin a mention. Japanese and Chinese keyboards type the full-width form.
 pub const AT_SIGNS: [char; 2] = ['@', '＠'];
 
+/// Whether the text can have a mention. Unlike `contains(AT_SIGNS)`, this does not decode each character.
+#[must_use]
+pub fn has_at_sign(text: &str) -> bool {
+    AT_SIGNS.iter().any(|sign| text.contains(*sign))
+}
+
 /// The room or person that a caller asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target<'a> {

@@ -8,7 +8,7 @@ use std::fmt::Debug;
 use std::sync::{Arc, OnceLock, Weak};
 
 use proto::limits::ONLINE_USERS_MAX;
-use proto::names::AT_SIGNS;
+use proto::names::{AT_SIGNS, has_at_sign};
 use proto::v1::command::Body;
 use proto::v1::{Command, Ids};
 
@@ -52,6 +52,9 @@ impl Online {
 /// Whether the text may contain `@here`. This cheap check can give false positives. The state
 /// machine decides what really is a mention.
 fn may_call_here(text: &str) -> bool {
+    if !has_at_sign(text) {
+        return false;
+    }
     let mut after_signs = text.split(AT_SIGNS).skip(1);
     after_signs.any(|rest| {
         rest.get(..4)

@@ -3,7 +3,7 @@
 //! Unlike in a message, formatting stays as typed: `*` may be an argument.
 
 use content::mrkdwn::escaped;
-use proto::names::{AT_SIGNS, SEPARATOR};
+use proto::names::{AT_SIGNS, SEPARATOR, has_at_sign};
 use proto::v1::mention_span::Of;
 use proto::v1::{FindMentionsRequest, MentionSpan};
 
@@ -15,7 +15,7 @@ use gateway_core::errors::Error;
 /// Resolves names as `user`, who typed the text. Labels repeat what was typed, so they reveal nothing to the bot.
 pub(super) async fn escape_command(user: &Actor, text: &str) -> Result<String, Error> {
     let (mut mentions, mut rooms) = (Vec::new(), Vec::new());
-    if text.contains(AT_SIGNS) {
+    if has_at_sign(text) {
         let request = FindMentionsRequest {
             user: user.id.0,
             text: text.to_owned(),

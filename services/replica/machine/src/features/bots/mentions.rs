@@ -1,7 +1,7 @@
 //! Locates the mentions in a text, so that a gateway can replace them with Slack's ids.
 
 use paxos::ids::Slot;
-use proto::names::AT_SIGNS;
+use proto::names::has_at_sign;
 use proto::v1::mention_span::Of;
 use proto::v1::{FindMentionsRequest, FindMentionsResponse, LinkedEvent, MentionSpan};
 use rusqlite::{Connection, params};
@@ -44,7 +44,7 @@ pub(super) fn spans(
     text: &str,
     written: Slot,
 ) -> Result<Vec<MentionSpan>, StorageError> {
-    if !text.contains(AT_SIGNS) {
+    if !has_at_sign(text) {
         return Ok(Vec::new());
     }
     let mentionable = Mentionable {

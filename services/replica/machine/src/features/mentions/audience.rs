@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use std::collections::btree_map::{BTreeMap, Entry};
 
 use prost::Message as _;
-use proto::names::AT_SIGNS;
+use proto::names::has_at_sign;
 use proto::v1::{BotPermission, Ids, StoredCalls};
 use rusqlite::{Connection, params};
 
@@ -81,7 +81,7 @@ impl Context<'_> {
         text: Text<'_>,
         may_call_several: bool,
     ) -> Result<Mentioned, StorageError> {
-        if !text.body.contains(AT_SIGNS) {
+        if !has_at_sign(text.body) {
             return Ok(Mentioned::default());
         }
         let may_call_several = may_call_several || self.is_notifying_bot(text)?;
@@ -91,7 +91,7 @@ impl Context<'_> {
     /// Whether the author is a bot that may notify everyone. A text without `@` reads no row.
     fn is_notifying_bot(&mut self, text: Text<'_>) -> Result<bool, StorageError> {
         let role = self.known_account(text.author)?.role;
-        Ok(text.body.contains(AT_SIGNS)
+        Ok(has_at_sign(text.body)
             && is_granted(
                 self.connection,
                 text.author,
@@ -127,7 +127,7 @@ impl Context<'_> {
     }
 
     fn restricted_mentions(&mut self, text: Text<'_>) -> Result<Vec<Mention>, StorageError> {
-        if !text.body.contains(AT_SIGNS) || self.restrictions(text.author, text.room)?.is_none() {
+        if !has_at_sign(text.body) || self.restrictions(text.author, text.room)?.is_none() {
             return Ok(Vec::new());
         }
         let mut mentions = self.parse_mentions(text)?;
@@ -139,7 +139,7 @@ impl Context<'_> {
         let mentionable = Mentionable {
             connection: self.connection,
             event: self.next_event_id()?,
-            only_shared_with: match text.body.contains(AT_SIGNS) {
+            only_shared_with: match has_at_sign(text.body) {
                 true => self.only_shared_rooms(text.author)?,
                 false => Some(text.author),
             },
@@ -158,7 +158,7 @@ impl Context<'_> {
         let calls = stored(self.connection, room, message)?;
         let is_bot = self.known_account(text.author)?.role == Role::Bot;
         // Skip the lookup if the new text cannot have mentions.
-        let had_room = text.body.contains(AT_SIGNS)
+        let had_room = has_at_sign(text.body)
             && self.connection.exists(
                 "SELECT 1 FROM mentions WHERE user = ?1 AND room = ?2 AND seq = ?3",
                 params![to_sql(WHOLE_ROOM), room, message],

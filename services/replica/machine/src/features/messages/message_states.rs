@@ -4,7 +4,7 @@
 //! `seq` of its latest change. A client that applies later events reaches the same state. Tests:
 //! tests/suite/features/messages.rs.
 
-use proto::names::AT_SIGNS;
+use proto::names::has_at_sign;
 use proto::v1::{ListMessagesResponse, MessageState, Reaction, Reactor, RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
@@ -69,10 +69,8 @@ fn mentions_in<'e>(
     event: &'e mut RoomEvent,
 ) -> rusqlite::Result<Option<(Seq, event_rows::MentionLists<'e>)>> {
     let message = match &event.kind {
-        Some(room_event::Kind::Message(message)) if message.body.contains(AT_SIGNS) => {
-            Some(event.seq)
-        }
-        Some(room_event::Kind::Edited(edited)) if edited.body.contains(AT_SIGNS) => {
+        Some(room_event::Kind::Message(message)) if has_at_sign(&message.body) => Some(event.seq),
+        Some(room_event::Kind::Edited(edited)) if has_at_sign(&edited.body) => {
             let newest: Option<Option<i64>> = connection.find_value(
                 "SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2",
                 params![to_sql(event.room), to_sql(edited.target)],
