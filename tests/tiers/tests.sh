@@ -52,7 +52,7 @@ tier_more() {
     suite "rust: services, storage and conventions" test_other_packages --no-fail-fast
     suite "rust: API description" api_description
     suite "rust: the Paxos library's driver and example" cargo test --locked -p chatterbox-paxos-node -p paxos-kv
-    api_suites leaks gateway
+    api_suites leaks gateway storage
     suite "browser: walks" in_chromium walks
 }
 
@@ -61,7 +61,7 @@ tier_api() {
     build
     # Each path is a word.
     # shellcheck disable=SC2046
-    api_suites $(print "${ONLY:-features leaks gateway abuse jobs sign-in import-export bots generated-client archive servers}" | tr , ' ')
+    api_suites $(print "${ONLY:-features leaks gateway storage abuse jobs sign-in import-export bots generated-client archive servers}" | tr , ' ')
 }
 
 # `make test-browser`: after a change of the page or the gateway.

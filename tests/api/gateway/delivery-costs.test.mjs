@@ -5,10 +5,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { soon } from "../src/checks.mjs";
-import { connect } from "../src/steps.mjs";
-import { Browser, Integration } from "./src/recipients.mjs";
-import { Scene } from "./src/scene.mjs";
+import { soon } from "../features/src/checks.mjs";
+import { connect } from "../features/src/steps.mjs";
+import { Browser, Integration } from "../features/delivery/src/recipients.mjs";
+import { Scene } from "../features/delivery/src/scene.mjs";
 
 const MESSAGES = 5;
 /** Longer than the pause between two reads of push notifications or webhooks. */

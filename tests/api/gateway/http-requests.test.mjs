@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { newCid } from "../../../../support/credentials.mjs";
-import { team } from "./team.mjs";
+import { newCid } from "../../support/credentials.mjs";
+import { startTeam } from "../features/src/team.mjs";
 
+const team = await startTeam();
 const { paths, components } = await team.owner.ok("GET", "/openapi.json");
 const fieldsOf = ({ $ref }) => Object.keys(components.schemas[$ref.split("/").pop()].properties);
 

@@ -6,15 +6,15 @@ import { readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 
-import { newCid, PASSWORD } from "../../../support/credentials.mjs";
-import { writeFolder } from "../../../support/exports/archive.mjs";
-import { largeSlack } from "../../../support/exports/large.mjs";
-import { SlackExport } from "../../../support/exports/slack.mjs";
-import { DAY_MS, MINUTE_MS } from "../../../support/moved-clock.mjs";
-import { until, upTo } from "../../../support/waiting.mjs";
-import { GENERAL, startTeam } from "../src/team.mjs";
-import { exportFolder, importReport } from "./src/commands.mjs";
-import { filesWith } from "./src/disk.mjs";
+import { newCid, PASSWORD } from "../../support/credentials.mjs";
+import { writeFolder } from "../../support/exports/archive.mjs";
+import { largeSlack } from "../../support/exports/large.mjs";
+import { SlackExport } from "../../support/exports/slack.mjs";
+import { DAY_MS, MINUTE_MS } from "../../support/moved-clock.mjs";
+import { until, upTo } from "../../support/waiting.mjs";
+import { GENERAL, startTeam } from "../features/src/team.mjs";
+import { exportFolder, importReport } from "../features/team/src/commands.mjs";
+import { filesWith } from "../features/team/src/disk.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startTeam>>} Team */
 
