@@ -1,4 +1,4 @@
-# `make chaos` on pods: beside an installation, which it must leave alone, and for five minutes.
+# `make chaos` on pods: beside an installation, which it must leave alone, and for CHAOS_MINUTES (default 5).
 # shellcheck shell=sh disable=SC2154,SC2034 # tests/k8s/run.sh shares the variables.
 
 drain_beside_an_installation() {
@@ -18,5 +18,5 @@ story_chaos() {
     SPACE=chatterbox
     step "chaos: drains beside an installation" drain_beside_an_installation
     remove_installation
-    step "chaos: five minutes" env MODE=k8s MINUTES=5 AT_LEAST_REPLACED=1 tests/chaos/run.sh
+    step "chaos: ${CHAOS_MINUTES:=5} minutes" env MODE=k8s MINUTES="$CHAOS_MINUTES" AT_LEAST_REPLACED=1 tests/chaos/run.sh
 }
