@@ -5,6 +5,7 @@
 #   ONLY=trial,upgrade,chart,chaos,archive,disasters
 #                                              the stories to run; tests/k8s/stories has a file for each
 #   FROM=07c3d153                              the release whose chart is upgraded; 1.0.0 by default
+#   CHAOS_MINUTES=10                           the length of the chaos run; 5 by default
 #   KEEP=1                                     uses a lab that runs, and leaves it as it is at the end
 #   CHATTERBOX_PROGRAM=FILE                    uses this binary instead of building the work tree
 set -eu
