@@ -24,6 +24,12 @@ const ICON = path.resolve(import.meta.dirname, "../../../web/public/icon-192.png
 const { browser, cluster, users, signUp } = await setUp({ users: ["Olga"] });
 const [olga] = users;
 
+/** The server's count for each room. It needs no open page. */
+async function unreadRooms(person) {
+  const answer = await person.context.request.get(`${cluster.url}/api/v1/unread`);
+  return (await answer.json()).rooms;
+}
+
 const idOf = async (person) => (await api(person, "GET", "/me")).user.id;
 const roomIdOf = (person) => Number(/rooms\/(\d+)/.exec(person.page.url())[1]);
 const seqOf = async (person, text) => Number(await person.message(text).getAttribute("data-seq"));
@@ -99,7 +105,7 @@ test("offline, follows a link, keeps a poll's result, and claims nothing about u
   await uma.page.keyboard.press("Escape");
   await untilStored(uma, '"counts":[0,1]');
   // A read marker that is still on its way would be lost, and leave the poll unread.
-  const unread = async () => (await api(uma, "GET", "/unread")).rooms.filter((one) => one.unread > 0);
+  const unread = async () => (await unreadRooms(uma)).filter((one) => one.unread > 0);
   await expect.poll(unread).toEqual([]);
 
   await reloadOffline(uma);
@@ -129,10 +135,7 @@ test("keeps not even the id of the open room after removal from it", async (t) =
 
 test("shows the room before any answer, and leaves the messages since the last visit unread", async (t) => {
   const ben = await reader(t, "desk", ["seen yesterday"]);
-  const unread = async () => {
-    const answer = await ben.context.request.get(`${cluster.url}/api/v1/unread`);
-    return (await answer.json()).rooms.find(({ name }) => name === "desk").unread ?? 0;
-  };
+  const unread = async () => (await unreadRooms(ben)).find(({ name }) => name === "desk").unread ?? 0;
   await expect.poll(unread).toBe(0);
   await ben.page.goto("about:blank");
   await sendAll(olga, "desk", numbered("new", 80, { end: "." }));
