@@ -1,4 +1,4 @@
-// The two versions of the web app: what they load at a start, after a reconnect, and for unknown people.
+// The versions of the web app: what they load at a start, after a reconnect, and for unknown people.
 // tests/browser/walks/simulated-app.test.mjs compares `CurrentApp` with the real one.
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -82,8 +82,8 @@ export class ReleasedApp extends User {
   }
 }
 
-/** The web app in this checkout. */
-export class CurrentApp extends User {
+/** Release 1.0.0. */
+export class VersionOneApp extends User {
   changesSlot = 0;
   /** The loaded people beyond the first page; undefined until that page has come. @type {Set<number> | undefined} */
   known;
@@ -233,5 +233,13 @@ export class CurrentApp extends User {
     const remove = [...this.watched].filter((id) => !shown.has(id));
     this.watched = shown;
     if (add.length + remove.length > 0) this.send({ t: "watch_changes", add, remove });
+  }
+}
+
+/** The web app in this checkout. */
+export class CurrentApp extends VersionOneApp {
+  loadOwnLists() {
+    super.loadOwnLists();
+    this.get("/me/blocked", PERSIST);
   }
 }

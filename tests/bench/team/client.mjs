@@ -81,8 +81,8 @@ export class Client {
 
   /**
    * Returns the response if it succeeds. With `persists`, it is repeated until then, or until `room` is closed.
-   * Otherwise it is repeated once if the gateway is overloaded. With `isOptional`, the gateway may lack the route.
-   * @type {(path: string, options?: {persists?: boolean, room?: Room, parses?: boolean, isOptional?: boolean}) => Promise<import("./http.mjs").Response | undefined>}
+   * Otherwise it is repeated once if the gateway is overloaded.
+   * @type {(path: string, options?: {persists?: boolean, room?: Room, parses?: boolean}) => Promise<import("./http.mjs").Response | undefined>}
    */
   async get(path, options) {
     this.loading += 1;
@@ -92,7 +92,6 @@ export class Client {
         if (this.isClosed) return undefined;
         this.ledger.period.bytes += response.bytes;
         if (response.status === 200) return response;
-        if (response.status === 404 && options?.isOptional) return undefined;
         this.ledger.period.error(`${path.replace(/\?.*|\/\d+/g, "")} ${response.status}`);
         if (!options?.persists && (response.status !== 503 || attempt > 0)) break;
         await sleep(this.retryPause(attempt, response.retryMs));

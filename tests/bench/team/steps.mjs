@@ -163,8 +163,16 @@ export const STEPS = {
 
   async overload(team) {
     await team.connect();
+    /** @param {number} pace */
+    const probe = async (pace) => {
+      const figures = await team.measure(() => sleep(PROBE_MS), pace);
+      console.error(`at ${pace} times the working day, the p99 is ${figures["delivery: p99, ms"]} ms`);
+      return figures;
+    };
+    // The previous step's extra users have just left, all at once. That must not end the ramp.
+    await probe(1);
     let limit = 1;
-    for (let pace = 4; keepsUp(team, await team.measure(() => sleep(PROBE_MS), pace)); ) {
+    for (let pace = 4; keepsUp(team, await probe(pace)); ) {
       limit = pace;
       pace = Math.round(1.4 * pace);
     }

@@ -5,7 +5,7 @@ import { cpSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 
 import { Cluster, gatewayEnv } from "../../support/cluster.mjs";
-import { CurrentApp, ReleasedApp } from "./apps.mjs";
+import { CurrentApp, ReleasedApp, VersionOneApp } from "./apps.mjs";
 import { files } from "./http.mjs";
 import { Ledger, Period } from "./ledger.mjs";
 import { clientOf, routeOf } from "./organisation.mjs";
@@ -58,8 +58,10 @@ export class Team {
     const socket = clientOf(this.cluster.port, this.organisation.people[0]).openSocket();
     const hello = await socket.find(({ t }) => t === "hello");
     await socket.close();
+    const version = execFileSync(clusterOptions.program, ["--version"], { encoding: "utf8" });
+    const App = version.startsWith("chatterbox 1.0.") ? VersionOneApp : CurrentApp;
     /** The web app that this binary serves. */
-    this.App = hello.minor ? CurrentApp : ReleasedApp;
+    this.App = hello.minor ? App : ReleasedApp;
     this.isHealthy = true;
   }
 

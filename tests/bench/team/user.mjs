@@ -50,8 +50,6 @@ export class User extends Client {
   loadOwnLists() {
     const later = `/later?messages=false&min_slot=${this.slot}`;
     for (const path of [later, "/me/notifications", "/me/sections"]) this.get(path, { persists: true });
-    // A BASELINE before 1.1 lacks this route.
-    this.get("/me/blocked", { persists: true, isOptional: true });
   }
 
   /** The people whose presence is shown: authors, and partners in the sidebar. */
