@@ -117,6 +117,10 @@ pub(crate) async fn start(
         if let Some(state) = &before {
             report_ignored(&args, &state.plan, is_change, output)?;
             if !is_change && !server_file::exists(&data) {
+                if !state.plan.plain {
+                    // Without a usable certificate, the check fails and refers to `status`.
+                    let _ = use_operator_certificate(&data);
+                }
                 ready::report_unready(state, output).await?;
             }
         }
@@ -325,7 +329,11 @@ fn certify(data: &Path, output: &mut Output) -> anyhow::Result<()> {
              renewed: {error:#}"
         ))?;
     }
-    remote::use_certificate(&ca::role_directory(&directory, Role::Operator))
+    use_operator_certificate(data)
+}
+
+fn use_operator_certificate(data: &Path) -> anyhow::Result<()> {
+    remote::use_certificate(&ca::role_directory(&certificates(data), Role::Operator))
 }
 
 /// Running processes cannot change their ports, so they can only be adopted unchanged.

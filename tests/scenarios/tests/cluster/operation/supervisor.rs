@@ -24,6 +24,9 @@ async fn survives_hangups_and_the_death_of_the_supervisor() -> Result<()> {
     ensure!(local.log("r1")?.contains("SIGHUP has no effect"));
     ensure!(local.pids()? == pids, "a service was restarted");
     local.until_shown(TIMEOUT, "3 of 3 replicas").await?;
+    let (again, ok) = local.run(&["up"]).await?;
+    ensure!(ok && again.contains("Already running"), "{again}");
+    ensure!(!again.contains("not ready"), "{again}");
 
     local.kill_supervisor().await?;
     alice.send_until_acked(GENERAL, "two", TIMEOUT).await?;
