@@ -55,8 +55,8 @@ pub(super) struct Client {
     destination: Option<RoomId>,
     outbox: VecDeque<ClientFrame>,
     in_flight: bool,
-    /// Whether there was a quorum, so that only changes are shown.
-    quorum: bool,
+    /// So that only changes are shown.
+    health: Health,
     /// Why the first request waits, so that each reason is shown once.
     waiting: String,
     message_bytes_max: usize,
@@ -75,7 +75,7 @@ impl Client {
             destination: None,
             outbox: VecDeque::new(),
             in_flight: false,
-            quorum: true,
+            health: Health::Led,
             waiting: String::new(),
             message_bytes_max: 16 * 1024,
         }
@@ -414,23 +414,33 @@ impl Client {
     }
 
     fn cluster(&mut self, quorum: bool, up: u32, voters: u32) -> Vec<Step> {
-        if self.quorum == quorum {
+        let health = match quorum {
+            true => Health::Led,
+            false if up > voters / 2 => Health::Electing,
+            false => Health::NoQuorum,
+        };
+        if self.health == health {
             return Vec::new();
         }
-        self.quorum = quorum;
+        self.health = health;
         let waiting = terminal::counted(self.outbox.len(), "unsent message", "unsent messages");
         let verb = if up == 1 { "is" } else { "are" };
         let replicas = format!("{up} of {voters} replicas {verb} up");
-        let text = match quorum {
-            true => format!("— the cluster has a leader again: {replicas} —"),
-            // A majority is up, so the election will succeed.
-            false if up > voters / 2 => {
-                "— the leader is unreachable; electing a new one —".to_owned()
-            }
-            false => format!("— no quorum: {replicas}; {waiting} —"),
+        let text = match health {
+            Health::Led => format!("— the cluster has a leader again: {replicas} —"),
+            Health::Electing => "— the leader is unreachable; electing a new one —".to_owned(),
+            Health::NoQuorum => format!("— no quorum: {replicas}; {waiting} —"),
         };
         vec![Step::Show(text)]
     }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Health {
+    Led,
+    /// A majority is up, so the election will succeed.
+    Electing,
+    NoQuorum,
 }
 
 fn cid_of(frame: &ClientFrame) -> Option<Cid> {

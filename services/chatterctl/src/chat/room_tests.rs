@@ -215,16 +215,23 @@ fn removes_control_characters() {
 #[test]
 fn reports_the_loss_of_the_quorum_once() {
     let mut client = client();
-    let cluster = |quorum: bool| {
+    let cluster = |quorum: bool, up: u32| {
         frame(json!({
-            "t": "cluster", "cluster": "c", "shard": 0, "quorum": quorum, "up": 1, "voters": 3,
+            "t": "cluster", "cluster": "c", "shard": 0, "quorum": quorum, "up": up, "voters": 3,
             "epoch": 1, "replicas": [], "membership": true, "gateway": "g",
         }))
     };
-    assert_eq!(client.on(cluster(true)), []);
-    assert_eq!(client.on(cluster(false)).len(), 1);
-    assert_eq!(client.on(cluster(false)), []);
-    assert_eq!(client.on(cluster(true)).len(), 1);
+    assert_eq!(client.on(cluster(true, 3)), []);
+    assert_eq!(
+        client.on(cluster(false, 2)),
+        show("— the leader is unreachable; electing a new one —")
+    );
+    assert_eq!(
+        client.on(cluster(false, 1)),
+        show("— no quorum: 1 of 3 replicas is up; 0 unsent messages —")
+    );
+    assert_eq!(client.on(cluster(false, 1)), []);
+    assert_eq!(client.on(cluster(true, 2)).len(), 1);
 }
 
 #[test]
