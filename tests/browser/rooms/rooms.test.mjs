@@ -103,6 +103,13 @@ test("restricts a room, makes it private and deletes it", async () => {
 test("shows a new topic, a new name and archiving to other users", async () => {
   await ada.createRoom("lab");
   await bob.joinRoom("lab");
+  // A member who did not create the room may set only its topic.
+  await bob.id("room-settings").click();
+  await bob.id("room-topic").fill("to be decided");
+  await expect(bob.id("room-new-name")).toHaveCount(0);
+  await bob.id("room-save").click();
+  await ada.page.locator(".bar-heading", { hasText: "to be decided" }).waitFor();
+  await bob.page.keyboard.press("Escape");
   await ada.id("room-settings").click();
   await ada.id("room-topic").fill("what we do here");
   await ada.id("room-new-name").fill("labor");

@@ -60,7 +60,7 @@ function Details({ room }: { room: RoomSync }) {
   const describing = useRequest({ bad_request: allWords.value.errors.too_large });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    const new_name = name.current?.value ?? "";
+    const new_name = name.current?.value ?? room.name;
     const new_topic = topic.current?.value.trim() ?? "";
     const { engine } = workspace;
     const saved = () => tell(text.account.saved);
@@ -83,9 +83,11 @@ function Details({ room }: { room: RoomSync }) {
         defaultValue={room.topic}
         failure={describing.failure.value}
       />
-      <div class="field-row">
-        <RoomName field={name} testid="room-new-name" value={room.name} failure={renaming.failure} />
-      </div>
+      {mayManage(workspace, room) && (
+        <div class="field-row">
+          <RoomName field={name} testid="room-new-name" value={room.name} failure={renaming.failure} />
+        </div>
+      )}
       <div class="dialog-actions">
         <SubmitButton
           class="button-primary"
