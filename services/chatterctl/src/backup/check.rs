@@ -141,6 +141,9 @@ pub(crate) async fn start_restored(
 /// Port of the first replica after that of the gateway, as [`local_cluster::plan::Plan`] has it.
 const REPLICA_OFFSET: u16 = 11;
 
+/// Above the ephemeral ports of Linux, which any outgoing connection could take during the restore.
+const PORTS: std::ops::Range<u16> = 61_000..65_000;
+
 /// Creates the data of a local cluster, and returns the port of its gateway.
 fn restore(backup: &Backup, data: &Path) -> anyhow::Result<u16> {
     let manifest = backup.manifest();
@@ -166,15 +169,20 @@ fn restore(backup: &Backup, data: &Path) -> anyhow::Result<u16> {
 /// Finds a port for the gateway whose neighbours, which the other processes use, are free, too.
 fn free_ports() -> anyhow::Result<u16> {
     for _ in 0..100 {
-        let port = TcpListener::bind(("127.0.0.1", 0))?.local_addr()?.port();
-        let offsets = [0, 1, REPLICA_OFFSET];
-        let ports = offsets.map(|offset| port.checked_add(offset));
-        if ports
-            .into_iter()
-            .all(|port| port.is_some_and(|port| TcpListener::bind(("127.0.0.1", port)).is_ok()))
-        {
+        let random = TcpListener::bind(("127.0.0.1", 0))?.local_addr()?.port();
+        let port = PORTS.start + random % (PORTS.end - PORTS.start);
+        let is_free = |offset| TcpListener::bind(("127.0.0.1", port + offset)).is_ok();
+        if [0, 1, REPLICA_OFFSET].into_iter().all(is_free) {
             return Ok(port);
         }
     }
     bail!("cannot find three free ports for the restored cluster");
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn avoids_the_default_ephemeral_ports() {
+        assert!(super::free_ports().expect("free ports") > 60_999);
+    }
 }
