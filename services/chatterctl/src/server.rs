@@ -13,9 +13,8 @@ use clap::Subcommand;
 use cluster_client::args::DataArgs;
 use cluster_client::{remote, servers};
 use futures_util::future::join_all;
-use local_cluster::plan::certificates;
+use local_cluster::roster;
 use local_cluster::server_file::Local;
-use local_cluster::{ca, roster};
 use proto::v1::{JoinToken, SyncRosterRequest};
 use supervisor::{server_ready, server_setup};
 use terminal::{Output, duration, table};
@@ -109,7 +108,7 @@ async fn revoke(data: &Path, id: &str, output: &mut Output) -> anyhow::Result<()
 
 /// Sends the roster to all members, and returns the names of those that did not get it.
 async fn distribute(data: &Path, local: &Local) -> anyhow::Result<Vec<String>> {
-    use_certificate(data)?;
+    remote::use_operator_certificate(data)?;
     let request = SyncRosterRequest {
         roster: Some(local.roster.clone()),
         ..SyncRosterRequest::default()
@@ -119,13 +118,6 @@ async fn distribute(data: &Path, local: &Local) -> anyhow::Result<Vec<String>> {
     let results = members.iter().zip(join_all(sent).await);
     let failed = results.filter(|(one, result)| one.id != local.own && result.is_err());
     Ok(failed.map(|(one, _)| one.name.clone()).collect())
-}
-
-fn use_certificate(data: &Path) -> anyhow::Result<()> {
-    remote::use_certificate(&ca::role_directory(
-        &certificates(data),
-        tls::Role::Operator,
-    ))
 }
 
 async fn renew(data: &Path, output: &mut Output) -> anyhow::Result<()> {

@@ -5,6 +5,8 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use local_cluster::ca;
+use local_cluster::plan::certificates;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::membership_client::MembershipClient;
 use proto::v1::{
@@ -43,6 +45,11 @@ pub fn use_configured_certificate() -> anyhow::Result<()> {
     CONFIGURED
         .get()
         .map_or(Ok(()), |directory| use_certificate(directory))
+}
+
+/// Enables TLS with the operator's certificate of the local cluster in `data`.
+pub fn use_operator_certificate(data: &Path) -> anyhow::Result<()> {
+    use_certificate(&ca::role_directory(&certificates(data), Role::Operator))
 }
 
 /// Enables TLS with the certificate in `directory`. Any role is accepted, because a container only

@@ -14,17 +14,17 @@ use anyhow::{Context as _, bail, ensure};
 use cluster_client::args::{ClusterArgs, DataArgs};
 use cluster_client::servers::is_removed;
 use cluster_client::{leader, remote};
-use local_cluster::plan::{LOCAL_CLUSTER, Plan, REPLICAS_MAX, certificates};
+use local_cluster::plan::{LOCAL_CLUSTER, Plan, REPLICAS_MAX};
+use local_cluster::roster;
 use local_cluster::server_file::{self, Local};
 use local_cluster::state::{Lock, State};
-use local_cluster::{ca, roster};
 use proto::v1::servers_client::ServersClient;
 use proto::v1::{AddServerRequest, AddServerResponse, ListUsersRequest, SyncRosterRequest};
 use servers::entry;
 use servers::token::Token;
 use terminal::Output;
+use tls::Pin;
 use tls::authority::Authority;
-use tls::{Pin, Role};
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
@@ -106,9 +106,8 @@ async fn exchange_rosters(
         ..SyncRosterRequest::default()
     };
     // After an interrupted join, the supervisor may not have installed the new CA yet.
-    let operator = ca::role_directory(&certificates(data), Role::Operator);
     if !local.discards_data
-        && remote::use_certificate(&operator).is_ok()
+        && remote::use_operator_certificate(data).is_ok()
         && let Ok(response) = cluster_client::servers::ask(&creator, request).await
     {
         Local::update(data, |local| {

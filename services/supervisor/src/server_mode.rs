@@ -11,7 +11,6 @@ use local_cluster::server_file::{self, Local};
 use local_cluster::{ca, roster};
 use proto::v1::get_status_response::Phase;
 use servers::{Options, Processes, Server};
-use tls::Role;
 use tls::authority::CERTIFICATE_LIFETIME;
 use tokio::time::timeout;
 
@@ -43,7 +42,7 @@ impl ServerMode {
         program: &Path,
         mut local: Local,
     ) -> anyhow::Result<Self> {
-        remote::use_certificate(&ca::role_directory(&certificates(data), Role::Operator))?;
+        remote::use_operator_certificate(data)?;
         let port = u32::from(plan.server_port());
         local.change_server(|server| server.port = port);
         let environment = environment::shared(&local.environment, plan);

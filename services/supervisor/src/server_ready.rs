@@ -86,10 +86,7 @@ async fn pending(
     if local.discards_data || !state.follows(&local.roster) {
         return Ok(Some(Pending::Process("supervisor".to_owned())));
     }
-    remote::use_certificate(&ca::role_directory(
-        &certificates(data),
-        tls::Role::Operator,
-    ))?;
+    remote::use_operator_certificate(data)?;
     let (domain, order) = (roster::settings(&local.roster).domain, &local.roster.order);
     let order = order.clone().unwrap_or_default();
     let is_ordering = roster::certificate(&local.roster).is_none() || order.requested;

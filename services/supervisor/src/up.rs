@@ -18,7 +18,6 @@ use local_cluster::plan::{LOCAL_CLUSTER, PORT, Plan, certificates, log_file};
 use local_cluster::server_file::{self, Local};
 use local_cluster::state::{Lock, Process, State};
 use terminal::{Output, counted, shell_word};
-use tls::Role;
 use tls::authority::CERTIFICATE_LIFETIME;
 
 use crate::archiving::{self, CheckArchive};
@@ -119,7 +118,7 @@ pub(crate) async fn start(
             if !is_change && !server_file::exists(&data) {
                 if !state.plan.plain {
                     // Without a usable certificate, the check fails and refers to `status`.
-                    let _ = use_operator_certificate(&data);
+                    let _ = remote::use_operator_certificate(&data);
                 }
                 ready::report_unready(state, output).await?;
             }
@@ -329,11 +328,7 @@ fn certify(data: &Path, output: &mut Output) -> anyhow::Result<()> {
              renewed: {error:#}"
         ))?;
     }
-    use_operator_certificate(data)
-}
-
-fn use_operator_certificate(data: &Path) -> anyhow::Result<()> {
-    remote::use_certificate(&ca::role_directory(&certificates(data), Role::Operator))
+    remote::use_operator_certificate(data)
 }
 
 /// Running processes cannot change their ports, so they can only be adopted unchanged.

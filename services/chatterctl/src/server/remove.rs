@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use anyhow::{bail, ensure};
 use clap::Args;
 use cluster_client::args::DataArgs;
+use cluster_client::remote;
 use cluster_client::servers::{self, Leader};
 use futures_util::future::join_all;
 use local_cluster::roster;
@@ -18,7 +19,7 @@ use proto::v1::roster_server::State;
 use proto::v1::{RosterServer, SyncRosterRequest};
 use terminal::Output;
 
-use super::{POLL_INTERVAL, distribute, use_certificate};
+use super::{POLL_INTERVAL, distribute};
 
 /// An election or a change of voters must not be taken for a lost quorum.
 const ELECTION_TIMEOUT: Duration = Duration::from_secs(5);
@@ -53,7 +54,7 @@ pub(super) async fn run(args: &RemoveArgs, output: &mut Output) -> anyhow::Resul
             .any(|one| one.id != server.id),
         "{name} is the last server of the cluster: to delete the cluster, use `chatterbox purge`"
     );
-    use_certificate(data)?;
+    remote::use_operator_certificate(data)?;
     let state = match args.lose_quorum {
         true => State::Removed,
         false => next_state(&local, &server, args.force).await?,
