@@ -12,7 +12,7 @@ use proto::v1::get_status_response::Phase;
 use proto::v1::{GetStatusResponse, PeerStatus};
 use terminal::Output;
 
-use crate::logs;
+use crate::{logs, server_ready};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(40);
 
@@ -124,8 +124,20 @@ pub(crate) async fn wait(
 }
 
 /// For a cluster that was already running. It does not wait, because scripts repeat `up`.
-pub(crate) async fn report_unready(state: &State, output: &mut Output) -> anyhow::Result<()> {
-    if !matches!(check(state).await.0, Progress::Ready(_) | Progress::Usable) {
+pub(crate) async fn report_unready(
+    data: &Path,
+    state: &State,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    if !state.plan.plain {
+        // Without a usable certificate, the check fails and refers to `status`.
+        let _ = remote::use_operator_certificate(data);
+    }
+    let is_ready = match local_cluster::server_file::exists(data) {
+        true => server_ready::is_ready(state).await,
+        false => matches!(check(state).await.0, Progress::Ready(_) | Progress::Usable),
+    };
+    if !is_ready {
         output.line("WARNING: it is not ready. `chatterbox status` shows why.")?;
     }
     Ok(())

@@ -112,6 +112,18 @@ async fn pending(
     if let Some(problem) = closed_port(&local.server(), &reports) {
         return Ok(Some(Pending::Port(problem)));
     }
+    Ok(unready_process(state).await.map(Pending::Process))
+}
+
+/// A replica still names its last leader after the quorum is lost, so that leader is asked, too.
+pub(crate) async fn is_ready(state: &State) -> bool {
+    let replicas = state.processes_of(Kind::Replica);
+    let addresses: Vec<_> = replicas.map(|one| one.address.clone()).collect();
+    unready_process(state).await.is_none() && peers::Leader::among(&addresses).await.is_some()
+}
+
+/// The name of a process on this server that is not ready.
+async fn unready_process(state: &State) -> Option<String> {
     for process in &state.processes {
         let is_ready = match process.kind {
             // A new replica may need hours to copy the data, and `status` shows its progress.
@@ -126,10 +138,10 @@ async fn pending(
             Kind::Membership | Kind::Archiver => true,
         };
         if !is_ready {
-            return Ok(Some(Pending::Process(process.name.clone())));
+            return Some(process.name.clone());
         }
     }
-    Ok(None)
+    None
 }
 
 pub(crate) fn require_member(local: &Local) -> anyhow::Result<()> {

@@ -115,12 +115,8 @@ pub(crate) async fn start(
         }
         if let Some(state) = &before {
             report_ignored(&args, &state.plan, is_change, output)?;
-            if !is_change && !server_file::exists(&data) {
-                if !state.plan.plain {
-                    // Without a usable certificate, the check fails and refers to `status`.
-                    let _ = remote::use_operator_certificate(&data);
-                }
-                ready::report_unready(state, output).await?;
+            if !is_change {
+                ready::report_unready(&data, state, output).await?;
             }
         }
         if archiving.is_some() && archiving != archived {

@@ -61,6 +61,8 @@ test("three servers get one voter each, and a fourth is a standby", async () => 
   const status = await servers.d.settled({ a: 1, b: 1, c: 1, d: 0 });
   assert.deepEqual([running(status, "membership"), running(status, "archiver")], [["a"], ["a"]]);
   await until("the surplus replicas to be deleted", async () => (await replicaDirectories(a)).length === 1);
+  for (const server of Object.values(servers))
+    assert.doesNotMatch(await server.run("up").output(), /not ready/, server.name);
   await keepsWriting();
 });
 
@@ -145,7 +147,9 @@ test("the cluster restarts as a whole, and shrinks to one server", async () => {
 
   assert.match(await b.run("server", "remove", "b").output(), /Removed b.*does not tolerate a failure/s);
   await d.settled({ c: 2, d: 1 });
+  assert.doesNotMatch(await d.run("up").output(), /not ready/);
   await c.crash();
+  await eventually(async () => assert.match(await d.run("up").output(), /it is not ready/));
   assert.match(await d.run("server", "remove", "c").error(), /no quorum without c/);
   assert.match(await d.run("server", "remove", "c", "--force").error(), /no quorum without c/);
   await c.run("up").output();
