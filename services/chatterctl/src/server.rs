@@ -90,7 +90,10 @@ async fn revoke(data: &Path, id: &str, output: &mut Output) -> anyhow::Result<()
     let creator = Local::update(data, |local| {
         let token = local.roster.tokens.iter_mut().find(|one| one.id == id);
         // The argument is not repeated, because it may be the token itself.
-        let token = token.context("no token has this id: see `chatterbox server tokens`")?;
+        let token = token.context(
+            "no token has this id: see `chatterbox server tokens`. A token from another server \
+             takes a few seconds to appear",
+        )?;
         token.revoked = true;
         Ok(token.server.clone())
     })?;

@@ -428,7 +428,7 @@ impl Client {
         let replicas = format!("{up} of {voters} replicas {verb} up");
         let text = match health {
             Health::Led => format!("— the cluster has a leader again: {replicas} —"),
-            Health::Electing => "— the leader is unreachable; electing a new one —".to_owned(),
+            Health::Electing => "— the cluster has no leader; electing one —".to_owned(),
             Health::NoQuorum => format!("— no quorum: {replicas}; {waiting} —"),
         };
         vec![Step::Show(text)]

@@ -224,7 +224,7 @@ fn reports_the_loss_of_the_quorum_once() {
     assert_eq!(client.on(cluster(true, 3)), []);
     assert_eq!(
         client.on(cluster(false, 2)),
-        show("— the leader is unreachable; electing a new one —")
+        show("— the cluster has no leader; electing one —")
     );
     assert_eq!(
         client.on(cluster(false, 1)),

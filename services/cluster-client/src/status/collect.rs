@@ -8,11 +8,10 @@ use anyhow::{Context as _, bail};
 use futures_util::future::{OptionFuture, join_all};
 use local_cluster::kind::Kind;
 use local_cluster::plan::{certificates, scheme};
+use local_cluster::roster;
 use local_cluster::server_file::Local;
 use local_cluster::state::{Lock, State};
-use local_cluster::{ca, roster};
 use proto::v1;
-use tls::Role;
 
 use super::backups::Backups;
 use super::half_broken;
@@ -96,11 +95,10 @@ impl Services {
 
     /// Uses the operator's certificate of the local cluster in `data`.
     fn use_certificate(&mut self, data: &Path, state: &State) {
-        let certificate = ca::role_directory(&certificates(data), Role::Operator);
-        if state.plan.plain || !certificate.exists() {
+        if state.plan.plain || !certificates(data).exists() {
             return;
         }
-        let used = remote::use_certificate(&certificate);
+        let used = remote::use_operator_certificate(data);
         self.certificate_error = used.err().map(|error| format!("{error:#}"));
     }
 }

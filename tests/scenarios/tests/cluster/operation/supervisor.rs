@@ -42,6 +42,10 @@ async fn survives_hangups_and_the_death_of_the_supervisor() -> Result<()> {
     let (output, ok) = local.run(&["kill", "r2"]).await?;
     ensure!(!ok && output.contains("`chatterbox up`"), "{output}");
 
+    std::fs::remove_dir_all(local.tls().join("operator"))?;
+    let (output, _) = local.run(&["status"]).await?;
+    ensure!(output.contains("cannot query the replicas"), "{output}");
+
     // Running processes cannot change their ports.
     let port = local.port.to_string();
     let base = (local.port + 20).to_string();
