@@ -12,6 +12,7 @@ SLOW_TESTS="
     reaches_every_goal equal_snapshots_of_equal_states ignores_the_time_of_commits
     paused_in_its_sleep basic9_under_load from_its_last_disk failpoints::
     link_to_the_leader_is_down whole_length_of_an_outage
+    never_returns_flipped_bits finds_what_a_scan_finds replies_like_the_model after_a_crash_at_any_moment
 "
 
 # Most tests wait for processes and timers, so the cores serve twice as many.

@@ -2,7 +2,7 @@
 //!
 //! Every gateway keeps all seats. Heartbeats rebuild them after any failure, so none of this is stored.
 //! Must hold: only the members of a room learn who is in its huddle, and signalling flows only between two seats
-//! of one huddle. Tests: tests/api/features/huddles.
+//! of one huddle. Tests: tests/api/gateway/huddle-seats.test.mjs.
 
 pub mod peers;
 mod seats;

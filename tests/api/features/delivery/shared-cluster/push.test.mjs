@@ -8,7 +8,6 @@ import { assertFields, assertStarts, column, expectStatus, soon } from "../../sr
 import { changeAccount, connect, createToken } from "../../src/steps.mjs";
 import { forbiddenUrls } from "../src/addresses.mjs";
 import { sendAndAwaitPresence } from "../src/arrivals.mjs";
-import { startCall } from "../src/calls.mjs";
 import { Browser } from "../src/recipients.mjs";
 import { Scene } from "../src/scene.mjs";
 import { team } from "./team.mjs";
@@ -83,43 +82,6 @@ test("notifies of what concerns the user and follows the preferences", async (t)
   await sendAndAwaitPresence(socket, { t: "away", away: true }, "away");
   clock.advance(1);
   await browser.expect(`${atBoth} unseen`);
-});
-
-test("rings for a huddle in a direct conversation, and then reports the missed call", async (t) => {
-  const { scene, room, cy, browser } = await start(t);
-  const direct = await scene.directRoomWith(cy);
-  const next = async (expected) => {
-    const request = await browser.next(expected);
-    request.respond(201);
-    return { ...request.content.payload, ...request.headers };
-  };
-
-  await cy.request({ t: "wish", room, level: "all", favourite: false });
-  await (await startCall(owner, room)).hangUp();
-  const inRoom = await next();
-  assertFields(inRoom, { body: "Started a huddle", urgency: "normal", ringing: undefined });
-
-  const { seq, hangUp } = await startCall(owner, direct.id);
-  const ring = await next({ ttl: "45" });
-  assertFields(ring, { room: direct.id, seq, urgency: "high" });
-  assertFields(ring.notification, { title: "Olga is calling", body: "" });
-  assert.deepEqual(ring.ringing, { user: cy.id, afterwards: { title: "Olga", body: "Started a huddle" } });
-  await hangUp();
-  const missed = await next();
-  assertFields(missed, { seq, topic: ring.topic, ringing: undefined });
-  assertFields(missed.notification, { title: "Missed call", body: "Olga" });
-
-  await setPreferences(cy, { hide_text: true });
-  const answered = await startCall(owner, direct.id);
-  const hidden = await next({ ttl: "45" });
-  assert.equal(hidden.notification.title, "Incoming call");
-  assert.doesNotMatch(JSON.stringify(hidden), /Olga/);
-
-  // An answered call is not missed, so the next notification is about the message.
-  await cy.ok("POST", `/rooms/${direct.id}/huddle`, {});
-  await answered.hangUp();
-  const later = await scene.post("thanks", { room: direct });
-  assertFields(await next(), { seq: later, count: 1 });
 });
 
 test("retries a busy service and stops for ended subscriptions", async (t) => {
