@@ -40,5 +40,7 @@ files=$(for selected in "$@"; do
     fi
 done)
 [ -n "$files" ] || fail "there are no tests in $*"
+# The feature tests put little load on their clusters, and mostly wait for timers.
+if [ "$*" = features ]; then concurrency=3; else concurrency=2; fi
 # shellcheck disable=SC2086
-exec node --test --test-concurrency=2 --test-timeout=900000 $files
+exec node --test --test-concurrency=$concurrency --test-timeout=900000 $files
