@@ -9,11 +9,11 @@ cd "$(dirname "$0")/.."
 
 # See "Build and test times" in docs/benchmarks.md.
 case $1 in
-    quick) minutes=8 ;;
-    release) minutes=25 ;;
-    *) minutes=40 ;;
+    quick) minutes="5 to 9" ;;
+    release) minutes="16 to 30" ;;
+    *) minutes="30 to 45" ;;
 esac
-duration="about $minutes minutes on two cores"
+duration="$minutes minutes on two cores"
 [ "${2:-}" != --duration ] || exec echo "$duration"
 
 # `make up` leaves a link to the quick build in target/release.
