@@ -11,7 +11,7 @@ cd "$(dirname "$0")/.."
 case $1 in
     quick) minutes="5 to 9" ;;
     release) minutes="16 to 30" ;;
-    *) minutes="30 to 45" ;;
+    *) minutes="20 to 45" ;;
 esac
 duration="$minutes minutes on two cores"
 [ "${2:-}" != --duration ] || exec echo "$duration"

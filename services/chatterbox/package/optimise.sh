@@ -13,7 +13,7 @@ work=$PWD/target/optimise
 profdata=$(llvm_profdata) ||
     fail "llvm-profdata $(llvm_version) is missing: run 'rustup component add llvm-tools' or 'make setup FOR=dist'"
 
-print "This build compiles twice and takes about 80 minutes on two cores."
+print "This build compiles twice and takes 45 to 90 minutes on two cores."
 npm_packages tests
 
 # build STAGE FLAG: with a target, the flag does not reach build scripts. A directory for each stage keeps
