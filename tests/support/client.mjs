@@ -216,9 +216,13 @@ export class Client {
 
   // Account
 
-  /** Creates an account, and sets `id` and `name`. @param {string} name */
-  async signUp(name) {
-    const { user } = await this.ok("POST", "/sign-up", { name, password: PASSWORD });
+  /**
+   * Creates an account, and sets `id` and `name`.
+   * @param {string} name
+   * @param {string} [invitation] the secret of an invitation or of a setup link
+   */
+  async signUp(name, invitation) {
+    const { user } = await this.ok("POST", "/sign-up", { name, password: PASSWORD, invitation });
     return Object.assign(this, { id: user.id, name: user.name });
   }
 

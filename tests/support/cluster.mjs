@@ -47,6 +47,13 @@ async function knownTo(program, settings) {
   return Object.fromEntries(Object.entries(settings).filter(([name]) => stdout.includes(`${name}]`)));
 }
 
+/** The secret of the invitation link or setup link in a text. @type {(text: string) => string} */
+export function invitationIn(text) {
+  const found = /\/#\/invitation\/(\S+)/.exec(text);
+  if (found === null) throw new Error(`no link in: ${text}`);
+  return found[1];
+}
+
 /** Listens on a port; undefined if another process does. */
 function listen(port) {
   return new Promise((resolve) => {
@@ -89,6 +96,7 @@ export class Cluster {
    * @param {object | ((cluster: Cluster) => object)} [options.env] a function can use the cluster's `url`
    * @param {boolean} [options.production] the product's default settings instead of `TEST_SETTINGS`, and time
    *   limits that allow for a lot of data
+   * @param {boolean} [options.trial] false for a closed server, whose first owner needs a setup link
    * @param {boolean} [options.deepCheck] false for tests that leave a disk damaged on purpose
    * @param {string} [options.program] the binary that `ctl` runs
    * @param {string} [options.data] the data directory; by default a temporary one
@@ -100,13 +108,14 @@ export class Cluster {
     gateways = 1,
     env = {},
     production = false,
+    trial = true,
     deepCheck = !production,
     program = CHATTERBOX,
     data,
     port,
     prepare,
   } = {}) {
-    const cluster = Object.assign(new Cluster(), { production, deepCheck, program });
+    const cluster = Object.assign(new Cluster(), { production, trial, deepCheck, program });
     cluster.data = data ?? (await mkdtemp(path.join(tmpdir(), "chatterbox-cluster-")));
     cluster.port = port ?? (await reservePorts());
     cluster.url = `http://localhost:${cluster.port}`;
@@ -140,7 +149,12 @@ export class Cluster {
   }
 
   #environment() {
-    return { ...process.env, ...this.#defaults, ...this.env };
+    return { ...process.env, CHATTERBOX_TRIAL: this.trial ? "1" : undefined, ...this.#defaults, ...this.env };
+  }
+
+  /** The secret of a new setup link, for `Client.signUp`. */
+  async setupSecret() {
+    return invitationIn(await this.ctl("setup-link"));
   }
 
   /** Runs `chatterbox node`. */

@@ -85,6 +85,7 @@ impl Local {
     pub async fn run_with(&self, args: &[&str], env: &[(&str, &str)]) -> Result<(String, bool)> {
         let mut command = tokio::process::Command::new(binary("chatterctl")?);
         command.args(args).arg("--data").arg(&self.data);
+        command.env("CHATTERBOX_TRIAL", "1");
         process::run(command.envs(env.iter().copied())).await
     }
 

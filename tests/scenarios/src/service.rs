@@ -39,6 +39,7 @@ impl Service {
             .env("CHATTERBOX_GATEWAY_LISTEN", loopback(port))
             .env("CHATTERBOX_GATEWAY_MEMBERSHIP", membership_url)
             .env("CHATTERBOX_GATEWAY_NAME", name)
+            .env("CHATTERBOX_TRIAL", 1)
     }
 
     fn new(binary: &'static str, name: &str) -> Self {

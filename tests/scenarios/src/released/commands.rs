@@ -26,6 +26,7 @@ pub fn operate(release: &str, programs: Option<&Path>) -> Result<Names> {
         .arg(ports::block(PORTS).to_string())
         .current_dir(directory.path())
         .env_remove("CHATTERBOX_DATA")
+        .env("CHATTERBOX_TRIAL", "1")
         .output()
         .context("run operate.sh")?;
     ensure!(

@@ -68,6 +68,7 @@ pub(super) async fn up(program: &Path, root: &Path) -> Result<(Peer, u16)> {
     ] {
         command.arg(flag).arg(value.to_string());
     }
+    command.env("CHATTERBOX_TRIAL", "1");
     command.envs(raised_limits(program)?);
     let supervisor = Peer::start(command, &root.join("up.log"))?;
     Ok((supervisor.ready(port, "Ready in").await?, port))
