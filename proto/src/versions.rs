@@ -2,8 +2,9 @@
 //! no command reaches a replica that is too old for it.
 
 use crate::v1::{
-    BotPermission, Command, Import, ImportRoom, Notice, PostNotice, RecordBackup, command, import,
-    notice, record_backup,
+    BotPermission, Command, CreateInvitationWithTerms, Import, ImportRoom, Notice, PostNotice,
+    RecordBackup, RestoreAccess, Role, command, import, notice, record_backup, record_transfer,
+    restore_access,
 };
 
 /// The highest batch version that the first release understands.
@@ -20,6 +21,28 @@ pub const BATCH_VERSION_OUTAGES: u32 = 14;
 #[must_use]
 pub fn batch_version_needed(command: &Command) -> u32 {
     match &command.body {
+        Some(command::Body::CreateAccount(account)) if account.public_rooms_readable => 15,
+        Some(
+            command::Body::CreateInvitation(invitation)
+            | command::Body::CreateInvitationWithTerms(CreateInvitationWithTerms {
+                invitation: Some(invitation),
+                ..
+            }),
+        ) if !invitation.parent_hash.is_empty()
+            || command.author == 0 && invitation.role() == Role::Owner =>
+        {
+            15
+        }
+        Some(command::Body::CreateBot(bot)) if bot.adopt => 15,
+        Some(command::Body::RestoreAccess(RestoreAccess {
+            change: Some(restore_access::Change::MailedLink(_)),
+            ..
+        })) => 15,
+        Some(command::Body::RecordTransfer(record))
+            if record.kind() >= record_transfer::Kind::ExportRoom =>
+        {
+            15
+        }
         Some(command::Body::RecordBackup(RecordBackup {
             kind: Some(record_backup::Kind::Settings(_)),
             ..
@@ -80,7 +103,6 @@ pub fn batch_version_needed(command: &Command) -> u32 {
             13
         }
         Some(command::Body::FinishComparison(finish)) if finish.held.is_some() => 13,
-        Some(command::Body::CreateAccount(account)) if account.public_rooms_readable => 13,
         Some(command::Body::SetSignUpMode(change)) if change.public_rooms_readable.is_some() => 13,
         Some(command::Body::ChangeSignIn(change)) if change.controls_sync() => 13,
         Some(command::Body::SetLanguage(_)) => 13,

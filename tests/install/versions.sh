@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.."
 . tests/support/tools.sh
 . tests/install/old-builds.sh
 
-# The oldest release that the archiver supports, according to docs/operate/upgrade.md.
+# The oldest release that the archiver supports, according to CHANGELOG.md.
 ARCHIVABLE=07c3d153
 
 need_repository

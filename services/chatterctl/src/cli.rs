@@ -20,6 +20,7 @@ use crate::node::NodeCommand;
 use crate::rescue::RescueArgs;
 use crate::restore::args::RestoreArgs;
 use crate::server::ServerCommand;
+use crate::setup_link::SetupLinkArgs;
 use crate::status::StatusArgs;
 use crate::user::UserCommand;
 use crate::verify::VerifyArgs;
@@ -92,6 +93,8 @@ pub(crate) enum Command {
     Rescue(RescueArgs),
     /// Free the space of deleted messages in the database of a stopped replica.
     Compact(CompactArgs),
+    /// Print a single-use link that creates the first owner.
+    SetupLink(SetupLinkArgs),
     /// List users, reset a password or two-factor authentication (2FA), or make a user an owner.
     #[command(subcommand)]
     User(UserCommand),

@@ -12,7 +12,10 @@ const GROUPS: [(&str, &[&str]); 9] = [
         "Inspect any cluster",
         &["status", "health", "verify", "log"],
     ),
-    ("Maintain a cluster", &["node", "ca", "user", "compact"]),
+    (
+        "Maintain a cluster",
+        &["setup-link", "node", "ca", "user", "compact"],
+    ),
     ("Import and export", &["import", "export"]),
     (
         "Back up and recover",

@@ -18,6 +18,7 @@ mod package;
 mod rescue;
 mod restore;
 mod server;
+mod setup_link;
 mod state_files;
 mod status;
 mod user;
@@ -127,6 +128,7 @@ async fn run(command: Command, output: &mut Output) -> anyhow::Result<ExitCode> 
         Command::Restore(args) => restore::run(&args, output).await,
         Command::Rescue(args) => rescue::run(args, &mut std::io::stdin().lock(), output).await,
         Command::Compact(args) => compact::run(&args, output),
+        Command::SetupLink(args) => Box::pin(setup_link::run(&args, output)).await,
         Command::User(command) => user::run(command, output).await,
         Command::Import(command) => import_export::import::run(command, output),
         Command::Export(args) => import_export::export::run(&args, output),

@@ -19,13 +19,15 @@ use std::process::ExitCode;
 use anyhow::{Context, bail};
 use clap::Args;
 use cluster_client::args::DataArgs;
+use cluster_client::audit;
 use cluster_client::remote::{self, host_and_port};
-use cluster_client::status::{explain, find_services, view};
+use cluster_client::status::{collect, explain, find_services, view};
 use data_encoding::HEXLOWER;
 use local_cluster::state::State;
 use prost::Message;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::command::Body;
+use proto::v1::record_transfer::Kind;
 use proto::v1::{Batch, Command, Entry, ReadLogRequest};
 use serde_json::{Value, json};
 use terminal::Output;
@@ -88,6 +90,12 @@ pub(crate) async fn run(args: LogArgs, output: &mut Output) -> anyhow::Result<Ex
         Ok(entries) => entries.into_inner(),
         Err(status) => return Err(explain(&address, remote::describe(status)).await),
     };
+    if args.decode {
+        // The commands contain the text of messages.
+        let replica = std::slice::from_ref(&address);
+        let services = find_services(&args.data.data, args.membership.as_deref(), replica)?;
+        audit::record_read(&collect(&services).await, Kind::ReadLog).await;
+    }
     if !args.json {
         let (slot, ballot, kind) = ("SLOT", "BALLOT", "KIND");
         output.line(&format!(

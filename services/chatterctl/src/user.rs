@@ -23,6 +23,8 @@ use self::list::UserListArgs;
 const SECRET_BYTES: usize = 32;
 /// What gateways put before the secret of such a link when they hash it.
 const HASH_PREFIX: &str = "chatterbox password link v1\0";
+pub(crate) const GUESSED_URL: &str =
+    "If your server has a different URL, replace the part before the #, or use --url.";
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum UserCommand {
@@ -52,6 +54,12 @@ pub(crate) struct PersonArgs {
 pub(crate) struct ResetPasswordArgs {
     #[command(flatten)]
     pub(crate) user: PersonArgs,
+    #[command(flatten)]
+    pub(crate) page: UrlArgs,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct UrlArgs {
     /// URL of the web app, such as https://chat.example.org/ [default:
     /// CHATTERBOX_GATEWAY_PUBLIC_URL, then the local cluster's URL, then http://localhost:1050].
     #[arg(long, env = "CHATTERBOX_URL", value_name = "URL")]
@@ -87,7 +95,7 @@ pub(crate) fn password_link(page: &str) -> (String, Vec<u8>) {
 }
 
 async fn reset_password(args: &ResetPasswordArgs) -> anyhow::Result<String> {
-    let (page, is_guessed) = page_of(args.url.as_deref(), &args.user.cluster)?;
+    let (page, is_guessed) = page_of(args.page.url.as_deref(), &args.user.cluster)?;
     let (link, hash) = password_link(&page);
     let before = restore(&args.user, Change::PasswordLink(hash)).await?;
     let name = &before.name;
@@ -95,9 +103,7 @@ async fn reset_password(args: &ResetPasswordArgs) -> anyhow::Result<String> {
         "Password reset link for {name}. It works once and expires after three days:\n{link}"
     );
     if is_guessed {
-        text.push_str(
-            "\nIf your server has a different URL, replace the part before the #, or use --url.",
-        );
+        text.push_str(&format!("\n{GUESSED_URL}"));
     }
     if before.has_second_factor {
         text.push_str(&format!(

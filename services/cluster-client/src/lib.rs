@@ -2,9 +2,11 @@
 //! status and downloads backups. The commands, the archiver and the supervisor use it.
 
 pub mod args;
+pub mod audit;
 pub mod backup;
 pub mod http;
 pub mod leader;
 pub mod remote;
 pub mod servers;
+pub mod setup_link;
 pub mod status;

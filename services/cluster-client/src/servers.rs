@@ -58,7 +58,8 @@ pub async fn is_removed(address: &str, pins: Vec<Pin>, id: String) -> bool {
 /// The leader of an epoch that has begun, with the host that it runs on.
 #[derive(Debug, Clone)]
 pub struct Leader {
-    host: String,
+    /// As `host:port`.
+    pub(crate) address: String,
     pub status: GetStatusResponse,
 }
 
@@ -67,11 +68,8 @@ impl Leader {
     /// replica leads a majority.
     pub async fn among(addresses: &[String]) -> Option<Self> {
         let ask = async |address: &String| {
-            let (host, status) = (
-                host_of(address).to_owned(),
-                remote::status(address).await.ok()?,
-            );
-            Some(Self { host, status })
+            let (address, status) = (address.clone(), remote::status(address).await.ok()?);
+            Some(Self { address, status })
         };
         let replicas = join_all(addresses.iter().map(ask)).await;
         // A leader that was cut off may not know of its successor yet.
@@ -93,7 +91,7 @@ impl Leader {
     pub fn voters(&self) -> impl Iterator<Item = (&str, bool)> {
         let peers = self.status.peers.iter();
         let peers = peers.map(|peer| (host_of(&peer.address), !peer.is_silent()));
-        peers.chain([(self.host.as_str(), true)])
+        peers.chain([(host_of(&self.address), true)])
     }
 
     /// Whether a majority of the voters works without those on `host`.

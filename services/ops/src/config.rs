@@ -41,6 +41,8 @@ pub trait Settings: Declared + Default + Serialize + DeserializeOwned {
     /// The setting that limits the connections from outside, if there is one. Each needs an open
     /// file.
     const CONNECTIONS: &'static str = "connections";
+    /// Keys that a variable without the service's name also sets, such as `CHATTERBOX_TRIAL`.
+    const GLOBAL: &'static [&'static str] = &[];
     /// Keys whose values are never printed or logged.
     const SECRETS: &'static [&'static str] = &[];
 

@@ -11,6 +11,7 @@
 //! See docs/adr/0033-each-server-is-its-own-ca.md. Tests: tests/api/servers and tests/servers.
 
 mod admission;
+mod audit;
 pub mod entry;
 mod files;
 mod forwarder;

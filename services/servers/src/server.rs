@@ -48,6 +48,7 @@ impl Server {
         tasks.spawn(rpc::serve(Arc::clone(&shared)));
         tasks.spawn(peers::follow(Arc::clone(&shared)));
         tasks.spawn(peers::complete_removals(Arc::clone(&shared)));
+        tasks.spawn(crate::audit::follow(Arc::clone(&shared)));
         tasks.spawn(forwarder::run(Arc::clone(&shared)));
         tasks.spawn(https::port::serve(Arc::clone(&shared)));
         tasks.spawn(https::renewal::run(Arc::clone(&shared)));

@@ -77,6 +77,10 @@ pub fn unclaimed(outline: Outline) -> impl Iterator<Item = OutlinePerson> {
 pub(crate) fn record(cluster: &dyn Cluster, kind: Kind, detail: &str) -> Result<(), Error> {
     let (kind, detail) = (kind.into(), detail.to_owned());
     cluster
-        .submit(Body::RecordTransfer(RecordTransfer { kind, detail }))
+        .submit(Body::RecordTransfer(RecordTransfer {
+            kind,
+            detail,
+            room: 0,
+        }))
         .map(drop)
 }

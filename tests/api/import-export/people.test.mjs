@@ -217,6 +217,25 @@ test("after an import into an empty cluster, the next to sign up is the owner", 
   });
 });
 
+test("an admin has claim links emailed, and sees none", async () => {
+  const slack = new SlackExport("by-admin");
+  slack.user("Reachable", { email: "reachable@example.org" });
+  slack.user("Unreachable");
+  await importAndCheck(team, slack);
+  const admin = await team.signUp("Inviter", { role: "admin" });
+  const people = [(await owner.person("Reachable")).id, (await owner.person("Unreachable")).id];
+  assert.equal((await admin.send("POST", "/unclaimed/links", { people, mail: false })).code, "forbidden");
+  const { links } = await admin.ok("POST", "/unclaimed/links", { people, mail: true, language: "en" });
+  assert.deepEqual(
+    links.map(({ name, mailed, secret, error }) => [name, mailed, secret, error !== undefined]),
+    [
+      ["Reachable", true, undefined, false],
+      ["Unreachable", false, undefined, true],
+    ],
+  );
+  assert.equal(await useLink(/#\/password\/(\S+)/.exec(await mail.next())[1]), 200);
+});
+
 test("a link by mail or from the list claims an account once, and a new one replaces it", async () => {
   const slack = new SlackExport("claims");
   slack.user("Mailed", { email: "mailed@example.org" });

@@ -219,7 +219,7 @@ test("each route admits only its roles, with and without a probe", async () => {
     [`${route}&probe=true`, roles],
   ]);
   routes.push(["GET /imported-bots", admins]);
-  routes.push(["GET /unclaimed", admins], ["POST /unclaimed/links", admins, unclaimed]);
+  routes.push(["GET /unclaimed", admins], ["POST /unclaimed/links", ["owner"], unclaimed]);
   for (const [route, roles, body] of routes) {
     for (const [role, caller] of Object.entries(callers)) {
       const refusal = ["visitor", "deactivated"].includes(role) ? "unauthenticated" : "forbidden";

@@ -2,8 +2,8 @@
 //! a gateway, the settings, commands and metrics of the services, the gRPC contract, the make targets.
 //!
 //! `fixtures/released/COMMIT` holds them as they were recorded from the programs of each release
-//! (src/bin/released.rs); tests/quick/promises.rs asks for all of them. Names may be added, never
-//! removed.
+//! (src/bin/released.rs); tests/quick/promises.rs asks for all of them. Delete a recording that pins
+//! a fault.
 
 mod additions;
 mod client;

@@ -24,12 +24,14 @@ use std::time::{Duration, Instant, SystemTime};
 use anyhow::{Context, bail, ensure};
 use archive::{Manifest, PartialBackup, StoredBackup};
 use bucket::Bucket;
+use cluster_client::audit;
 use cluster_client::backup::download::Download;
 use cluster_client::backup::record;
 use cluster_client::backup::work::WorkDirectory;
 use cluster_client::status::view::{Replica, View};
 use cluster_client::status::{Services, collect};
 use ops::clock::now_ms;
+use proto::v1::record_transfer::Kind;
 use terminal::{Output, ProgressLine, bytes};
 use tokio::task::block_in_place;
 
@@ -97,6 +99,9 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
     let (view, manifest, draft) = loop {
         let view = await_leader(&services, Duration::from_secs(args.wait.into())).await;
         let candidates = candidates(&view, args.from.as_deref())?;
+        if attempts == 1 {
+            audit::record_read(&view, Kind::Backup).await;
+        }
         match copy_state(&view, &candidates, &plain, output).await {
             Ok((manifest, draft)) => break (view, manifest, draft),
             // An error of this disk would occur again.

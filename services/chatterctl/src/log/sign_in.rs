@@ -74,6 +74,7 @@ fn restored_access(command: &RestoreAccess) -> Value {
     use restore_access::Change;
     let change = command.change.as_ref().map(|change| match change {
         Change::PasswordLink(_) => "password_link",
+        Change::MailedLink(_) => "mailed_link",
         Change::ClearSecondFactor(_) => "clear_second_factor",
         Change::UnlinkProvider(_) => "unlink_provider",
         Change::MakeOwner(_) => "make_owner",

@@ -188,6 +188,9 @@ ops::settings! {
         /// Lets owners and admins kill, pause and isolate replicas that also have `demo` enabled.
         /// Do not use in production.
         pub demo: bool = false,
+        /// Lets browsers on localhost sign up without a link, until an owner chooses who can join.
+        /// Only for a gateway that other machines cannot reach. `CHATTERBOX_TRIAL` also sets it.
+        pub trial: bool = false,
     }
 }
 
@@ -273,6 +276,7 @@ fn is_ice_url(url: &str) -> bool {
 impl Settings for Options {
     const PROGRAM: &'static str = "gateway";
     const PREFIX: &'static str = "CHATTERBOX_GATEWAY_";
+    const GLOBAL: &'static [&'static str] = &["trial"];
     const SECRETS: &'static [&'static str] = &["smtp_url", "outgoing_proxy", "turn_secret"];
     const ABOUT: &'static str =
         "Serves the web app, the HTTP API and WebSockets. Stores no data itself.";

@@ -12,6 +12,7 @@ pub mod origin;
 pub mod rate_limiter;
 pub(crate) mod session_cache;
 pub(crate) mod token_uses;
+pub mod trial;
 
 use axum::http::{HeaderMap, header};
 use base64::Engine as _;

@@ -51,6 +51,18 @@ pub enum AuditAction {
     DeviceHistoryEnabled,
     DeviceHistoryDisabled,
     HuddlesChanged,
+    BotAdopted,
+    SetupLinkCreated,
+    ExportedRoom,
+    ExportedAudit,
+    PrivateRoomsListed,
+    BackupStarted,
+    ArchiveStarted,
+    LogRead,
+    ServerJoined,
+    ServerRemoved,
+    ReplicaJoined,
+    ReplicaRemoved,
     PollClosed,
     SignInFailed,
     PasswordLinkCreated,
@@ -122,6 +134,18 @@ impl AuditAction {
             v1::AuditAction::DeviceHistoryEnabled => Self::DeviceHistoryEnabled,
             v1::AuditAction::DeviceHistoryDisabled => Self::DeviceHistoryDisabled,
             v1::AuditAction::HuddlesChanged => Self::HuddlesChanged,
+            v1::AuditAction::BotAdopted => Self::BotAdopted,
+            v1::AuditAction::SetupLinkCreated => Self::SetupLinkCreated,
+            v1::AuditAction::ExportedRoom => Self::ExportedRoom,
+            v1::AuditAction::ExportedAudit => Self::ExportedAudit,
+            v1::AuditAction::PrivateRoomsListed => Self::PrivateRoomsListed,
+            v1::AuditAction::BackupStarted => Self::BackupStarted,
+            v1::AuditAction::ArchiveStarted => Self::ArchiveStarted,
+            v1::AuditAction::LogRead => Self::LogRead,
+            v1::AuditAction::ServerJoined => Self::ServerJoined,
+            v1::AuditAction::ServerRemoved => Self::ServerRemoved,
+            v1::AuditAction::ReplicaJoined => Self::ReplicaJoined,
+            v1::AuditAction::ReplicaRemoved => Self::ReplicaRemoved,
             v1::AuditAction::PollClosed => Self::PollClosed,
             v1::AuditAction::SignInFailed => Self::SignInFailed,
             v1::AuditAction::PasswordLinkCreated => Self::PasswordLinkCreated,
@@ -221,7 +245,7 @@ pub struct AuditEntry {
     /// period in days, or `hold` for a legal hold. For a deleted public room, its name.
     /// For `bot_permissions_changed`, the new permissions, separated by spaces.
     /// For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.
-    /// For `huddles_changed`, the new mode.
+    /// For `huddles_changed`, the new mode. For a server or replica that joined or was removed, its name.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub detail: Option<String>,
 }

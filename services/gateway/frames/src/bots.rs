@@ -15,6 +15,13 @@ use crate::limits;
 pub struct BotEntry {
     pub id: UserId,
     pub name: String,
+    /// The admin who holds the bot's token.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub admin: Option<UserId>,
+    /// The bot does not work, because that admin, or the one who set its URLs or installed it, is no longer an
+    /// active admin. `POST /bots/{id}/token` adopts it.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub suspended: bool,
     pub created_ms: u64,
     /// See the same field in `SessionEntry`.
     #[serde(skip_serializing_if = "is_zero", default)]

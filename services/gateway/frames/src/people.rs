@@ -489,8 +489,10 @@ pub enum SignUpMode {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct SettingsAnswer {
+    /// Who can sign up. Until an owner chooses, it is `invitation`, or `open` for a local request to a trial.
     pub sign_up: SignUpMode,
-    /// Whether any account exists. The first account becomes the owner.
+    /// Whether the team has an owner. If not, the next sign-up becomes the owner, and needs the link from
+    /// `chatterbox setup-link` unless `sign_up` is `open`.
     pub has_accounts: bool,
     /// The file id of the team logo, which `GET /settings/logo` returns.
     #[serde(skip_serializing_if = "Option::is_none", default)]

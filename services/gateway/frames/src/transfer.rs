@@ -237,7 +237,7 @@ pub struct ImportedBot {
     pub needs_owner: bool,
 }
 
-/// Request body for `POST /api/v1/imported-bots/{id}/token`.
+/// Request body for `POST /api/v1/imported-bots/{id}/token` and `POST /api/v1/bots/{id}/token`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct CreateBotToken {
@@ -270,7 +270,7 @@ pub struct UnclaimedPerson {
 pub struct MakeClaimLinks {
     #[cfg_attr(feature = "openapi", schemars(length(max = CLAIM_LINKS_MAX)))]
     pub people: Vec<UserId>,
-    /// Emails the link to each user who has an email address.
+    /// Emails the link to each user who has an email address. Only owners can omit it.
     #[serde(default)]
     pub mail: bool,
     /// The language of the emails, such as `de`.
@@ -292,7 +292,7 @@ pub struct ClaimLink {
     #[serde(flatten)]
     pub person: UnclaimedPerson,
     /// To build the link, append `#/password/SECRET` to the web app's URL. Omitted if the link was
-    /// emailed.
+    /// emailed, and for admins.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub secret: Option<String>,
     pub mailed: bool,

@@ -1,6 +1,7 @@
 //! Code that several gateway features need and that is not on the path of a message.
 
 pub mod api;
+pub mod audit;
 pub mod bots;
 pub mod cluster_key;
 pub mod command_names;

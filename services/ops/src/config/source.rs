@@ -142,7 +142,9 @@ pub(super) fn environment<T: Settings>(
         let Some(name) = name.to_str() else {
             continue;
         };
-        let Some(key) = name.strip_prefix(T::PREFIX) else {
+        let global = name.strip_prefix("CHATTERBOX_");
+        let global = global.filter(|key| T::GLOBAL.iter().any(|one| one.eq_ignore_ascii_case(key)));
+        let Some(key) = name.strip_prefix(T::PREFIX).or(global) else {
             continue;
         };
         let Some(value) = value.to_str() else {
@@ -168,8 +170,10 @@ pub(super) fn environment<T: Settings>(
             source: name.to_owned(),
         });
     }
-    // The order of environment variables is undefined, but that of errors should be stable.
-    found.given.sort_by(|a, b| a.key.cmp(&b.key));
+    // The order of environment variables is undefined, but that of errors should be stable. A
+    // service's own variable comes after the global one, and so overrides it.
+    let order = |one: &RawSetting| (one.key.clone(), one.source.len());
+    found.given.sort_by_key(order);
     found
 }
 

@@ -9,15 +9,15 @@ use bytes::Bytes;
 use paxos::config::Configuration;
 use paxos::entry::{Entry, EntryKind};
 use prost::Message as _;
-use proto::v1::{Batch, Command, Outcome, TeamChanges, command, outcome};
+use proto::v1::{AuditAction, Batch, Command, Outcome, TeamChanges, command, outcome};
 use rusqlite::Connection;
 
 use crate::features::administration::last_activity;
 use crate::features::cluster::nodes;
 use crate::features::producers::SequencePosition;
 use crate::features::sessions::revocation;
-use crate::features::sign_in;
-use crate::model::applied::{Answer, AppliedEntry};
+use crate::features::{grant_sources, sign_in};
+use crate::model::applied::{Answer, AppliedEntry, Registered};
 use crate::model::error::{CommandError, Error, StorageError};
 use crate::model::failure::Part;
 use crate::model::ids::{EventId, NO_ONE, UserId};
@@ -69,6 +69,7 @@ pub(crate) fn apply_entry(
 ) -> Result<AppliedEntry, StorageError> {
     let (slot, timestamp) = (entry.slot, entry.timestamp);
     let (mut commands, mut registration) = (Vec::new(), None);
+    let mut team_changes = TeamChanges::default();
     let mut rules = cache.rules(connection)?;
     // Starts the `Part::Entry` step and returns `false` if it is to be skipped. The rules (the
     // version of the state machine's behaviour) advance outside this step, because they must
@@ -84,6 +85,7 @@ pub(crate) fn apply_entry(
                 Rule::UNICODE_FOLDING,
                 Rule::SIGN_IN,
                 Rule::RECORDED_REVOCATION,
+                Rule::DEPENDENT_GRANTS,
             ];
             if converting.into_iter().any(starts) && does_its_part()? {
                 if starts(Rule::UNICODE_FOLDING) {
@@ -94,6 +96,11 @@ pub(crate) fn apply_entry(
                 }
                 if starts(Rule::RECORDED_REVOCATION) {
                     revocation::adopt_earlier_state(connection, rules)?;
+                }
+                if starts(Rule::DEPENDENT_GRANTS) {
+                    grant_sources::adopt_earlier_state(connection, rules)?;
+                    // A bot whose admin has already left is suspended now.
+                    team_changes.sessions = true;
                 }
             }
             cache.set_rules(rules);
@@ -125,12 +132,17 @@ pub(crate) fn apply_entry(
         effects: Vec::new(),
         file_changes: Vec::new(),
         jobs_changed: false,
-        team_changes: TeamChanges::default(),
+        team_changes,
     };
     if let (EntryKind::Seal, Some(next)) = (entry.kind, active)
         && does_its_part()?
     {
         context.voters_changed(next)?;
+    }
+    if let Some(Ok(Registered { node, is_new: true })) =
+        registration.as_ref().map(|one| &one.result)
+    {
+        context.record_replica(0, AuditAction::ReplicaJoined, node.0)?;
     }
     let mut outcomes = Vec::with_capacity(commands.len());
     for (index, command) in commands.into_iter().enumerate() {
@@ -454,6 +466,11 @@ impl Context<'_> {
             command::Body::ClaimDelivery(command) => self.claim_delivery(author, &command),
             command::Body::ReportTokenUse(command) => self.report_token_use(author, &command),
             command::Body::CreateToken(command) => self.create_token(author, &command),
+            command::Body::CreateBot(command)
+                if command.adopt && self.rules.has(Rule::DEPENDENT_GRANTS) =>
+            {
+                self.adopt_bot(author, &command)
+            }
             command::Body::CreateBot(command) if command.account != 0 => {
                 self.create_imported_bot_token(author, &command)
             }

@@ -22,6 +22,7 @@ pub(crate) mod cluster;
 pub(crate) mod credentials;
 pub(crate) mod emoji;
 pub(crate) mod files;
+pub(crate) mod grant_sources;
 pub(crate) mod groups;
 pub(crate) mod huddles;
 pub(crate) mod integrity;

@@ -13,16 +13,16 @@ pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// `PRAGMA application_id` of `state.db`: "CBXS".
 pub const APPLICATION_ID: i32 = 0x4342_5853;
 /// `PRAGMA user_version`: the format that this binary writes.
-pub const FORMAT_VERSION: i32 = 26;
+pub const FORMAT_VERSION: i32 = 27;
 /// The format of the first release. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
 /// The formats of the releases, which are migrated (storage/migrate.rs). All others are rejected.
-pub const FORMAT_VERSIONS_RELEASED: [i32; 4] = [FORMAT_VERSION_OLDEST, 14, 20, 23];
+pub const FORMAT_VERSIONS_RELEASED: [i32; 5] = [FORMAT_VERSION_OLDEST, 14, 20, 23, 26];
 /// Rows that a migration moves per transaction: tens of milliseconds, and at most 16 MiB of text.
 pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this binary understands. It writes this version once all voters understand
 /// it. rules.rs lists what each version has changed.
-pub const BATCH_VERSION: u32 = 14;
+pub const BATCH_VERSION: u32 = 15;
 /// The first batch version that includes the cluster events about bugs.
 pub const BATCH_VERSION_BUG_EVENTS: u32 = 12;
 /// The lag at which the continuous archive counts as behind. The alert in docker/observe uses the
@@ -189,7 +189,9 @@ pub const NONCE_MS_MAX: u64 = 24 * 60 * 60 * 1000;
 pub const MAILED_LINK_MS: u64 = 60 * 60 * 1000;
 /// Valid emailed links per account. This also limits the emails that anonymous requests can trigger.
 pub const MAILED_LINKS_MAX: i64 = 3;
-/// How long a password link that an admin passes on is valid: long enough for a weekend.
+/// How long the link that creates the first owner is valid.
+pub const SETUP_LINK_MS: u64 = 7 * 24 * 60 * 60 * 1000;
+/// How long a password link from an admin or operator is valid: long enough for a weekend.
 pub const HANDED_LINK_MS: u64 = 3 * 24 * 60 * 60 * 1000;
 /// Numeric suffixes that are tried when a name is taken.
 pub const NAME_NUMBERS_TRIED: u64 = 50;

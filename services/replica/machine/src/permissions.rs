@@ -17,6 +17,7 @@
 //! Tests: tests/suite/commands/permissions.rs repeats the table by hand and compares each cell with
 //! the state machine. docs/protocol.md has it for client authors.
 
+pub(crate) mod bot_admins;
 pub(crate) mod bots;
 pub(crate) mod programs;
 

@@ -113,9 +113,9 @@ fn current(body: &Body) -> Policy {
         }
 
         // Invitations. The exclusions apply to the invitation's room, if it has one.
-        Body::CreateInvitation(_) | Body::CreateInvitationWithTerms(_) => {
-            allow_in(Admins, MANAGES_ROOM)
-        }
+        // An operator can create only a setup link.
+        Body::CreateInvitation(_) => allow_in(Admins, MANAGES_ROOM).or_system(),
+        Body::CreateInvitationWithTerms(_) => allow_in(Admins, MANAGES_ROOM),
         Body::RevokeInvitation(_) => allow(Admins),
 
         // Jobs. Repeating a claim changes nothing.
@@ -265,8 +265,8 @@ fn current(body: &Body) -> Policy {
             _ => allow(Owners).or_system().retain(Retention::None),
         },
         Body::RecordTransfer(command) => match command.kind() {
-            TransferKind::ExportOwn => allow(AnyAccount).or_system(),
-            TransferKind::ExportPublic => allow(Admins).or_system(),
+            TransferKind::ExportOwn | TransferKind::ExportRoom => allow(AnyAccount).or_system(),
+            TransferKind::ExportPublic | TransferKind::ExportAudit => allow(Admins).or_system(),
             _ => allow(Owners).or_system(),
         },
 

@@ -47,7 +47,7 @@ test("records changes over HTTP and the socket with time and address", async (t)
     role: "guest",
   });
   await expectStatus(ada, 204, `DELETE /invitations/${invitation.id}`);
-  await expectStatus(ada, 204, `POST /people/${mia.id}/password`, { password: PASSWORD });
+  await expectStatus(team.owner, 204, `POST /people/${mia.id}/password`, { password: PASSWORD });
   await createBot(team, "Deploy");
   await changeAccount(team, mia, { active: false });
   await changeAccount(team, mia, { active: true });
@@ -74,7 +74,7 @@ test("records changes over HTTP and the socket with time and address", async (t)
     "Ada | hook_deleted | CI",
     "Ada | invitation_created | guest",
     "Ada | invitation_revoked",
-    "Ada | password_reset | Mia",
+    "Olga | password_reset | Mia",
     "Olga | bot_created | Deploy",
     "Olga | deactivated | Mia",
     "Olga | reactivated | Mia",

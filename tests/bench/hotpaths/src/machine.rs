@@ -70,6 +70,7 @@ pub(crate) fn steps(slots: u64) -> Result<Box<dyn FnMut() -> Result<()>>> {
     let account = CreateAccount {
         name: "alice".to_owned(),
         token_hash: vec![7; 32],
+        trial: true,
         ..CreateAccount::default()
     };
     log.apply(vec![command(1, 0, Body::CreateAccount(account))], true)?;

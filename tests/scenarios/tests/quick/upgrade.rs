@@ -46,8 +46,10 @@ fixtures! {
     restores_the_backup_of_07c3d153: restores("state20-log2"),
     opens_the_data_of_6904fd17: opens("state23-log2"),
     restores_the_backup_of_6904fd17: restores("state23-log2"),
-    opens_the_current_data: opens("state26-log2"),
-    restores_the_current_backup: restores("state26-log2"),
+    opens_the_data_of_8b6d1bbb: opens("state26-log2"),
+    restores_the_backup_of_8b6d1bbb: restores("state26-log2"),
+    opens_the_current_data: opens("state27-log2"),
+    restores_the_current_backup: restores("state27-log2"),
 }
 
 #[test]

@@ -102,9 +102,8 @@ impl Generator {
             let factor = if random.per_mille(100) { 6 } else { 1 };
             kinds.extend(std::iter::repeat_n(*kind, kind.weight() * factor));
         }
-        let [first, second, third, fourth, current] = VERSIONS;
         let version = match origin {
-            Origin::Empty => random.pick(&[first, second, third, fourth, current, current]),
+            Origin::Empty => random.pick(&[&VERSIONS[..], &[BATCH_VERSION]].concat()),
             Origin::Format7 | Origin::Format14 => origin.version(),
         };
         let steps_left = if seed % 500 == 499 {

@@ -19,7 +19,7 @@ pub enum Origin {
 }
 
 /// The batch versions that the releases write, and the current one.
-pub(crate) const VERSIONS: [u32; 5] = [7, 11, 12, 13, machine::limits::BATCH_VERSION];
+pub(crate) const VERSIONS: [u32; 6] = [7, 11, 12, 13, 14, machine::limits::BATCH_VERSION];
 
 /// A fixture is unpacked once per process, which takes longer than a life.
 type Unpacked = OnceLock<Checked<Vec<u8>>>;

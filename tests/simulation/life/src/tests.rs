@@ -84,6 +84,7 @@ fn sign_up(number: u8) -> Command {
     let account = CreateAccount {
         name: format!("Ann {number}"),
         token_hash: vec![number; 32],
+        trial: true,
         ..Default::default()
     };
     command(number, 0, Body::CreateAccount(account))

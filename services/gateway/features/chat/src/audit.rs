@@ -11,6 +11,7 @@ use axum::http::header;
 use axum::response::{IntoResponse as _, Response};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::ListAuditRequest;
+use proto::v1::record_transfer::Kind;
 use serde::Deserialize;
 
 use crate::Chat;
@@ -22,6 +23,7 @@ use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Admin, Limit, Params};
 use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::audit::record_read;
 use gateway_shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 
 pub(crate) fn routes() -> Routes<Chat> {
@@ -92,6 +94,7 @@ async fn download(
 ) -> Result<Response, Error> {
     // Errors of the first read still have a status.
     let (first, next) = read(&replicas, &admin, params.before).await?;
+    record_read(&replicas, &admin, Kind::ExportAudit, None).await?;
     let others = stream::try_unfold(next, move |next| {
         let (replicas, admin) = (replicas.clone(), admin.clone());
         async move {

@@ -14,6 +14,7 @@ use crate::Chat;
 use frames::ids::{RoomId, UserId};
 use frames::{ChangeSettings, ChangeTeam, ResetPassword, SettingsAnswer, SignUpMode, TeamAnswer};
 use gateway_core::auth::Auth;
+use gateway_core::auth::trial::Trial;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::answers;
@@ -28,7 +29,7 @@ pub(crate) fn routes() -> Routes<Chat> {
         tag "workspace";
         get "/api/v1/people" => people::list, "getPeople", "List the users you can see";
         post "/api/v1/people/{id}/password" => reset_password,
-            "resetPassword", "Set a user's password directly", |op| op.fails(&[ConfirmationNeeded]);
+            "resetPassword", "Set a user's password (owners only)", |op| op.fails(&[ConfirmationNeeded]);
         get "/api/v1/settings" => settings, "getSettings", "Get the sign-up mode and team name";
         patch "/api/v1/settings" => change_settings,
             "changeSettings", "Change the sign-up mode, team name or access to public rooms";
@@ -50,7 +51,7 @@ async fn reset_password(
 ) -> Result<NoContent, Error> {
     let user = path_id(&id, "person")?;
     passwords::require_strong(&request.password)?;
-    auth.require_confirmed_if_protected(&admin).await?;
+    auth.require_confirmed(&admin).await?;
     let password = chat.passwords.hash(request.password).await?;
     auth.require_session(&admin).await?;
     let body = command::Body::ResetPassword(v1::ResetPassword { user, password });
@@ -60,9 +61,12 @@ async fn reset_password(
 }
 
 /// It needs no session, because the sign-in screen shows it.
-async fn settings(State(replicas): State<Replicas>) -> Result<Json<SettingsAnswer>, Error> {
+async fn settings(
+    State(replicas): State<Replicas>,
+    trial: Trial,
+) -> Result<Json<SettingsAnswer>, Error> {
     let answer = replicas.reads.query(GetSettingsRequest::default()).await?;
-    Ok(Json(answers::settings(answer)))
+    Ok(Json(answers::settings(answer, trial)))
 }
 
 async fn change_settings(

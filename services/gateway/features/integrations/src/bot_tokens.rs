@@ -86,7 +86,9 @@ async fn issue(
         token_hash: token.hash().to_vec(),
         ..v1::CreateBot::default()
     });
-    auth.replicas.submit(admin.user.id, request.cid, body).await?;
+    auth.replicas
+        .submit(admin.user.id, request.cid, body)
+        .await?;
     auth.sessions.remove_all_of(UserId(account));
     let token = token.into_text();
     Ok(Created(TokenAnswer { token }))

@@ -10,6 +10,7 @@ use proto::v1::{self, BotInfo, BotState, command};
 use crate::Integrations;
 use crate::limits::BOT_READS_MAX;
 use frames::ErrorCode::NameTaken;
+use frames::ids::UserId;
 use frames::{
     AccountRole, BotEntry, BotEventKind, BotPermission, BotTrouble, BotUrls, BotsAnswer,
     CommandEntry, ConfigureBot, CreateBot, PersonEntry, SetBotPermissions, ShortcutEntry,
@@ -54,7 +55,8 @@ async fn bots(
     Ok(Json(BotsAnswer { bots }))
 }
 
-/// `None` for a webhook, which has an account, but no token, and for a bot whose token has ended.
+/// `None` for a webhook, which has an account, but no token, and for a bot whose token has ended unless it
+/// is suspended.
 async fn with_token(
     replicas: &Replicas,
     bot: PersonEntry,
@@ -71,11 +73,15 @@ async fn with_token(
     let state: BotState = info.and_then(|info| info.state.clone()).unwrap_or_default();
     let without_events = state.without_events().filter_map(BotEventKind::from_wire);
     let troubles = state.troubles.iter().filter_map(BotTrouble::from_wire);
-    Ok(sessions.iter().find(is_valid).map(|token| BotEntry {
+    let token = sessions.iter().find(is_valid);
+    let suspended = info.is_some_and(|info| info.suspended);
+    Ok((token.is_some() || suspended).then(|| BotEntry {
         id: bot.id,
         name: bot.name,
-        created_ms: token.created_ms,
-        used_ms: token.used_ms,
+        admin: Some(UserId(state.admin)).filter(|admin| admin.0 != 0),
+        suspended,
+        created_ms: token.map_or(0, |token| token.created_ms),
+        used_ms: token.map_or(0, |token| token.used_ms),
         socket_opened_ms: state.opened_ms,
         commands: info.into_iter().flat_map(commands).collect(),
         without_events: without_events.collect(),
@@ -110,7 +116,7 @@ async fn create(
         name: validate::person_name(&request.name)?.to_owned(),
         token_hash: token.hash().to_vec(),
         parent_hash: parent_hash(&admin),
-        account: 0,
+        ..v1::CreateBot::default()
     });
     replicas.submit(admin.user.id, request.cid, body).await?;
     let token = token.into_text();

@@ -1,10 +1,10 @@
 //! Other programs: those that post into the chat, and those that the chat calls.
 
+mod bot_tokens;
 mod bots;
 #[cfg(any(test, fuzzing))]
 pub mod fuzzing;
 pub mod http;
-mod imported_bots;
 mod limits;
 
 mod incoming;
@@ -65,5 +65,5 @@ impl Integrations {
 pub fn routes() -> Routes<Integrations> {
     http::routes()
         .merge(bots::routes())
-        .merge(imported_bots::routes())
+        .merge(bot_tokens::routes())
 }

@@ -28,6 +28,7 @@ use frames::{
 };
 use gateway_core::auth::cookies::{WithCookies, with_cookies};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
+use gateway_core::auth::trial::Trial;
 use gateway_core::auth::{Auth, Identity, Token};
 use gateway_core::errors::Error;
 use gateway_shared::api::extract::{
@@ -35,7 +36,6 @@ use gateway_shared::api::extract::{
 };
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::api::validate;
-use gateway_shared::credentials::tokens::require_no_end;
 use gateway_shared::credentials::{passwords, secret_hash};
 
 pub(crate) fn routes() -> Routes<SignIn> {
@@ -64,6 +64,7 @@ async fn sign_up(
     State(auth): State<Auth>,
     State(sign_in): State<SignIn>,
     _: TrustedOrigin,
+    Trial(trial): Trial,
     headers: HeaderMap,
     JsonBody(request): JsonBody<SignUp>,
 ) -> Result<WithCookies<Created<MeAnswer>>, Error> {
@@ -96,6 +97,7 @@ async fn sign_up(
         invitation,
         device: device_name(&headers),
         public_rooms_readable: !team.has_accounts,
+        trial,
     };
     let outcome = create_account(&auth, request.cid, account).await?;
     let user = created_user(&auth, &token, outcome).await?;
@@ -104,22 +106,15 @@ async fn sign_up(
     Ok(with_cookies(Created(MeAnswer { user }), cookies))
 }
 
-/// A leader rejects `public_rooms_readable` until every voter has reported its version, which takes a
-/// moment after the first start. If a voter stays down, the team starts without the setting.
-async fn create_account(
-    auth: &Auth,
-    cid: Cid,
-    mut account: CreateAccount,
-) -> Result<Outcome, Error> {
+/// A leader rejects the first sign-up until every voter has reported its version, which takes a moment after
+/// the first start.
+async fn create_account(auth: &Auth, cid: Cid, account: CreateAccount) -> Result<Outcome, Error> {
     let deadline = Instant::now() + FIRST_SIGN_UP_WAIT;
+    let waits = |error: &Error| error.code == ErrorCode::Overloaded && Instant::now() < deadline;
     loop {
         let body = command::Body::CreateAccount(account.clone());
         match auth.replicas.router.execute(NO_USER, cid, body).await {
-            Err(error) if account.public_rooms_readable && error.code == ErrorCode::Overloaded => {
-                if Instant::now() >= deadline {
-                    tracing::warn!(%error, "cannot make public rooms readable, an owner can do so later");
-                    account.public_rooms_readable = false;
-                }
+            Err(error) if account.public_rooms_readable && waits(&error) => {
                 sleep(FIRST_SIGN_UP_RETRY).await;
             }
             outcome => return outcome,
@@ -225,7 +220,7 @@ async fn change_password(
     let password_slot = reauthenticate(&auth, &sign_in, &caller, request.current).await?;
     if password_slot == 0 {
         // No password was entered, so the token alone would turn into a sign-in.
-        require_no_end(&caller.user, "set a first password")?;
+        caller.require_device()?;
     }
     let password = sign_in.passwords.hash(request.password).await?;
     auth.require_session(&caller).await?;

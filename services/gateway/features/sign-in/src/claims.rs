@@ -11,9 +11,11 @@ use proto::v1::{
 
 use super::{SignIn, password_links};
 use crate::limits::CLAIM_LINKS_PARALLEL;
+use crate::password_links::LinkEmail;
 use frames::ids::UserId;
 use frames::{
-    CLAIM_LINKS_MAX, ClaimLink, ClaimLinksAnswer, MakeClaimLinks, UnclaimedAnswer, UnclaimedPerson,
+    AccountRole, CLAIM_LINKS_MAX, ClaimLink, ClaimLinksAnswer, ErrorCode, MakeClaimLinks,
+    UnclaimedAnswer, UnclaimedPerson,
 };
 use gateway_core::auth::{Identity, Token};
 use gateway_core::errors::Error;
@@ -57,6 +59,9 @@ async fn make_links(
     state.auth.require_confirmed(&admin).await?;
     if request.mail {
         state.require_mailer()?;
+    } else if admin.user.role != AccountRole::Owner {
+        let message = "only an owner can see claim links: have them emailed, or ask an owner";
+        return Err(Error::new(ErrorCode::Forbidden, message));
     }
     let (mut people, setup) = tokio::try_join!(state.unclaimed(&admin), state.setup())?;
     people.retain(|person| request.people.contains(&person.id));
@@ -99,6 +104,23 @@ impl SignIn {
         team: &str,
         person: UnclaimedPerson,
     ) -> ClaimLink {
+        if admin.user.role != AccountRole::Owner {
+            let email = LinkEmail {
+                user: person.id,
+                name: &person.name,
+                address: person.email.as_deref().unwrap_or_default(),
+                team,
+                language: Language::of(&request.language),
+                template: "claim",
+            };
+            let error = self.mail_link_for_admin(admin, email).await.err();
+            return ClaimLink {
+                person,
+                secret: None,
+                mailed: error.is_none(),
+                error: error.map(|error| error.message.into_owned()),
+            };
+        }
         let secret = Token::random().into_text();
         let stored = async {
             let change = Some(Change::PasswordLink(secret_hash(

@@ -18,6 +18,7 @@ use gateway_core::errors::Error;
 use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::credentials::secret_hash;
+use gateway_shared::credentials::tokens::parent_hash;
 use gateway_shared::i18n::Language;
 use gateway_shared::mailer::mail_address;
 
@@ -59,6 +60,7 @@ async fn invite(
             uses: 1,
             role: request.role.to_wire().into(),
             room: request.room.map_or(0, |room| room.0),
+            parent_hash: parent_hash(&admin),
         }),
         until_ms: request.until_ms,
         address: address.clone(),

@@ -11,7 +11,8 @@ use axum::response::NoContent;
 use ops::clock::now_ms;
 use proto::v1::command::Body;
 use proto::v1::get_credentials_request::Of;
-use proto::v1::{self, CheckPasswordLinkRequest, RequestPasswordLink, outcome};
+use proto::v1::restore_access::Change;
+use proto::v1::{self, CheckPasswordLinkRequest, RequestPasswordLink, RestoreAccess, outcome};
 use sha2::{Digest as _, Sha256};
 use tokio::sync::Semaphore;
 use uuid::Uuid;
@@ -23,7 +24,7 @@ use frames::ErrorCode::NotFound;
 use frames::ids::Cid;
 use frames::ids::UserId;
 use frames::{CheckPasswordLink, ForgotPassword, Password, PasswordLinkAnswer, UsePasswordLink};
-use gateway_core::auth::Token;
+use gateway_core::auth::{Identity, Token};
 use gateway_core::errors::Error;
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::router::for_client;
@@ -142,7 +143,53 @@ fn invalid() -> Error {
     )
 }
 
+/// An email with a link that an admin has requested for another user.
+pub(super) struct LinkEmail<'a> {
+    pub(super) user: UserId,
+    pub(super) name: &'a str,
+    /// Empty if the account has none.
+    pub(super) address: &'a str,
+    pub(super) team: &'a str,
+    pub(super) language: &'a Language,
+    pub(super) template: &'a str,
+}
+
 impl SignIn {
+    /// Only the mailbox learns the link, because the admin could otherwise take over the account.
+    pub(super) async fn mail_link_for_admin(
+        &self,
+        admin: &Identity,
+        email: LinkEmail<'_>,
+    ) -> Result<(), Error> {
+        let mailer = self.require_mailer()?;
+        if email.address.is_empty() {
+            let message = "this account has no confirmed email address: ask an owner for a link";
+            return Err(Error::bad_request(message));
+        }
+        let secret = Token::random().into_text();
+        let body = Body::RestoreAccess(RestoreAccess {
+            session: admin.token_hash.to_vec(),
+            user: email.user.0,
+            change: Some(Change::MailedLink(RequestPasswordLink {
+                user: 0,
+                secret_hash: secret_hash(PURPOSE, &secret)?,
+                address: email.address.to_owned(),
+            })),
+        });
+        self.replicas().submit_once(admin.user.id, body).await?;
+        let link = mailer.link(&format!("#/password/{secret}"));
+        let arguments = [("team", email.team), ("name", email.name), ("link", &link)];
+        let (subject, text) = email.language.email(email.template, &arguments);
+        let sent = mailer.send_text(email.address, &subject, text).await;
+        // The SMTP server's error can quote the email.
+        sent.map_err(|why| {
+            Error::internal(format!(
+                "cannot send the email: {}",
+                why.replace(&secret, "…")
+            ))
+        })
+    }
+
     /// The state machine decides whether the account gets one.
     async fn mail_password_link(&self, account: v1::GetCredentialsResponse) -> Result<(), Error> {
         let to = account.sign_in.unwrap_or_default();

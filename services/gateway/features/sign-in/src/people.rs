@@ -5,19 +5,21 @@ use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::command::Body;
 use proto::v1::restore_access::Change;
-use proto::v1::{ListSignInsRequest, RestoreAccess, SetActive, SetRole};
+use proto::v1::{ListSignInsRequest, RestoreAccess, Role, SetActive, SetRole, SignInSummary};
 use uuid::Uuid;
 
 use super::{SignIn, password_links};
 use crate::accounts::deactivate_self;
+use crate::password_links::LinkEmail;
 use frames::ids::{Cid, UserId};
-use frames::{ChangePerson, Deactivate, PersonSignIn, WithSecret};
+use frames::{AccountRole, ChangePerson, Deactivate, ErrorCode, PersonSignIn, WithSecret};
 use gateway_core::auth::{Auth, Identity};
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Admin, Caller, JsonBody, TrustedOrigin, path_id};
 use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::credentials::secret_hash;
+use gateway_shared::i18n::Language;
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
@@ -28,7 +30,10 @@ pub(crate) fn routes() -> Routes<SignIn> {
         get "/api/v1/people/{id}/sign-in" => get, "getSignInOfPerson",
             "Get a user's sign-in methods";
         post "/api/v1/people/{id}/password-link" => make_link,
-            "createPasswordLink", "Create a password reset link for a user",
+            "createPasswordLink", "Create a password reset link for a user (owners only)",
+            |op| op.fails(&[ConfirmationNeeded, PasswordsOff, NotAdmitted]);
+        post "/api/v1/people/{id}/password-link/mail" => mail_link,
+            "mailPasswordLink", "Email a password reset link to a user's own address",
             |op| op.fails(&[ConfirmationNeeded, PasswordsOff, NotAdmitted]);
         delete "/api/v1/people/{id}/second-factor" => clear_second_factor,
             "clearSecondFactor", "Reset a user's two-factor authentication and revoke their sessions",
@@ -45,17 +50,7 @@ async fn get(
     Path(id): Path<String>,
 ) -> Result<Json<PersonSignIn>, Error> {
     let user = path_id(&id, "person")?;
-    let request = ListSignInsRequest {
-        user: admin.user.id.0,
-        after: user.saturating_sub(1),
-        limit: 1,
-    };
-    let (found, setup) = tokio::try_join!(
-        state.replicas().reads.query_as_admin(request),
-        state.setup()
-    )?;
-    let person = found.people.into_iter().find(|one| one.user == user);
-    let person = person.ok_or_else(|| Error::no_such("person"))?;
+    let (person, setup) = tokio::try_join!(summary_of(&state, &admin, user), state.setup())?;
     Ok(Json(PersonSignIn {
         id: UserId(user),
         has_password: person.has_password,
@@ -64,6 +59,38 @@ async fn get(
         providers: setup.names(&person.providers),
         email: Some(person.address).filter(|address| !address.is_empty()),
     }))
+}
+
+async fn summary_of(state: &SignIn, admin: &Identity, user: u64) -> Result<SignInSummary, Error> {
+    let request = ListSignInsRequest {
+        user: admin.user.id.0,
+        after: user.saturating_sub(1),
+        limit: 1,
+    };
+    let found = state.replicas().reads.query_as_admin(request).await?;
+    let person = found.people.into_iter().find(|one| one.user == user);
+    person.ok_or_else(|| Error::no_such("person"))
+}
+
+async fn mail_link(
+    State(state): State<SignIn>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    Path(id): Path<String>,
+) -> Result<NoContent, Error> {
+    let user = UserId(path_id(&id, "person")?);
+    state.auth.require_confirmed(&admin).await?;
+    let (person, setup) = tokio::try_join!(summary_of(&state, &admin, user.0), state.setup())?;
+    let email = LinkEmail {
+        user,
+        name: &person.name,
+        address: &person.address,
+        team: setup.title(),
+        language: Language::of_user(&state.replicas().reads, user).await?,
+        template: "reset",
+    };
+    state.mail_link_for_admin(&admin, email).await?;
+    Ok(NoContent)
 }
 
 async fn make_link(
@@ -135,7 +162,10 @@ async fn change(
     let user = path_id(&id, "person")?;
     let body = match (request.role, request.active) {
         (Some(role), None) => {
-            auth.require_confirmed_if_protected(&caller).await?;
+            match is_privileged(role.to_wire()) {
+                true => auth.require_confirmed(&caller).await?,
+                false => auth.require_confirmed_if_protected(&caller).await?,
+            }
             let role = role.to_wire().into();
             Body::SetRole(SetRole { user, role })
         }
@@ -146,7 +176,15 @@ async fn change(
             };
             return deactivate_self(&auth, &sign_in, &caller, request).await;
         }
-        (None, Some(active)) => Body::SetActive(SetActive { user, active }),
+        (None, Some(active)) => {
+            if active
+                && caller.user.role == AccountRole::Owner
+                && is_privileged(role_of(&sign_in, &caller, user).await?)
+            {
+                caller.require_device()?;
+            }
+            Body::SetActive(SetActive { user, active })
+        }
         _ => return Err(Error::bad_request("send either role or active")),
     };
     replicas.submit(caller.user.id, request.cid, body).await?;
@@ -154,4 +192,18 @@ async fn change(
     // now.
     auth.sessions.remove_all_of(UserId(user));
     Ok(NoContent)
+}
+
+/// Whether the role allows sensitive actions on the team. A token must not hand it to an account that the
+/// token's holder has created, or has the password of.
+const fn is_privileged(role: Role) -> bool {
+    matches!(role, Role::Owner | Role::Admin)
+}
+
+async fn role_of(state: &SignIn, admin: &Identity, user: u64) -> Result<Role, Error> {
+    match summary_of(state, admin, user).await {
+        // Integrations have no sign-in methods.
+        Err(error) if error.code == ErrorCode::NotFound => Ok(Role::Bot),
+        found => Ok(Role::try_from(found?.role).unwrap_or(Role::Owner)),
+    }
 }

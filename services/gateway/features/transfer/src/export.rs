@@ -6,6 +6,7 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
+use proto::v1::record_transfer::Kind;
 use serde::Deserialize;
 use serde_json::json;
 use transfer::export::{self, Own, Team};
@@ -22,6 +23,7 @@ use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::reads::Page;
 use gateway_shared::api::extract::{Admin, Caller, Params, READ, path_id};
 use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::audit::record_read;
 use gateway_shared::files::names::disposition;
 use gateway_shared::later;
 
@@ -38,7 +40,7 @@ pub fn routes() -> Routes<Transfers> {
         get "/api/v1/me/export" => own, "exportOwnData", "Export your profile, messages and files",
             |op| op.without(&["private"]).responds(200, "A ZIP archive", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
         get "/api/v1/rooms/{id}/export" => room, "exportRoom", "Export a room as an HTML page",
-            |op| op.responds(200, "An HTML file", &["text/html"]).fails(&[NotFound, NotMember, Overloaded]);
+            |op| op.responds(200, "An HTML file", &["text/html"]).fails(&[NotFound, NotMember, ForbiddenOrigin, Overloaded]);
     }
 }
 
@@ -124,11 +126,13 @@ async fn own(
 
 async fn room(
     State(transfers): State<Transfers>,
+    headers: HeaderMap,
     Caller(caller): Caller<READ>,
     client: ClientAddress,
     Path(id): Path<String>,
     Params(params): Params<RoomParams>,
 ) -> Result<Response, Error> {
+    require_own_page(&headers)?;
     let id = path_id(&id, "room")?;
     let mut link = Link::open(&transfers, &caller, client, EVERYONE).await?;
     link.room = Some(RoomId(id));
@@ -139,6 +143,13 @@ async fn room(
         .history(user, RoomId(id), Page::After(Seq(0)), 1, Slot(0))
         .await?
         .head;
+    record_read(
+        &transfers.auth.replicas,
+        &caller,
+        Kind::ExportRoom,
+        link.room,
+    )
+    .await?;
     let begin = move |link: &Link| {
         let outline = transfer::outline(link, "")?;
         let room = outline.rooms.iter().find(|room| room.room == id).cloned();

@@ -7,6 +7,7 @@ use frames::{
     AccountRole, EventKind, InvitationEntry, LastReply, MentionsAnswer, MessagesAnswer,
     SearchAnswer, SearchHit, SettingsAnswer, SignUpMode, SnippetPiece, Thread, ThreadsAnswer,
 };
+use gateway_core::auth::trial::Trial;
 use gateway_core::convert::{event, person, thread_state};
 use gateway_core::errors::Error;
 
@@ -96,11 +97,13 @@ fn thread(thread: v1::Thread) -> Result<Thread, Error> {
 }
 
 /// Modes that a later version has added are treated as the strictest one.
-pub fn settings(settings: v1::GetSettingsResponse) -> SettingsAnswer {
+/// The sign-up mode is the one that applies to this request.
+pub fn settings(settings: v1::GetSettingsResponse, Trial(trial): Trial) -> SettingsAnswer {
+    let is_chosen = settings.settings.iter().any(|team| team.sign_up_chosen);
     SettingsAnswer {
         sign_up: match settings.sign_up() {
-            v1::SignUpMode::Open => SignUpMode::Open,
-            v1::SignUpMode::Invitation => SignUpMode::Invitation,
+            v1::SignUpMode::Open if is_chosen || trial => SignUpMode::Open,
+            v1::SignUpMode::Open | v1::SignUpMode::Invitation => SignUpMode::Invitation,
             v1::SignUpMode::Closed | v1::SignUpMode::Unspecified => SignUpMode::Closed,
         },
         logo: settings

@@ -1,5 +1,6 @@
 //! Bots that use Slack's API: their settings, slash commands and the events that they receive.
 
+mod adoption;
 mod commands;
 mod directory;
 mod files;

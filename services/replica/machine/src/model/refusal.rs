@@ -395,7 +395,18 @@ command_refusals! {
         "a bot can have {} command URLs and {} redirect URLs, and each URL can have {} bytes",
         limits::BOT_COMMANDS_MAX, limits::BOT_REDIRECTS_MAX, limits::HOOK_URL_BYTES_MAX;
     BotNeedsOwner = 187, Forbidden,
-        "this bot can read conversations that you cannot, so only an owner can do this";
+        "this could reveal the bot's private conversations, so it needs a signed-in owner or the \
+         admin who holds the bot's token";
+    SetupLinkNeeded = 195, SignUpClosed,
+        "this server has no owner yet: open the link that `chatterbox setup-link` prints on the server";
+    OwnerExists = 196, Forbidden,
+        "this team already has an owner: to get back in, see `chatterbox user --help`";
+    PasswordNeedsOwner = 197, Forbidden,
+        "only an owner can set another user's password or see their reset link: have the link \
+         emailed to the user, or ask an owner";
+    GroupNeedsOwner = 198, Forbidden,
+        "a private room that you are not in follows this group, so only a signed-in owner or an \
+         admin in that room can change the group's members";
     BotHasRequestUrl = 188, Forbidden,
         "this bot has a request URL: to use Socket Mode, ask an admin to remove its URLs";
     BotSubscriptionsInvalid = 189, BadRequest,

@@ -62,7 +62,7 @@ impl Role {
     }
 
     /// Whether this role may change the role of an account that has the role `other`, deactivate
-    /// it, or reset its password.
+    /// it, or help it to sign in.
     pub(crate) fn may_manage(self, other: Self) -> bool {
         match self {
             Self::Owner => true,

@@ -147,6 +147,17 @@ impl Rule {
     pub(crate) const ESCAPED_COMMANDS: Self = Self(14);
     /// A bot stores its event subscriptions, and the problems of its request URL.
     pub(crate) const REQUEST_URLS: Self = Self(14);
+
+    /// The first owner needs a setup link, and everyone else an invitation unless an owner has opened sign-up.
+    pub(crate) const CLOSED_SIGN_UP: Self = Self(15);
+    /// No admin or token can reach private content through a password, a group or another admin's bot.
+    pub(crate) const NO_ESCALATION: Self = Self(15);
+    /// A bot depends on its admin, and an invitation on its token and on its room staying public.
+    pub(crate) const DEPENDENT_GRANTS: Self = Self(15);
+    /// Access from an identity provider lasts only while the provider confirms it.
+    pub(crate) const CONFIRMED_GRANTS: Self = Self(15);
+    /// The audit log records every bulk read, and the servers and replicas that join or leave.
+    pub(crate) const AUDITED_COPIES: Self = Self(15);
 }
 
 /// All rules up to a batch version.

@@ -43,7 +43,7 @@ pub(crate) fn is_program(connection: &Connection, user: UserId) -> rusqlite::Res
 }
 
 /// Whether a stored session may be used. An integration can use only the token that it was created with, and
-/// that of its OAuth installation. An imported bot is created without a token, and gets one by `CreateBot`.
+/// those of its adoption and its OAuth installation. An imported bot is created without a token, and gets one by `CreateBot`.
 pub(crate) fn is_valid_session(
     connection: &Connection,
     user: UserId,
@@ -64,7 +64,9 @@ pub(crate) fn is_valid_session(
     let query = "SELECT state FROM bots WHERE user = ?1";
     let state: Option<Vec<u8>> = connection.find_row(query, [user], |row| row.get(0))?;
     let state = state.and_then(|state| BotState::decode(state.as_slice()).ok());
-    Ok(state.is_some_and(|state| state.installed_token_hash == token_hash))
+    Ok(state.is_some_and(|state| {
+        state.installed_token_hash == token_hash || state.adopted_token_hash == token_hash
+    }))
 }
 
 /// Whether an import has created the account as a bot.

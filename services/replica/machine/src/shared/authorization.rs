@@ -65,6 +65,16 @@ impl Context<'_> {
         Err(CommandRefusal::RoleTooLow.into())
     }
 
+    /// Whether the author could export every room, and so gains nothing by another way into private content.
+    /// An owner's access token cannot export.
+    pub(crate) fn may_read_everything(
+        &mut self,
+        author: UserId,
+        by_token: bool,
+    ) -> Result<bool, StorageError> {
+        Ok(self.known_account(author)?.role == Role::Owner && !by_token)
+    }
+
     /// Rejects an account that belongs to an integration.
     pub(crate) fn require_no_program(&self, user: UserId) -> Result<(), CommandError> {
         if self.rules.has(Rule::PROGRAM_ACCOUNTS) && is_program(self.connection, user)? {

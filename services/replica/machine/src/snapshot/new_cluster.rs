@@ -99,7 +99,9 @@ impl Access {
             without_sign_in: accounts(&format!("NOT ({can_sign_in})"))?,
             owners_with_sign_in: accounts(&format!("role = 1 AND ({can_sign_in})"))?,
             sessions: count("SELECT count(*) FROM sessions")? - bot_tokens,
-            invitations: count("SELECT count(*) FROM invitations WHERE uses_left > 0")?,
+            invitations: count(
+                "SELECT count(*) FROM invitations WHERE uses_left > 0 AND created_by > 0",
+            )?,
             webhooks: rows("hooks", "SELECT 1 FROM hooks")?
                 + rows("outgoing_hooks", "SELECT 1 FROM outgoing_hooks")?,
             bot_tokens,

@@ -77,6 +77,7 @@ const LATER_TABLES: &[&str] = &[
     "polls",
     "poll_votes",
     "huddles",
+    "invitation_parents",
 ];
 
 /// Splits a column into the values that format 14 stores instead, and the remaining bytes that format 14

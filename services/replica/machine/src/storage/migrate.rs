@@ -265,6 +265,6 @@ fn has_table(connection: &Connection, name: &str) -> rusqlite::Result<bool> {
 }
 
 const _: () = assert!(
-    matches!(limits::FORMAT_VERSIONS_RELEASED, [7, 14, 20, 23]) && limits::FORMAT_VERSION == 26,
+    matches!(limits::FORMAT_VERSIONS_RELEASED, [7, 14, 20, 23, 26]) && limits::FORMAT_VERSION == 27,
     "the steps between them are written here"
 );

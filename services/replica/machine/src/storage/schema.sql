@@ -170,7 +170,7 @@ CREATE INDEX accounts_by_address ON account_addresses (address COLLATE NOCASE);
 CREATE TABLE password_links (
     secret_hash BLOB    PRIMARY KEY CHECK (length(secret_hash) = 32), -- SHA-256
     user        INTEGER NOT NULL,
-    origin      INTEGER NOT NULL, -- 1 emailed, 2 passed on by an admin or operator
+    origin      INTEGER NOT NULL, -- 1 emailed on request, 2 shown to its creator, 3 emailed for an admin
     created_by  INTEGER NOT NULL, -- the admin; 0: an anonymous request or an operator
     until_ms    INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
@@ -230,7 +230,7 @@ CREATE TABLE settings (
 CREATE TABLE invitations (
     id          INTEGER PRIMARY KEY,
     secret_hash BLOB    NOT NULL UNIQUE CHECK (length(secret_hash) = 32), -- SHA-256
-    created_by  INTEGER NOT NULL,
+    created_by  INTEGER NOT NULL, -- 0: an operator created this setup link
     created_ms  INTEGER NOT NULL,
     uses_left   INTEGER NOT NULL, -- 0: used up or revoked
     role        INTEGER NOT NULL, -- as in `accounts`
@@ -253,6 +253,13 @@ CREATE TABLE invitation_addresses (
     address    TEXT NOT NULL,
     language   TEXT NOT NULL
 ) STRICT;
+
+-- Invitations that an access token has created, and that are revoked with it. Filled from batch version 15 on.
+CREATE TABLE invitation_parents (
+    parent     BLOB    NOT NULL CHECK (length(parent) = 32), -- as in `tokens`
+    invitation INTEGER NOT NULL,
+    PRIMARY KEY (parent, invitation)
+) STRICT, WITHOUT ROWID;
 
 -- Groups to mention (groups.rs). A deleted one keeps an empty row: `max(id) + 1` is the next id.
 CREATE TABLE user_groups (

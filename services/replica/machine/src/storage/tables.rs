@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 91] = [
+pub(crate) const TABLES: [Table; 92] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -167,6 +167,11 @@ pub(crate) const TABLES: [Table; 91] = [
         name: "invitation_addresses",
         columns: "invitation, address, language",
         key: &["invitation"],
+    },
+    Table {
+        name: "invitation_parents",
+        columns: "parent, invitation",
+        key: &["parent", "invitation"],
     },
     Table {
         name: "user_groups",

@@ -36,6 +36,7 @@ mod features {
     mod emoji_and_photos;
     mod files;
     mod first_message;
+    mod grant_sources;
     mod groups;
     mod huddles;
     mod invitations;

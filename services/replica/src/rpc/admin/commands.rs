@@ -19,7 +19,7 @@ const UNCONFIRMED: &str = "the cluster has not confirmed the change: run the com
 const UPGRADING: &str = "a voter still runs an earlier release, or has not responded since its upgrade: \
                          upgrade all voters, then run the command again";
 
-/// Submits an import, export or backup command. An operator cannot send users' commands this way.
+/// Submits an import, export or backup command, or a setup link. An operator cannot send users' commands this way.
 pub(super) async fn submit_transfer(
     member: &Member,
     command: pb::Command,
@@ -27,10 +27,15 @@ pub(super) async fn submit_transfer(
     if command.author != 0
         || !matches!(
             command.body,
-            Some(Body::Import(_) | Body::RecordTransfer(_) | Body::RecordBackup(_))
+            Some(
+                Body::Import(_)
+                    | Body::RecordTransfer(_)
+                    | Body::RecordBackup(_)
+                    | Body::CreateInvitation(_)
+            )
         )
     {
-        let why = "the command must be import, record_transfer or record_backup, without an author";
+        let why = "the command must be import, record_transfer, record_backup or a setup link, without an author";
         return Err(RpcError::InvalidArgument(why.to_owned()));
     }
     let status = member.driver.status_now().await;

@@ -145,6 +145,7 @@ fn sign_up() -> Body {
     Body::CreateAccount(CreateAccount {
         name: "alice".to_owned(),
         token_hash: vec![7; 32],
+        trial: true,
         ..CreateAccount::default()
     })
 }

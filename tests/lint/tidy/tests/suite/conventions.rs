@@ -113,7 +113,7 @@ fn files_have_no_machine_specific_paths() -> Result<()> {
 #[test]
 fn documents_name_releases_by_version() -> Result<()> {
     let commits = ["34fe70b", "2925fb2", "07c3d15", "6904fd1"];
-    let allowed = ["CONTRIBUTING.md", "docs/operate/upgrade.md"];
+    let allowed = ["CHANGELOG.md", "CONTRIBUTING.md", "docs/operate/upgrade.md"];
     let violations: Vec<String> = files()?
         .iter()
         .filter(|file| file.path.ends_with(".md") && !allowed.contains(&file.path.as_str()))
@@ -121,8 +121,8 @@ fn documents_name_releases_by_version() -> Result<()> {
         .map(|file| file.path.clone())
         .collect();
     report(
-        "only the upgrade notes and CONTRIBUTING.md name a release by its commit",
-        "readers know versions; put upgrade steps in the upgrade notes",
+        "only the changelog, the upgrade guide and CONTRIBUTING.md name a release by its commit",
+        "readers know versions; put upgrade steps in the changelog",
         &violations,
     )
 }

@@ -51,7 +51,8 @@ impl Draw<'_> {
                     password,
                     invitation,
                     device,
-                    public_rooms_readable: team.version >= 13 && self.chance(500)
+                    public_rooms_readable: team.version >= 13 && self.chance(500),
+                    trial: team.accounts.len() < 3 || self.chance(900)
                 });
                 (self.or_anybody(GATEWAY), body)
             }
@@ -159,6 +160,10 @@ impl Draw<'_> {
             }
             Kind::CreateInvitation => {
                 let (author, room) = self.seat(Account::is_admin);
+                let (author, parent_hash) = match self.chance(200) {
+                    true => self.caller(Account::is_admin),
+                    false => (author, Vec::new()),
+                };
                 let room = if self.chance(700) { room } else { 0 };
                 let role = self.variant(&[Role::Guest as i32, Role::Member as i32]);
                 let (secret_hash, uses) = (self.hash(), self.near_u32(2));
@@ -168,7 +173,8 @@ impl Draw<'_> {
                         secret_hash,
                         uses,
                         role,
-                        room
+                        room,
+                        parent_hash
                     }),
                 )
             }
@@ -652,6 +658,7 @@ impl Draw<'_> {
                         } else {
                             0
                         },
+                        adopt: self.chance(150),
                         name,
                         token_hash,
                         parent_hash

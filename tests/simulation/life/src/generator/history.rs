@@ -47,6 +47,7 @@ impl Draw<'_> {
         let record = v1::RecordTransfer {
             kind: self.variant(&[0, 1, 2, 3]),
             detail: self.word(&["", "slack", "slack", "a\nb"]),
+            ..Default::default()
         };
         let author = if self.chance(500) {
             self.anybody()

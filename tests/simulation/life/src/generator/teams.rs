@@ -25,6 +25,7 @@ impl Draw<'_> {
             },
             role: self.variant(&[Role::Guest as i32, Role::Member as i32]),
             room: if self.chance(500) { room } else { 0 },
+            ..Default::default()
         };
         let terms = v1::CreateInvitationWithTerms {
             invitation: (!self.odd()).then_some(invitation),
@@ -50,6 +51,7 @@ impl Draw<'_> {
             description: self.chance(300).then(|| self.word(&["", "On call"])),
             add: self.some_accounts(),
             remove: self.some_accounts(),
+            ..Default::default()
         };
         (self.account(Account::is_admin), Body::ChangeGroup(change))
     }

@@ -36,6 +36,7 @@ fn log() -> Vec<Entry> {
     let account = Body::CreateAccount(CreateAccount {
         name: "Ann".to_owned(),
         token_hash: vec![7; 32],
+        trial: true,
         ..CreateAccount::default()
     });
     let bodies = [

@@ -5,6 +5,7 @@ use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::limits::HOLDS_PAGE_MAX;
 use proto::v1::command::Body;
+use proto::v1::record_transfer::Kind;
 use proto::v1::{self, GetRetentionRequest, HoldRoomFilter, HoldsPage, ListHolds};
 use serde::Deserialize;
 
@@ -17,6 +18,7 @@ use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Admin, JsonBody, Limit, Params, TrustedOrigin};
 use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::audit::record_read;
 
 type PageSize = Limit<50, { HOLDS_PAGE_MAX as u32 }>;
 
@@ -97,6 +99,10 @@ async fn rooms(
         }),
     };
     let page = read(&replicas, &owner, list).await?;
+    let is_private = |room: &v1::HoldRoom| room.kind() != v1::RoomKind::Public;
+    if page.rooms.iter().any(is_private) {
+        record_read(&replicas, &owner, Kind::ListPrivate, None).await?;
+    }
     let room = |room: v1::HoldRoom| HoldRoom {
         id: RoomId(room.room),
         kind: match room.kind() {

@@ -71,6 +71,7 @@ async fn change(
         description: request.description,
         add: numbers(&request.add),
         remove: numbers(&request.remove),
+        by_token: admin.user.scope.is_some(),
     });
     replicas.submit(admin.user.id, request.cid, body).await?;
     Ok(NoContent)

@@ -24,6 +24,7 @@ use gateway_shared::api::answers;
 use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::credentials::secret_hash;
+use gateway_shared::credentials::tokens::parent_hash;
 
 pub(super) fn routes() -> Routes<Chat> {
     api_routes! {
@@ -59,7 +60,7 @@ async fn create(
     Admin(admin): Admin,
     JsonBody(request): JsonBody<CreateInvitation>,
 ) -> Result<Created<InvitationAnswer>, Error> {
-    let body = create_command(&request)?;
+    let body = create_command(&request, parent_hash(&admin))?;
     match replicas.submit(admin.user.id, request.cid, body).await? {
         outcome::Result::InvitationCreated(created) => {
             let id = created.invitation;
@@ -70,13 +71,17 @@ async fn create(
 }
 
 /// Prefers `CreateInvitation`, because `CreateInvitationWithTerms` is rejected until all voters are upgraded.
-fn create_command(request: &CreateInvitation) -> Result<command::Body, Error> {
+fn create_command(
+    request: &CreateInvitation,
+    parent_hash: Vec<u8>,
+) -> Result<command::Body, Error> {
     let secret_hash = secret_hash("invitation", &request.secret)?;
     let invitation = |uses| v1::CreateInvitation {
         secret_hash,
         uses,
         role: request.role.to_wire().into(),
         room: request.room.map_or(0, |room| room.0),
+        parent_hash,
     };
     match (request.uses, request.max_uses, request.until_ms) {
         (Some(uses), None, 0) | (None, Some(uses @ 1..), 0) => {

@@ -15,6 +15,7 @@ use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::api::validate;
 use gateway_shared::command_names;
+use gateway_shared::credentials::tokens::require_no_end;
 use gateway_shared::outgoing::allowed_url;
 
 pub(super) fn routes() -> Routes<Integrations> {
@@ -56,6 +57,7 @@ async fn create(
     Admin(admin): Admin,
     JsonBody(request): JsonBody<CreateOutgoingHook>,
 ) -> Result<Created<HookAnswer>, Error> {
+    require_no_end(&admin.user, "create an outgoing webhook or slash command")?;
     let command = match (&request.command, request.room) {
         (Some(command), None) => command_name(command)?,
         (None, Some(_)) => String::new(),

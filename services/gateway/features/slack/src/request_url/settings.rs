@@ -62,11 +62,13 @@ pub(crate) async fn save(
 ) -> Result<BotSecrets, Error> {
     require_no_end(&admin.user, "set a bot's URLs")?;
     slack.auth.require_confirmed_if_protected(admin).await?;
+    let by_token = admin.user.scope.is_some();
     let (admin, urls) = (Actor::new(slack, &admin.user), Some(urls));
     let body = command::Body::SetBotUrls(v1::SetBotUrls {
         bot,
         urls,
         new_secrets,
+        by_token,
     });
     gateway_core::replicas::router::accepted(admin.execute(body).await?)?;
     // An owner may have taken over since, and this admin must not learn the new secrets.

@@ -121,6 +121,7 @@ pub(crate) fn people() -> Vec<Entry> {
             name: format!("person {number}"),
             token_hash: vec![number; 32],
             password: password.to_owned(),
+            trial: true,
             ..CreateAccount::default()
         })
     };

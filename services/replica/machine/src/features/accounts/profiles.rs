@@ -141,6 +141,7 @@ impl Context<'_> {
         self.team_changes.sessions |= policy.requires_second_factor(role.to_wire())
             && !policy.requires_second_factor(before.to_wire());
         self.revoke_disallowed(Some(user))?;
+        self.recheck_bots_of(user)?;
         self.rights_changed(user);
         Ok(self.profile_changed(user)?)
     }

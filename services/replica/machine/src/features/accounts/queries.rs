@@ -15,6 +15,7 @@ use crate::limits::{self, PEOPLE_REQUESTED_MAX};
 use crate::model::error::{Error, QueryError, StorageError};
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::roles::Role;
+use crate::permissions::bot_admins::is_suspended;
 use crate::permissions::bots::{is_granted, sees_everyone};
 use crate::permissions::programs::is_valid_session;
 use crate::permissions::{Read, known_accounts, reader_role, share_a_room};
@@ -107,7 +108,7 @@ impl Reader {
                 return Ok(None);
             };
             let user = UserId(from_sql(row.get(0)?));
-            if !is_valid_session(connection, user, token_hash)? {
+            if !is_valid_session(connection, user, token_hash)? || is_suspended(connection, user)? {
                 return Ok(None);
             }
             Ok(Some(GetSessionResponse {

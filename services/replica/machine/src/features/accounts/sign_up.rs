@@ -7,7 +7,7 @@ use crate::features::credentials::passwords::require_password;
 use crate::features::sessions::commands::{require_device, require_token_hash};
 use crate::features::sessions::terms::Strength;
 use crate::features::settings;
-use crate::features::settings::rows::awaits_owner;
+use crate::features::settings::rows::has_owner;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId, to_sql};
@@ -35,12 +35,13 @@ impl Context<'_> {
         require_device(&command.device)?;
         let name = names::person(&command.name, self.rules)?;
         let is_empty = self.next_id("SELECT max(id) FROM accounts")? == 1;
-        let is_first = is_empty || awaits_owner(self.connection)?;
+        let is_first = !has_owner(self.connection)?;
         // Checked before the name: a caller who cannot sign up must not learn which names exist.
         let invitation = if is_first {
+            self.check_first_sign_up(command)?;
             None
         } else {
-            self.check_sign_up(&command.invitation)?
+            self.check_sign_up(command)?
         };
         self.require_new_name(&name)?;
         if self.session_owner(&command.token_hash)?.is_some() {

@@ -3,9 +3,10 @@
 //! Must hold: every row in `tokens` has a row in `sessions`.
 //! Tests: tests/suite/features/accounts/tokens.rs.
 
+use prost::Message as _;
 use proto::v1::{
-    AccountCreated, AuditAction, AuditRecord, CreateBot, CreateToken, ReportTokenUse, TokenScope,
-    outcome,
+    AccountCreated, AuditAction, AuditRecord, BotState, CreateBot, CreateToken, ReportTokenUse,
+    TokenScope, outcome,
 };
 use rusqlite::params;
 
@@ -18,6 +19,7 @@ use crate::model::error::CommandError;
 use crate::model::ids::{UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
+use crate::model::rules::Rule;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
@@ -65,6 +67,16 @@ impl Context<'_> {
             ..CreateToken::default()
         };
         self.insert_token(user, &token, parent)?;
+        if self.rules.has(Rule::DEPENDENT_GRANTS) {
+            let state = BotState {
+                admin: author.0,
+                ..BotState::default()
+            };
+            self.connection.run(
+                "INSERT INTO bots (user, state) VALUES (?1, ?2)",
+                params![user, state.encode_to_vec()],
+            )?;
+        }
         self.record(author, AuditAction::BotCreated, audit::about(user))?;
         let created = AccountCreated {
             user: user.0,

@@ -6,7 +6,10 @@
 
 use paxos::ids::Slot;
 use proto::v1::record_backup::Kind;
-use proto::v1::{ArchivePosition, ArchiveStatus, BackupStatus, FinishedBackup, RecordBackup};
+use proto::v1::{
+    ArchivePosition, ArchiveStatus, AuditAction, AuditRecord, BackupStatus, FinishedBackup, Jobs,
+    RecordBackup,
+};
 use rusqlite::Connection;
 
 use crate::limits::{ARCHIVE_LAG_MS_MAX, CLOCK_TOLERANCE_MS};
@@ -38,6 +41,11 @@ impl Context<'_> {
             slot: 0,
             time_ms: now_ms,
         };
+        let location = |jobs: &Jobs| {
+            let settings = jobs.archived.and(jobs.archive_settings.as_ref());
+            settings.map(|settings| settings.location.clone())
+        };
+        let location_before = location(&jobs);
         match command.kind {
             Some(Kind::Bytes(bytes)) => {
                 jobs.last_backup = Some(FinishedBackup {
@@ -71,6 +79,14 @@ impl Context<'_> {
             None => {}
         }
         job_lease::write(self.connection, &jobs)?;
+        let has_started = location(&jobs).is_some_and(|now| Some(now) != location_before);
+        if has_started && self.rules.has(Rule::AUDITED_COPIES) {
+            let by_operator = AuditRecord {
+                by_operator: true,
+                ..AuditRecord::default()
+            };
+            self.record(author, AuditAction::ArchiveStarted, by_operator)?;
+        }
         Ok(Answer::done())
     }
 }

@@ -26,6 +26,24 @@ impl Context<'_> {
         self.record_numbered(0, author, action, about)
     }
 
+    /// Records that a replica, which stores all data, has joined the cluster or is no longer a voter.
+    pub(crate) fn record_replica(
+        &self,
+        number: usize,
+        action: AuditAction,
+        node: u64,
+    ) -> Result<(), StorageError> {
+        if !self.rules.has(Rule::AUDITED_COPIES) {
+            return Ok(());
+        }
+        let about = AuditRecord {
+            by_operator: true,
+            detail: format!("r{node}"),
+            ..AuditRecord::default()
+        };
+        self.record_numbered(number, NO_ONE, action, about)
+    }
+
     /// Adds one of several audit entries for the current command. `number` must be below
     /// [`limits::COMMAND_EFFECTS_MAX`], so that the entry's id stays within the slot's range of ids.
     pub(crate) fn record_numbered(

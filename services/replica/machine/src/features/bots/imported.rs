@@ -58,6 +58,9 @@ impl Context<'_> {
         // The socket tickets and URLs of the previous token must not work again.
         state.tickets.clear();
         state.urls = None;
+        if self.rules.has(Rule::DEPENDENT_GRANTS) {
+            (state.admin, state.installed_by) = (author.0, 0);
+        }
         self.store_bot(bot, &state)?;
         self.record(author, AuditAction::BotTokenCreated, audit::about(bot))?;
         Ok(Answer::done())

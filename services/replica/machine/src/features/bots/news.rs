@@ -26,6 +26,7 @@ use crate::model::error::{QueryError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
 use crate::model::roles::Role;
 use crate::model::room_kind;
+use crate::permissions::bot_admins::is_suspended;
 use crate::permissions::{Read, reader_role};
 use crate::shared::reader::Reader;
 use crate::shared::validation::page_limit;
@@ -45,6 +46,9 @@ impl Reader {
             let Some(role) = reader_role(connection, user, Read::Search)? else {
                 return Ok(None);
             };
+            if is_suspended(connection, user)? {
+                return Ok(None);
+            }
             let joined = connection.rows(
                 "SELECT m.room, m.joined_seq FROM members m CROSS JOIN rooms r ON r.id = m.room
                  WHERE m.user = ?1 AND r.name_folded NOT LIKE '+!%'",

@@ -19,6 +19,7 @@ use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
+use crate::model::rules::Rule;
 use crate::permissions::programs::is_bot_with_token;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
@@ -94,6 +95,9 @@ impl Context<'_> {
         // A socket ticket of the previous token must not work again.
         state.tickets.clear();
         state.installed_token_hash = token.token_hash;
+        if self.rules.has(Rule::DEPENDENT_GRANTS) {
+            state.installed_by = consent.admin;
+        }
         self.store_bot(bot, &state)?;
         self.record(bot, AuditAction::TokenCreated, AuditRecord::default())?;
         Ok(Answer::done())
@@ -122,7 +126,7 @@ impl Context<'_> {
         if !is_bot_with_token(self.connection, bot, self.timestamp.0)? {
             return Err(CommandRefusal::NoSuchBot.into());
         }
-        self.require_bot_manager(admin, bot)?;
+        self.require_bot_manager(admin, bot, !consent.parent_hash.is_empty())?;
         let parent = self.require_parent(admin, &consent.parent_hash)?;
         if parent.is_some() {
             self.require_token_below_limit(admin)?;

@@ -35,11 +35,19 @@ pub(crate) fn newest_position(connection: &Connection) -> rusqlite::Result<u64> 
     Ok(from_sql(newest))
 }
 
+pub(crate) fn write(
+    connection: &Connection,
+    bot: UserId,
+    state: &BotState,
+) -> rusqlite::Result<()> {
+    connection.run(
+        "INSERT OR REPLACE INTO bots (user, state) VALUES (?1, ?2)",
+        params![bot, state.encode_to_vec()],
+    )
+}
+
 impl Context<'_> {
     pub(super) fn store_bot(&self, bot: UserId, state: &BotState) -> rusqlite::Result<()> {
-        self.connection.run(
-            "INSERT OR REPLACE INTO bots (user, state) VALUES (?1, ?2)",
-            params![bot, state.encode_to_vec()],
-        )
+        write(self.connection, bot, state)
     }
 }

@@ -16,7 +16,8 @@ use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::UserId;
 use crate::model::refusal::CommandRefusal;
-use crate::model::roles::Role;
+use crate::model::rules::Rule;
+use crate::permissions::bot_admins::lacks_admin;
 use crate::permissions::programs::{is_bot_with_token, is_imported_bot};
 use crate::shared::context::Context;
 
@@ -33,10 +34,13 @@ impl Context<'_> {
             return Err(CommandRefusal::NoSuchBot.into());
         }
         if command.urls.is_some() {
-            self.require_bot_manager(author, bot)?;
+            self.require_bot_manager(author, bot, command.by_token)?;
         }
         let before = rows::state(self.connection, bot)?;
-        let kept = before.urls.as_ref().filter(|_| !command.new_secrets);
+        // A former admin must not know the secrets of a bot that resumes.
+        let renews = command.new_secrets
+            || self.rules.has(Rule::DEPENDENT_GRANTS) && lacks_admin(self.connection, &before)?;
+        let kept = before.urls.as_ref().filter(|_| !renews);
         let mut state = before.clone();
         state.urls = command.urls.map(|urls| BotUrls {
             seed: kept.map_or(urls.seed, |old| old.seed.clone()),
@@ -52,6 +56,7 @@ impl Context<'_> {
         }
         if state.urls.is_none() {
             self.revoke_installation(bot)?;
+            state.installed_by = 0;
         }
         if state != before {
             self.store_bot(bot, &state)?;
@@ -64,18 +69,25 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    /// Rejects an admin who would gain access to conversations by acting as the bot. Owners are exempt,
-    /// because they can export every room.
+    /// Rejects an admin who would gain access to conversations by acting as the bot. Another admin's bot is
+    /// out of reach even if it has no private room yet, because members trust that admin when they add it to one.
     pub(crate) fn require_bot_manager(
         &mut self,
         admin: UserId,
         bot: UserId,
+        by_token: bool,
     ) -> Result<(), CommandError> {
         let state = rows::state(self.connection, bot)?;
-        let is_allowed = if self.known_account(admin)?.role == Role::Owner {
+        let is_strict = self.rules.has(Rule::NO_ESCALATION);
+        let is_allowed = if self.may_read_everything(admin, by_token && is_strict)? {
             true
+        } else if is_strict {
+            let is_imported = is_imported_bot(self.connection, bot)?;
+            // A later import can add conversations, and then revokes only the access of `token_issuer`.
+            state.admin == admin.0
+                && (!is_imported || state.token_issuer == admin.0)
+                && !(by_token && has_room_hidden_from(self.connection, bot, admin)?)
         } else if is_imported_bot(self.connection, bot)? {
-            // A later import can add conversations, and then revokes only this admin's access.
             state.token_issuer == admin.0
         } else {
             state.urls.is_some_and(|urls| urls.admin == admin.0)

@@ -26,7 +26,9 @@ use paxos::limits::VOTERS_MAX;
 use prost::Message as _;
 use proto::v1::command::Body;
 use proto::v1::notice::Kind;
-use proto::v1::{Command, NodeHeard, NodeSilent, Notice, PostNotice, VotersChanged, room_event};
+use proto::v1::{
+    AuditAction, Command, NodeHeard, NodeSilent, Notice, PostNotice, VotersChanged, room_event,
+};
 use rusqlite::{Connection, params};
 use sha2::{Digest as _, Sha256};
 
@@ -131,7 +133,8 @@ impl Context<'_> {
             added: numbers(&mut next.voters.difference(&before)),
             removed: numbers(&mut before.difference(&next.voters)),
         };
-        for node in &changed.removed {
+        for (number, node) in changed.removed.iter().enumerate() {
+            self.record_replica(number, AuditAction::ReplicaRemoved, *node)?;
             self.connection
                 .run("DELETE FROM watched WHERE node = ?1", [to_sql(*node)])?;
         }

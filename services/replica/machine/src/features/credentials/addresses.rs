@@ -58,8 +58,8 @@ impl Context<'_> {
         language: &str,
     ) -> rusqlite::Result<()> {
         self.connection.run(
-            "DELETE FROM password_links WHERE user = ?1 AND origin = ?2",
-            params![user, Origin::Mail as i64],
+            "DELETE FROM password_links WHERE user = ?1 AND origin <> ?2",
+            params![user, Origin::Helper as i64],
         )?;
         if address.is_empty() {
             return self

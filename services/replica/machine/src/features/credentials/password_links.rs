@@ -6,15 +6,19 @@ use crate::features::settings::rows::policy;
 use crate::model::error::StorageError;
 use crate::model::ids::{UserId, from_sql, to_sql_saturating};
 use crate::model::roles::Role;
+use crate::model::rules::Rule;
 use crate::shared::context::Context;
+use crate::storage::active_rules;
 use crate::storage::sql::Sql as _;
 
 /// How a link reaches its user. The numbers are stored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Origin {
     Mail = 1,
-    /// An admin or an operator passes the link on.
+    /// An owner or an operator passes the link on.
     Helper = 2,
+    /// An admin has it emailed, and does not see it.
+    HelperMail = 3,
 }
 
 /// A password reset link that is still valid.
@@ -40,7 +44,7 @@ pub(crate) fn find(
             let link = Link {
                 user: UserId(from_sql(row.get(0)?)),
                 name: row.get(1)?,
-                is_mailed: row.get::<_, i64>(2)? == Origin::Mail as i64,
+                is_mailed: row.get::<_, i64>(2)? != Origin::Helper as i64,
             };
             let roles = Role::from_number(row.get(3)?).zip(Role::from_number(row.get(4)?));
             Ok(roles.map(|roles| (link, roles)))
@@ -51,8 +55,12 @@ pub(crate) fn find(
     let Some((link, (role, author_role))) = found.flatten() else {
         return Ok(None);
     };
-    let is_valid =
-        author_role.may_manage(role) && policy(connection)?.allows_password(role.to_wire());
+    let may_know_it = link.is_mailed
+        || author_role == Role::Owner
+        || !active_rules::stored(connection)?.has(Rule::NO_ESCALATION);
+    let is_valid = may_know_it
+        && author_role.may_manage(role)
+        && policy(connection)?.allows_password(role.to_wire());
     Ok(is_valid.then_some(link))
 }
 

@@ -15,6 +15,7 @@ use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
+use crate::model::rules::Rule;
 use crate::names::Name;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
@@ -74,6 +75,7 @@ impl Context<'_> {
             group.description = description(text)?;
         }
         self.require_accounts(&command.add)?;
+        let before = group.members.clone();
         group.members.extend(&command.add);
         for user in &command.remove {
             group.members.remove(user);
@@ -81,10 +83,34 @@ impl Context<'_> {
         if group.members.len() > limits::GROUP_MEMBERS_MAX {
             return Err(CommandRefusal::TooManyGroupMembers.into());
         }
+        if group.members != before {
+            self.require_rooms_of_group(author, command)?;
+        }
         self.store_group(author, AuditAction::GroupChanged, group)?;
         self.mark_group_changed(command.group)?;
         self.sync_group_rooms(self.effects.len())?;
         Ok(Answer::done())
+    }
+
+    /// Rejects an author who is not in a private room that follows the group. It does not matter who is added,
+    /// because an admin can create a second account or a bot.
+    fn require_rooms_of_group(
+        &mut self,
+        author: UserId,
+        command: &ChangeGroup,
+    ) -> Result<(), CommandError> {
+        let is_outsider = self.rules.has(Rule::NO_ESCALATION)
+            && !self.may_read_everything(author, command.by_token)?
+            && self.connection.exists(
+                "SELECT 1 FROM followed_groups f CROSS JOIN rooms r ON r.id = f.room
+                 WHERE f.user_group = ?1 AND r.kind <> 1 AND r.name_folded NOT LIKE '+!%'
+                   AND NOT EXISTS (SELECT 1 FROM members WHERE room = f.room AND user = ?2)",
+                params![to_sql(command.group), author],
+            )?;
+        match is_outsider {
+            true => Err(CommandRefusal::GroupNeedsOwner.into()),
+            false => Ok(()),
+        }
     }
 
     /// Deletes a group. Earlier messages keep their mentions, and rooms that followed it keep their members.

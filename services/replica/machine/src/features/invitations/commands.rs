@@ -2,12 +2,12 @@
 //!
 //! Must hold: while sign-up is not open, its errors reveal nothing about existing accounts. An invitation
 //! creates no more accounts than it allows, and none after it expires or its creator loses the right to
-//! invite.
+//! invite. A setup link is an invitation from the operator, and works only while there is no owner.
 //! Tests: tests/suite/features/invitations.rs.
 
 use proto::v1::{
-    AuditAction, AuditRecord, CreateInvitation, CreateInvitationWithTerms, InvitationCreated,
-    InvitationState, RevokeInvitation, SignUpMode, outcome,
+    AuditAction, AuditRecord, CreateAccount, CreateInvitation, CreateInvitationWithTerms,
+    InvitationCreated, InvitationState, RevokeInvitation, SignUpMode, outcome,
 };
 use rusqlite::params;
 
@@ -16,16 +16,23 @@ use crate::features::invitations::rows::{self, Invitation};
 use crate::features::sessions::commands::require_token_hash;
 use crate::features::sessions::revocation;
 use crate::features::settings;
-use crate::features::settings::rows::policy;
+use crate::features::settings::rows::{has_owner, policy};
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
-use crate::model::ids::{UserId, to_sql};
+use crate::model::ids::{NO_ONE, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
+
+#[derive(Clone, Copy, Default)]
+struct Terms {
+    /// Milliseconds since 1970; 0: never.
+    until_ms: u64,
+    is_unlimited: bool,
+}
 
 impl Context<'_> {
     pub(crate) fn create_invitation(
@@ -33,7 +40,36 @@ impl Context<'_> {
         author: UserId,
         command: &CreateInvitation,
     ) -> Result<Answer, CommandError> {
-        self.insert_invitation(author, command).map(created)
+        match author {
+            NO_ONE => self.create_setup_link(command),
+            _ => self.insert_invitation(author, command, None).map(created),
+        }
+    }
+
+    fn create_setup_link(&mut self, command: &CreateInvitation) -> Result<Answer, CommandError> {
+        if !self.rules.has(Rule::CLOSED_SIGN_UP) || command.role() != Role::Owner.to_wire() {
+            return Err(CommandRefusal::NotSignedIn.into());
+        }
+        require_token_hash(&command.secret_hash)?;
+        if has_owner(self.connection)? {
+            return Err(CommandRefusal::OwnerExists.into());
+        }
+        let link = CreateInvitation {
+            uses: 1,
+            room: 0,
+            ..command.clone()
+        };
+        let terms = Terms {
+            until_ms: self.timestamp.0.saturating_add(limits::SETUP_LINK_MS),
+            is_unlimited: false,
+        };
+        let id = self.store_invitation(NO_ONE, &link, Some(terms))?;
+        let by_operator = AuditRecord {
+            by_operator: true,
+            ..AuditRecord::default()
+        };
+        self.record(NO_ONE, AuditAction::SetupLinkCreated, by_operator)?;
+        Ok(created(id))
     }
 
     pub(crate) fn create_invitation_with_terms(
@@ -56,12 +92,11 @@ impl Context<'_> {
             // Older releases do not know unlimited invitations, so store the highest count for them.
             invitation.uses = limits::INVITATION_USES_MAX;
         }
-        let id = self.insert_invitation(author, &invitation)?;
-        self.connection.run(
-            "INSERT INTO invitation_terms (invitation, until_ms, unlimited, revoked)
-             VALUES (?1, ?2, ?3, 0)",
-            params![to_sql(id), to_sql(until_ms), is_unlimited],
-        )?;
+        let terms = Terms {
+            until_ms,
+            is_unlimited,
+        };
+        let id = self.insert_invitation(author, &invitation, Some(terms))?;
         if !command.address.is_empty() {
             self.connection.run(
                 "INSERT INTO invitation_addresses (invitation, address, language) VALUES (?1, ?2, ?3)",
@@ -76,11 +111,13 @@ impl Context<'_> {
         &mut self,
         author: UserId,
         command: &CreateInvitation,
+        mut terms: Option<Terms>,
     ) -> Result<u64, CommandError> {
         require_token_hash(&command.secret_hash)?;
         let role = Role::from_number(i64::from(command.role));
-        let role = role.filter(|role| matches!(role, Role::Member | Role::Guest));
-        let role = role.ok_or(CommandRefusal::RoleUnknown)?;
+        if !matches!(role, Some(Role::Member | Role::Guest)) {
+            return Err(CommandRefusal::RoleUnknown.into());
+        }
         if !(1..=limits::INVITATION_USES_MAX).contains(&command.uses) {
             return Err(CommandRefusal::InvitationUses.into());
         }
@@ -88,6 +125,37 @@ impl Context<'_> {
         if command.room != 0 {
             self.permitted_room(author, command.room)?;
         }
+        let parent = match self.rules.has(Rule::DEPENDENT_GRANTS) {
+            true => self.require_parent(author, &command.parent_hash)?,
+            false => None,
+        };
+        if let Some(parent) = parent {
+            let terms = terms.get_or_insert_default();
+            terms.until_ms = parent.end_of_child(terms.until_ms);
+        }
+        let id = self.store_invitation(author, command, terms)?;
+        if let Some(parent) = parent {
+            self.connection.run(
+                "INSERT INTO invitation_parents (parent, invitation) VALUES (?1, ?2)",
+                params![parent.hash, to_sql(id)],
+            )?;
+        }
+        let invited = AuditRecord {
+            room: command.room,
+            role: command.role,
+            ..AuditRecord::default()
+        };
+        self.record(author, AuditAction::InvitationCreated, invited)?;
+        Ok(id)
+    }
+
+    /// Stores a validated invitation, unless its secret is in use.
+    fn store_invitation(
+        &self,
+        author: UserId,
+        command: &CreateInvitation,
+        terms: Option<Terms>,
+    ) -> Result<u64, CommandError> {
         let is_used = self.connection.exists(
             "SELECT 1 FROM invitations WHERE secret_hash = ?1",
             [&command.secret_hash],
@@ -106,16 +174,17 @@ impl Context<'_> {
                 author,
                 to_sql(self.timestamp.0),
                 i64::from(command.uses),
-                role.number(),
+                command.role,
                 to_sql(command.room)
             ],
         )?;
-        let invited = AuditRecord {
-            room: command.room,
-            role: command.role,
-            ..AuditRecord::default()
-        };
-        self.record(author, AuditAction::InvitationCreated, invited)?;
+        if let Some(terms) = terms {
+            self.connection.run(
+                "INSERT INTO invitation_terms (invitation, until_ms, unlimited, revoked)
+                 VALUES (?1, ?2, ?3, 0)",
+                params![to_sql(id), to_sql(terms.until_ms), terms.is_unlimited],
+            )?;
+        }
         Ok(id)
     }
 
@@ -135,12 +204,26 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    /// Checks that a sign-up is allowed, with this invitation or without one. Does not use up the invitation.
+    /// Checks that this sign-up may become the first owner.
+    pub(crate) fn check_first_sign_up(&self, command: &CreateAccount) -> Result<(), CommandError> {
+        if command.trial || !self.rules.has(Rule::CLOSED_SIGN_UP) {
+            return Ok(());
+        }
+        match rows::find(self.connection, &command.invitation, self.timestamp.0)? {
+            Some(link) if link.role == Role::Owner && link.state == InvitationState::Valid => {
+                Ok(())
+            }
+            _ => Err(CommandRefusal::SetupLinkNeeded.into()),
+        }
+    }
+
+    /// Checks that a sign-up is allowed, with its invitation or without one. Does not use up the invitation.
     pub(crate) fn check_sign_up(
         &mut self,
-        secret_hash: &[u8],
+        command: &CreateAccount,
     ) -> Result<Option<Invitation>, CommandError> {
-        let mode = settings::rows::read(self.connection)?.sign_up();
+        let team = settings::rows::read(self.connection)?;
+        let (mode, secret_hash) = (team.sign_up(), &command.invitation);
         if mode == SignUpMode::Closed {
             return Err(CommandRefusal::SignUpClosed.into());
         }
@@ -148,8 +231,10 @@ impl Context<'_> {
             return Err(CommandRefusal::SignUpWithoutPasswords.into());
         }
         if secret_hash.is_empty() {
+            let is_meant =
+                team.sign_up_chosen || command.trial || !self.rules.has(Rule::CLOSED_SIGN_UP);
             return match mode {
-                SignUpMode::Open => Ok(None),
+                SignUpMode::Open if is_meant => Ok(None),
                 _ => Err(CommandRefusal::InvitationNeeded.into()),
             };
         }

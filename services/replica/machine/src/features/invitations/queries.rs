@@ -7,7 +7,7 @@ use crate::features::invitations::rows;
 use crate::features::settings;
 use crate::limits;
 use crate::model::error::Error;
-use crate::model::ids::{UserId, from_sql};
+use crate::model::ids::{NO_ONE, UserId, from_sql};
 use crate::permissions::{Read, reader_role};
 use crate::shared::reader::{Reader, View, latest_time};
 use crate::storage::sql::Sql as _;
@@ -26,7 +26,7 @@ impl Reader {
                 return Ok(response);
             };
             // The same conditions as in `Context::may_still_invite`.
-            let may_invite = connection.exists(
+            let may_invite = invitation.inviter == NO_ONE || connection.exists(
                 "SELECT 1 FROM accounts a
                  WHERE a.id = ?1 AND a.role <= 2 AND a.deactivated_slot = 0
                    AND (?2 IS NULL OR EXISTS (SELECT 1 FROM members WHERE room = ?2 AND user = ?1))",

@@ -3,6 +3,7 @@
 use proto::v1::InvitationState;
 use rusqlite::Connection;
 
+use crate::features::settings::rows::has_owner;
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, UserId, from_sql};
 use crate::model::roles::Role;
@@ -41,7 +42,7 @@ pub(crate) fn find(
     let (is_revoked, uses_left): (bool, i64) = (row.get(5)?, row.get(6)?);
     let state = if is_revoked {
         InvitationState::Revoked
-    } else if uses_left <= 0 {
+    } else if uses_left <= 0 || role == Role::Owner && has_owner(connection)? {
         InvitationState::UsedUp
     } else if (1..=now_ms).contains(&from_sql(row.get(7)?)) {
         InvitationState::Expired

@@ -18,6 +18,7 @@ use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{Seq, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
+use crate::permissions::bot_admins::is_suspended;
 use crate::policy::POST_MESSAGE;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
@@ -267,9 +268,12 @@ impl Context<'_> {
 
     /// Whether the token that scheduled a message has expired or was revoked. An empty hash means a device
     /// session, and signing out does not cancel scheduled messages.
-    fn has_token_ended(&self, user: UserId, hash: &[u8]) -> rusqlite::Result<bool> {
+    fn has_token_ended(&self, user: UserId, hash: &[u8]) -> Result<bool, StorageError> {
         if hash.is_empty() {
             return Ok(false);
+        }
+        if self.rules.has(Rule::DEPENDENT_GRANTS) && is_suspended(self.connection, user)? {
+            return Ok(true);
         }
         let until_ms = self.end_of_token(user, hash)?;
         Ok(until_ms.is_none_or(|until_ms| until_ms != 0 && until_ms <= self.timestamp.0))

@@ -9,6 +9,7 @@ use proto::v1::{
 };
 use rusqlite::params;
 
+use crate::features::sessions::revocation::revoke_invitations_to;
 use crate::features::{audit, settings};
 use crate::limits;
 use crate::model::applied::Answer;
@@ -16,6 +17,7 @@ use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
+use crate::model::rules::Rule;
 use crate::shared::context::Context;
 use crate::shared::room_controls;
 use crate::storage::sql::Sql as _;
@@ -130,6 +132,10 @@ impl Context<'_> {
         )?;
         let state = self.cache.room_mut(self.connection, room)?;
         (state.kind, state.key) = (room_kind::PRIVATE, key);
+        if self.rules.has(Rule::DEPENDENT_GRANTS) {
+            // Their links were shared when everyone in the team could read the room.
+            revoke_invitations_to(self.connection, self.rules, room, self.timestamp.0)?;
+        }
         // Remove it from the default rooms, or new accounts would still join it.
         let mut team = settings::rows::read(self.connection)?;
         team.default_rooms.retain(|id| *id != room.0);

@@ -12,8 +12,9 @@ use rusqlite::{Connection, params};
 use crate::features::credentials::password_links;
 use crate::features::sessions::terms;
 use crate::model::error::StorageError;
-use crate::model::ids::{UserId, to_sql};
+use crate::model::ids::{RoomId, UserId, to_sql};
 use crate::model::rules::{Rule, Rules};
+use crate::permissions::bot_admins::has_dependent_bot;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
@@ -45,6 +46,7 @@ impl Context<'_> {
         user: UserId,
     ) -> Result<(), StorageError> {
         self.stop_scheduled(user)?;
+        self.recheck_bots_of(user)?;
         self.connection
             .run("DELETE FROM views WHERE user = ?1", [user])?;
         self.end_sessions(author, user, &[])?;
@@ -66,6 +68,14 @@ impl Context<'_> {
             self.rules,
             user.map_or(EVERYONE, |user| [to_sql(user.0); 2]),
         )
+    }
+
+    /// Makes gateways check their sockets if a bot depends on this account, whose rights have changed.
+    pub(crate) fn recheck_bots_of(&mut self, user: UserId) -> Result<(), StorageError> {
+        if has_dependent_bot(self.connection, user)? {
+            (self.team_changes.sessions, self.jobs_changed) = (true, true);
+        }
+        Ok(())
     }
 
     /// Revokes expired sessions that the expiry job has not reached yet. Call this before the
@@ -132,7 +142,12 @@ fn delete_session(
     rules: Rules,
     token_hash: &[u8],
 ) -> rusqlite::Result<()> {
+    let query = "SELECT invitation FROM invitation_parents WHERE parent = ?1";
+    for id in connection.rows(query, [token_hash], |row| row.get(0))? {
+        revoke_invitation(connection, rules, id)?;
+    }
     for statement in [
+        "DELETE FROM invitation_parents WHERE parent = ?1",
         "DELETE FROM views WHERE bot = (SELECT user FROM sessions WHERE token_hash = ?1)",
         "DELETE FROM token_parents WHERE token_hash = ?1",
         "DELETE FROM token_uses WHERE token_hash = ?1",
@@ -200,4 +215,21 @@ pub(crate) fn revoke_invitation(
         )?;
     }
     connection.run("UPDATE invitations SET uses_left = 0 WHERE id = ?1", [id])
+}
+
+/// Revokes the invitations to a room that were created up to the time `until_ms`.
+pub(crate) fn revoke_invitations_to(
+    connection: &Connection,
+    rules: Rules,
+    room: RoomId,
+    until_ms: u64,
+) -> rusqlite::Result<()> {
+    let invitations: Vec<i64> = connection.rows(
+        "SELECT id FROM invitations WHERE created_by > 0 AND uses_left > 0 AND room = ?1 AND created_ms <= ?2",
+        params![room, to_sql(until_ms)],
+        |row| row.get(0),
+    )?;
+    invitations
+        .into_iter()
+        .try_for_each(|id| revoke_invitation(connection, rules, id))
 }

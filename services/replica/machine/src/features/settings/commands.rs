@@ -32,6 +32,7 @@ impl Context<'_> {
             .filter(|_| self.rules.has(Rule::READABLE_PUBLIC_ROOMS));
         if is_known(command.mode) {
             settings.sign_up = command.mode;
+            settings.sign_up_chosen = self.rules.has(Rule::CLOSED_SIGN_UP);
             is_empty = false;
         } else if command.mode != 0 || is_empty && readable.is_none() {
             return Err(CommandRefusal::SignUpModeUnknown.into());

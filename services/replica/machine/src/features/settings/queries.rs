@@ -7,7 +7,6 @@ use crate::model::error::Error;
 use crate::model::ids::UserId;
 use crate::permissions::{Read, reader_role, reads_public_rooms};
 use crate::shared::reader::{Reader, View};
-use crate::storage::sql::Sql as _;
 
 impl Reader {
     /// The settings that only signed-in users see. Guests and bots get no default rooms.
@@ -41,8 +40,7 @@ impl Reader {
                 team: stored.team.clone(),
                 settings: Some(stored),
                 providers: Vec::new(),
-                has_accounts: connection.exists("SELECT 1 FROM accounts LIMIT 1", [])?
-                    && !rows::awaits_owner(connection)?,
+                has_accounts: rows::has_owner(connection)?,
             })
         })
     }

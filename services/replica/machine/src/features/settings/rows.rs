@@ -49,14 +49,11 @@ pub(crate) fn policy(connection: &Connection) -> Result<SignInPolicy, StorageErr
     Ok(read(connection)?.sign_in.unwrap_or_default())
 }
 
-/// Whether there are imported accounts but no owner. The next user to sign up then counts as the
-/// first, and becomes the owner.
-pub(crate) fn awaits_owner(connection: &Connection) -> rusqlite::Result<bool> {
-    Ok(
-        connection.exists("SELECT 1 FROM imported_names LIMIT 1", [])?
-            && !connection.exists(
-                "SELECT 1 FROM accounts INDEXED BY owners WHERE role = 1",
-                [],
-            )?,
+/// Whether the first owner has signed up. An import can create accounts before that, and the last owner
+/// cannot give up the role.
+pub(crate) fn has_owner(connection: &Connection) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM accounts INDEXED BY owners WHERE role = 1",
+        [],
     )
 }

@@ -72,7 +72,7 @@ impl Context<'_> {
         }
         let (valid_ms, replaced) = match origin {
             Origin::Mail => (limits::MAILED_LINK_MS, 0),
-            Origin::Helper => (limits::HANDED_LINK_MS, Origin::Helper as i64),
+            Origin::Helper | Origin::HelperMail => (limits::HANDED_LINK_MS, origin as i64),
         };
         let now_ms = self.timestamp.0;
         self.connection.run(

@@ -64,6 +64,17 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
+    /// Rejects an admin, who could sign in to an account whose password or reset link they know.
+    pub(super) fn require_owner_for_password(
+        &mut self,
+        author: UserId,
+    ) -> Result<(), CommandError> {
+        match self.rules.has(Rule::NO_ESCALATION) && !self.may_read_everything(author, false)? {
+            true => Err(CommandRefusal::PasswordNeedsOwner.into()),
+            false => Ok(()),
+        }
+    }
+
     /// Resets another account's password, revokes its sessions and stops its emails.
     pub(crate) fn reset_password(
         &mut self,
@@ -78,6 +89,7 @@ impl Context<'_> {
         if user == author || !actor.may_manage(self.other_account(user)?.role) {
             return Err(CommandRefusal::RoleTooLow.into());
         }
+        self.require_owner_for_password(author)?;
         self.require_not_erased(user)?;
         self.require_changeable_password(user)?;
         if self.rules.has(Rule::MAIL_ADDRESS_REVOCATION) {

@@ -1,14 +1,14 @@
 //! Account recovery: what an admin or an operator can do for an account that cannot sign in.
 //!
 //! Must hold: each step is in the audit log. Admins can recover only accounts that they manage, and never
-//! their own, which would bypass their second factor.
+//! their own, which would bypass their second factor. An admin never learns a link.
 
 use proto::v1::restore_access::Change;
 use proto::v1::{AuditAction, AuditRecord, Factors, RestoreAccess};
 
 use crate::features::audit;
-use crate::features::credentials::factors;
 use crate::features::credentials::password_links::Origin;
+use crate::features::credentials::{addresses, factors};
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{NO_ONE, UserId};
@@ -42,7 +42,18 @@ impl Context<'_> {
         };
         match change {
             Change::PasswordLink(secret_hash) => {
+                if !by_operator {
+                    self.require_owner_for_password(author)?;
+                }
                 self.insert_password_link(author, user, &secret_hash, Origin::Helper)?;
+                self.record(author, AuditAction::PasswordLinkCreated, about)?;
+            }
+            Change::MailedLink(link) => {
+                let (address, _) = addresses::of(self.connection, user)?;
+                if address.is_empty() || address != link.address {
+                    return Err(CommandRefusal::NoMailedLink.into());
+                }
+                self.insert_password_link(author, user, &link.secret_hash, Origin::HelperMail)?;
                 self.record(author, AuditAction::PasswordLinkCreated, about)?;
             }
             Change::ClearSecondFactor(_) => {

@@ -75,9 +75,18 @@ impl Context<'_> {
         command: RecordTransfer,
     ) -> Result<Answer, CommandError> {
         let is_valid = is_line(&command.detail, limits::TRANSFER_DETAIL_CHARS_MAX);
-        let kind = Kind::try_from(command.kind).ok().filter(|_| is_valid);
+        let is_known = |kind| kind < Kind::ExportRoom || self.rules.has(Rule::AUDITED_COPIES);
+        let kind = Kind::try_from(command.kind).ok();
+        let kind = kind.filter(|kind| is_valid && is_known(*kind));
         let action = match kind.ok_or(CommandRefusal::ImportInvalid)? {
             Kind::Import => AuditAction::ImportStarted,
+            Kind::ExportRoom => AuditAction::ExportedRoom,
+            Kind::ExportAudit => AuditAction::ExportedAudit,
+            Kind::ListPrivate => AuditAction::PrivateRoomsListed,
+            Kind::Backup => AuditAction::BackupStarted,
+            Kind::ReadLog => AuditAction::LogRead,
+            Kind::ServerJoined => AuditAction::ServerJoined,
+            Kind::ServerRemoved => AuditAction::ServerRemoved,
             _ if command.detail.is_empty() => AuditAction::ExportStarted,
             Kind::ExportPublic => AuditAction::ExportedPublic,
             Kind::ExportAll => AuditAction::ExportedAll,
@@ -87,6 +96,10 @@ impl Context<'_> {
             self.require_role(author, None)?;
         }
         let record = AuditRecord {
+            room: match action {
+                AuditAction::ExportedRoom => command.room,
+                _ => 0,
+            },
             detail: command.detail,
             by_operator: author == NO_ONE,
             ..AuditRecord::default()

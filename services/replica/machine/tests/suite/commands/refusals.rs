@@ -73,6 +73,7 @@ fn refuses_invalid_token_hashes() {
         let create = CreateAccount {
             name: "Cid".to_owned(),
             token_hash: token_hash.clone(),
+            trial: true,
             ..CreateAccount::default()
         };
         let refusal = f.refused(command(10 + length as u64, 0, Body::CreateAccount(create)));

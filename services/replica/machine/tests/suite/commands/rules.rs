@@ -74,6 +74,7 @@ fn changed_rights() -> Vec<(u64, Body, &'static str, &'static str)> {
         uses: 1,
         role: Role::Guest.to_wire().into(),
         room: 0,
+        ..Default::default()
     };
     let invited = CreateAccount {
         name: "Eve".to_owned(),

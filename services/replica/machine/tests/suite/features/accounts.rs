@@ -18,6 +18,7 @@ fn with_password(number: u64, name: &str, password: &str) -> Command {
         token_hash: token(number),
         password: password.to_owned(),
         device: "Firefox, Linux".to_owned(),
+        trial: true,
         ..CreateAccount::default()
     };
     command(number, 0, Body::CreateAccount(body))

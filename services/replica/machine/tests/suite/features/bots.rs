@@ -2,6 +2,7 @@
 //! socket that gets the events (the holder), the position in the event feed, problem reports, and
 //! looking up users by email address.
 
+mod admins;
 mod messages;
 mod news;
 mod oauth;

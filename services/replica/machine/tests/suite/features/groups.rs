@@ -25,6 +25,7 @@ fn change(group: u64, name: Option<&str>, add: &[u64], remove: &[u64]) -> Body {
         description: None,
         add: add.to_vec(),
         remove: remove.to_vec(),
+        ..Default::default()
     })
 }
 

@@ -1,5 +1,7 @@
 //! Who can sign up, and what a guest can see.
 
+mod setup_link;
+mod sources;
 mod terms;
 
 use crate::support::{
@@ -17,6 +19,7 @@ fn by_invitation(number: u64, name: &str, secret: u64) -> Command {
         name: name.to_owned(),
         token_hash: token(number),
         invitation: token(secret),
+        trial: true,
         ..CreateAccount::default()
     };
     command(number, 0, Body::CreateAccount(body))
@@ -28,6 +31,7 @@ fn invite(number: u64, author: u64, secret: u64, uses: u32, role: Role, room: u6
         uses,
         role: role.to_wire().into(),
         room,
+        ..Default::default()
     };
     command(number, author, Body::CreateInvitation(body))
 }

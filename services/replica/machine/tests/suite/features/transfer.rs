@@ -316,6 +316,7 @@ fn records_imports_and_exports_in_the_audit_log() {
         let record = RecordTransfer {
             kind: kind.into(),
             detail: detail.to_owned(),
+            ..Default::default()
         };
         team.applied(author, command::Body::RecordTransfer(record));
         let (by, record) = team.audit().remove(0);

@@ -32,6 +32,8 @@ pub struct Log {
     pub entries: Vec<Entry>,
     /// The leader's clock runs ahead by this much.
     pub later_ms: u64,
+    /// The version of the next batches.
+    pub version: u32,
     slot: Slot,
     chain: Chain,
 }
@@ -41,6 +43,7 @@ impl Log {
         Self {
             entries: Vec::new(),
             later_ms: 0,
+            version: machine::limits::BATCH_VERSION,
             slot: Slot::GENESIS,
             chain: Chain::GENESIS,
         }
@@ -56,7 +59,9 @@ impl Log {
     }
 
     pub fn batch(&mut self, commands: Vec<Command>) -> Entry {
-        self.push(EntryKind::Batch, machine::encode_batch(commands))
+        let version = self.version;
+        let payload = prost::Message::encode_to_vec(&proto::v1::Batch { version, commands });
+        self.push(EntryKind::Batch, payload.into())
     }
 
     /// A batch as leaders write it while a voter still runs the first release.
@@ -233,6 +238,7 @@ pub fn sign_up(number: u64, name: &str, token_number: u64) -> Command {
     let body = CreateAccount {
         name: name.to_owned(),
         token_hash: token(token_number),
+        trial: true,
         ..CreateAccount::default()
     };
     command(number, 0, Body::CreateAccount(body))

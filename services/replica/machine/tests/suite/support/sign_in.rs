@@ -26,9 +26,15 @@ pub struct Team {
 
 impl Team {
     pub fn new() -> Self {
+        Self::of_version(machine::limits::BATCH_VERSION)
+    }
+
+    /// A team under the rules of this batch version.
+    pub fn of_version(version: u32) -> Self {
         let mut team = Self {
             fixture: Fixture::new(),
         };
+        team.fixture.log.version = version;
         for (user, name) in (1..).zip(["Owner", "Admin", "Ann", "Ben"]) {
             team.send(NO_ONE, sign_up(name, user)).unwrap();
         }
@@ -264,6 +270,7 @@ pub fn sign_up(name: &str, token_number: u64) -> Body {
         name: name.to_owned(),
         token_hash: token(token_number),
         password: PHC.to_owned(),
+        trial: true,
         ..CreateAccount::default()
     })
 }

@@ -68,6 +68,7 @@ impl Fixture {
             name: name.to_owned(),
             token_hash: token(self.fresh_cid()),
             invitation: secret.map(token).unwrap_or_default(),
+            trial: true,
             ..CreateAccount::default()
         })
     }
@@ -100,6 +101,7 @@ pub fn invitation(secret: u64, uses: u32, role: Role) -> CreateInvitation {
         uses,
         role: role.to_wire().into(),
         room: 0,
+        ..Default::default()
     }
 }
 

@@ -458,6 +458,7 @@ fn invitation(room: u64, fresh: u64) -> Body {
         uses: 1,
         role: Role::Guest.to_wire().into(),
         room,
+        ..Default::default()
     })
 }
 
@@ -674,6 +675,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         let body = Body::RecordTransfer(RecordTransfer {
             kind: kind.into(),
             detail: String::new(),
+            ..Default::default()
         });
         workspace_commands.push((format!("{}:{row}", name(&body)), body));
     }

@@ -19,6 +19,7 @@ fn set(bot: u64, events: &str, new_secrets: bool) -> Body {
         bot,
         urls,
         new_secrets,
+        ..Default::default()
     })
 }
 

@@ -6,7 +6,7 @@ use proto::v1::command::Body;
 use proto::v1::*;
 
 use super::controls::control;
-use crate::support::sign_in::{ANN, BEN, NO_ONE, OWNER, Team, identity, staff};
+use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, OWNER, Team, identity, staff};
 
 /// Creates a private room of the owner that follows the group.
 pub(super) fn room_of_group(team: &mut Team, group: u64) -> u64 {
@@ -114,4 +114,34 @@ fn applies_a_large_change_in_steps() {
     change(&mut team, group, &[], &crowd);
     team.run_retention();
     assert_eq!(rooms.map(|room| members(&team, room).len()), [1, 1]);
+}
+
+#[test]
+fn lets_no_outsider_change_who_is_in_a_private_room() {
+    let mut team = Team::new();
+    let group = team.fixture.group("crew", &[ANN]);
+    let room = room_of_group(&mut team, group);
+    let change = |add: &[u64], remove: &[u64], by_token| {
+        Body::ChangeGroup(ChangeGroup {
+            group,
+            add: add.to_vec(),
+            remove: remove.to_vec(),
+            by_token,
+            description: Some("Sails".to_owned()),
+            name: None,
+        })
+    };
+    team.applied(OWNER, Body::LeaveRoom(LeaveRoom { room }));
+    for (author, body) in [
+        (ADMIN, change(&[ADMIN], &[], false)),
+        (ADMIN, change(&[BEN], &[], false)),
+        (ADMIN, change(&[], &[ANN], false)),
+        (OWNER, change(&[OWNER], &[], true)),
+    ] {
+        assert_eq!(team.send(author, body), Err(RefusalCode::Forbidden));
+    }
+    assert_eq!(team.send(ADMIN, change(&[ANN], &[], false)), Ok(()));
+    assert_eq!(team.send(OWNER, change(&[ADMIN], &[], false)), Ok(()));
+    assert_eq!(team.send(ADMIN, change(&[BEN], &[], true)), Ok(()));
+    assert_eq!(members(&team, room), [ADMIN, ANN, BEN]);
 }

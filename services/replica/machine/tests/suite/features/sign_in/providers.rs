@@ -140,6 +140,7 @@ fn confirms_the_address_of_an_invitation_by_mail() {
                 uses,
                 role: Role::Member.to_wire().into(),
                 room: 0,
+                ..Default::default()
             }),
             address: "cleo@example.org".to_owned(),
             ..CreateInvitationWithTerms::default()

@@ -5,10 +5,14 @@ use proto::v1::change_own_sign_in::Change as Own;
 use proto::v1::command::Body;
 use proto::v1::proof::First;
 use proto::v1::restore_access::Change;
-use proto::v1::{AuditAction, CreateBot, RefusalCode, apply_identity::Occasion};
+use proto::v1::{
+    AuditAction, CreateBot, RefusalCode, RequestPasswordLink, ResetPassword,
+    apply_identity::Occasion,
+};
 
 use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, OWNER, Team, identity, new_app, passkey};
 use crate::support::token;
+use crate::support::workspace::{PHC, set_role};
 
 #[test]
 fn lets_an_admin_help_only_managed_accounts_from_a_confirmed_session() {
@@ -45,6 +49,47 @@ fn lets_an_admin_help_only_managed_accounts_from_a_confirmed_session() {
         (author, record.user, record.by_operator),
         (ADMIN, ANN, false)
     );
+}
+
+#[test]
+fn shows_a_link_only_to_owners_and_lets_admins_have_it_emailed() {
+    let mut team = Team::new();
+    let forbidden = Err(RefusalCode::Forbidden);
+    let is_valid = |team: &Team, secret| {
+        let found = team.reader().check_password_link(&token(secret), 0);
+        found.unwrap().value.is_some()
+    };
+    let mailed = |address: &str| {
+        Change::MailedLink(RequestPasswordLink {
+            user: 0,
+            secret_hash: token(8),
+            address: address.to_owned(),
+        })
+    };
+    let (user, password) = (ANN, PHC.to_owned());
+    let reset = Body::ResetPassword(ResetPassword { user, password });
+    assert_eq!(team.send(ADMIN, reset), forbidden);
+    assert_eq!(
+        team.restore(ADMIN, ANN, Change::PasswordLink(token(9))),
+        forbidden
+    );
+    assert_eq!(team.restore(ADMIN, ANN, mailed("")), forbidden);
+    team.set_address(ANN, "ann@example.org");
+    assert_eq!(
+        team.restore(ADMIN, ANN, mailed("admin@example.org")),
+        forbidden
+    );
+    assert_eq!(team.restore(ADMIN, ANN, mailed("ann@example.org")), Ok(()));
+    assert!(is_valid(&team, 8));
+    team.set_address(ANN, "new@example.org");
+    assert!(!is_valid(&team, 8));
+
+    team.applied(OWNER, set_role(BEN, Role::Owner));
+    team.restore(BEN, ANN, Change::PasswordLink(token(9)))
+        .unwrap();
+    assert!(is_valid(&team, 9));
+    team.applied(OWNER, set_role(BEN, Role::Admin));
+    assert!(!is_valid(&team, 9));
 }
 
 #[test]
@@ -150,7 +195,7 @@ fn counts_who_can_sign_in_to_a_restored_state() {
 #[test]
 fn ends_links_when_a_restore_ends_the_sessions() {
     let mut team = Team::new();
-    team.restore(ADMIN, ANN, Change::PasswordLink(token(9)))
+    team.restore(OWNER, ANN, Change::PasswordLink(token(9)))
         .unwrap();
     let made = tempfile::tempdir().unwrap();
     let snapshot = snapshot::make(&team.fixture.path(), made.path()).unwrap();

@@ -107,6 +107,7 @@ fn refuses_malformed_people_rooms_and_pictures() {
         steps.push(Body::RecordTransfer(RecordTransfer {
             kind,
             detail: detail.to_owned(),
+            ..Default::default()
         }));
     }
     refuses(&mut team, steps);

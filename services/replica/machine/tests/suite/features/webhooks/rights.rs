@@ -328,6 +328,7 @@ fn guest_without_a_room(team: &mut Team) -> u64 {
         uses: 1,
         role: Role::Guest.to_wire().into(),
         room: 0,
+        ..Default::default()
     };
     team.must(ADMIN, Body::CreateInvitation(invitation));
     let guest = 3;

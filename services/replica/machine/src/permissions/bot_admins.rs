@@ -1,0 +1,60 @@
+//! The admins on whom a bot depends. They know its token or receive its events, and would otherwise keep
+//! reading its rooms after they have left.
+//!
+//! Suspension is derived from the current state at each use, so it ends when the admin's rights return.
+//! Tests: tests/suite/features/bots/admins.rs.
+
+use proto::v1::BotState;
+use rusqlite::Connection;
+
+use crate::model::error::StorageError;
+use crate::model::ids::{UserId, to_sql};
+use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
+
+fn admins_of(state: &BotState) -> impl Iterator<Item = u64> {
+    let of_urls = state.urls.as_ref().map_or(0, |urls| urls.admin);
+    [state.admin, state.installed_by, of_urls]
+        .into_iter()
+        .filter(|admin| *admin != 0)
+}
+
+/// Whether the account is an active owner or admin whom no identity provider has rejected.
+pub(crate) fn is_entitled(connection: &Connection, admin: u64) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM accounts WHERE id = ?1 AND deactivated_slot = 0 AND role <= 2
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = ?1 AND rejected = 1)",
+        [to_sql(admin)],
+    )
+}
+
+pub(crate) fn lacks_admin(connection: &Connection, state: &BotState) -> rusqlite::Result<bool> {
+    for admin in admins_of(state) {
+        if !is_entitled(connection, admin)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Whether the account is a suspended bot, which can use no token and receives nothing.
+pub(crate) fn is_suspended(connection: &Connection, user: UserId) -> Result<bool, StorageError> {
+    match encoded::read(connection, "SELECT state FROM bots WHERE user = ?1", [user])? {
+        Some(state) => Ok(lacks_admin(connection, &state)?),
+        None => Ok(false),
+    }
+}
+
+pub(crate) fn has_dependent_bot(
+    connection: &Connection,
+    user: UserId,
+) -> Result<bool, StorageError> {
+    let mut statement = connection.prepare_cached("SELECT state FROM bots WHERE user > 0")?;
+    let mut rows = statement.query([])?;
+    while let Some(row) = rows.next()? {
+        if admins_of(&encoded::decode(row.get_ref(0)?)?).any(|admin| admin == user.0) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
