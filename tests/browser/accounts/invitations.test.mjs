@@ -102,7 +102,10 @@ test("keeps the link through a reload and the sign-in form, and says when it is 
 
   // People open their invitation again to find the chat on another device.
   const again = await visit(t, link);
-  await expectDead(again, "This link has been used up. Ask for a new one.");
+  await expectDead(
+    again,
+    "This link has been used up. Sign in if you have an account, or ask for a new invitation.",
+  );
   await expect(again.id("dead-sign-up")).toHaveCount(0);
   await checkScreen(again.page, "invitation-dead");
   await again.id("dead-sign-in").click();

@@ -139,6 +139,8 @@ test("an admin cannot import, but emails the links and sees why one has failed",
   await ben.id("open-import").click();
   await expect(ben.id("unclaimed").locator("li")).toHaveCount(4);
   await expect(ben.id("import-import")).toHaveCount(0);
+  await expect(ben.id("unclaimed")).toContainText("Ask an owner for the links that can't be emailed");
+  await expect(ben.id("unclaimed").getByRole("button")).toHaveText(["Email 2 people"]);
   mails.refusal = "550 no such user";
   await ben.id("unclaimed-mail").click();
   await ben.id("confirm").click();

@@ -1,4 +1,4 @@
-// An owner lets people back in, sets the team's rules, and closes sign-up once the team is in.
+// An owner lets people back in, and sets the team's rules.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
@@ -19,9 +19,9 @@ import { setUp } from "../src/setup.mjs";
 import { TotpApp } from "../../support/totp.mjs";
 
 if (findProgram("oathtool") === undefined) await skipFile("oathtool is not installed");
-const { browser, cluster, users } = await setUp({ users: ["Olga"] });
+const { browser, cluster, users } = await setUp({ users: ["Olga", "Dan"] });
 const [olga] = users;
-let dan;
+let [, dan] = users;
 
 async function openSignInOf(name) {
   await olga.page.reload();
@@ -38,39 +38,6 @@ async function choosePassword(link, password) {
   await visitor.id("composer").waitFor();
   return visitor;
 }
-
-test("offers to close sign-up once a colleague has joined, also after the first steps", async () => {
-  await olga.id("team-field").fill("Harbour");
-  await olga.id("team-save").click();
-  await olga.id("welcome-copy").click();
-  await olga.id("welcome-terms").waitFor();
-  await olga.send("Hello");
-  await olga.sees("Hello");
-  await olga.createRoom("lab");
-  await olga.enter("general");
-  await olga.sees("Hello");
-  await expect(olga.id("welcome")).toHaveCount(0);
-  await expect(olga.id("welcome-closing")).toHaveCount(0);
-  dan = await Person.open(browser, cluster, "Dan");
-  users.push(dan);
-  await expect(olga.id("welcome-closing")).toContainText("2 people have an account");
-  await expect(dan.id("welcome-closing")).toHaveCount(0);
-  await checkScreen(olga.page, "welcome-closing", PHONE_AND_DESKTOP);
-  for (const [button, mode] of [
-    ["welcome-only-invited", "invitation"],
-    ["welcome-close-sign-up", "closed"],
-  ]) {
-    await olga.id(button).click();
-    await expect(olga.id("welcome-closing")).toHaveCount(0);
-    assert.equal((await api(olga, "GET", "/settings")).sign_up, mode);
-    await api(olga, "PATCH", "/settings", { sign_up: "open" });
-    await olga.page.reload();
-  }
-  await olga.id("welcome-closing-hide").click();
-  await olga.page.reload();
-  await olga.sees("Hello");
-  await expect(olga.id("welcome-closing")).toHaveCount(0);
-});
 
 test("makes a link by keyboard, until whose use the old password works", async () => {
   await openPeople(olga);

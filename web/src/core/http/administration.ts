@@ -105,6 +105,10 @@ export async function makePasswordLink(id: UserId, body: WithSecret): Promise<vo
   await request(`api/v1/people/${id}/password-link`, withBody("POST", body));
 }
 
+export async function mailPasswordLink(id: UserId): Promise<void> {
+  await request(`api/v1/people/${id}/password-link/mail`, { method: "POST" });
+}
+
 export async function clearSecondFactor(id: UserId): Promise<void> {
   await request(`api/v1/people/${id}/second-factor`, { method: "DELETE" });
 }

@@ -30,7 +30,7 @@ export function cacheUser(user: Me): void {
  * What outlasts a session that expires or is revoked: unsent texts, which must not be lost without a warning,
  * and the settings of this device. Signing out deletes these too.
  */
-const OUTLASTS_SESSION = /^(draft\.|scheduling\.|collapsed\.(?!own\.)|(notifications|sound|away|welcome|closing-offer)$)/;
+const OUTLASTS_SESSION = /^(draft\.|scheduling\.|collapsed\.(?!own\.)|(notifications|sound|away|welcome)$)/;
 
 /** Deletes what the server has sent to a user whose session has ended. `user`: by default the cached one. */
 export async function clearCachedUser(user = cachedUser()?.id): Promise<void> {

@@ -89,8 +89,8 @@ function Entry({ entry }: { entry: AuditEntry }) {
         {" · "}
         {administration.value.audit.id(entry.id)}
       </span>
-      {entry.action.startsWith("exported_") && (
-        <span class="hint audit-reason">{administration.value.audit.manifest(entry.detail ?? "")}</span>
+      {entry.action.startsWith("exported_") && entry.detail && (
+        <span class="hint audit-reason">{administration.value.audit.manifest(entry.detail)}</span>
       )}
       {entry.action === "bot_permissions_changed" && (
         <span class="hint audit-reason">{describePermissions(entry.detail?.split(" "))}</span>

@@ -69,7 +69,11 @@ function PersonRow({
   const text = groupWords.value;
   const { id, name, active } = person;
   const full = text.groupFull(MEMBERS_MAX);
-  const { busy, failure, send } = useRequest({ bad_request: full, not_found: text.gone });
+  const { busy, failure, send } = useRequest({
+    bad_request: full,
+    forbidden: text.needsOwner,
+    not_found: text.gone,
+  });
   const toggle = async () => {
     await changeGroup(group.id, { cid: newCid(), [isMember ? "remove" : "add"]: [id] });
     await loadGroups(workspace);

@@ -24,6 +24,7 @@ import { Failure } from "../../ui/failure.tsx";
 import { FindField, HiddenCount, useFind } from "../../ui/find.tsx";
 import { useSignInMethods } from "../sign-in/use-sign-in-methods.ts";
 import { useLoaded, useRequest } from "../../ui/use-request.ts";
+import { useWorkspace } from "../../ui/use-workspace.ts";
 import { ProgressBar } from "./progress-bar.tsx";
 
 type People = UnclaimedAnswer["people"];
@@ -49,6 +50,7 @@ export function Unclaimed(): VNode {
 
 function Links({ people }: { people: People }): VNode {
   const text = importExportWords.value.unclaimed;
+  const isOwner = useWorkspace().me.value.role === "owner";
   const methods = useSignInMethods();
   const mailLanguage = useSignal<Language>(language.value);
   const progress = useSignal({ done: 0, total: 0 });
@@ -108,11 +110,13 @@ function Links({ people }: { people: People }): VNode {
           <div class="import-export-actions">
             {canMail && button("unclaimed-mail", text.mail(withAddress.length), withAddress, true)}
             {/* A link in the file would replace the one in the mail. */}
-            {canMail &&
+            {isOwner &&
+              canMail &&
               others.length > 0 &&
               button("unclaimed-rest", text.downloadRest(others.length), others, false)}
-            {button("unclaimed-download", text.downloadAll, people, false)}
+            {isOwner && button("unclaimed-download", text.downloadAll, people, false)}
           </div>
+          {!isOwner && (!canMail || others.length > 0) && <p class="hint">{text.needsOwner}</p>}
         </>
       )}
       {busy.value && <ProgressBar label={text.progress} {...progress.value} />}

@@ -4,15 +4,13 @@ import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
-import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { makeSecret } from "../../core/store/secret.ts";
 import { newCid } from "../../core/store/session.ts";
 import type { ImportedBot } from "../../generated/api.ts";
 import { ConfirmButton } from "../../ui/confirm.tsx";
 import { Failure } from "../../ui/failure.tsx";
-import { Secret } from "../../ui/secret.tsx";
 import { useLoaded, useRequest } from "../../ui/use-request.ts";
-import { SlackVariables } from "./slack-variables.tsx";
+import { BotToken } from "./bot-token.tsx";
 import { botWords } from "./texts/words.ts";
 import { createImportedBotToken, importedBots } from "./tokens-http.ts";
 
@@ -39,17 +37,7 @@ export function ImportedBots({ onCreated }: { onCreated(): void }): VNode {
       <h4>{text.title}</h4>
       <p class="hint">{text.lead}</p>
       <Failure of={failure} />
-      {created.value !== undefined && (
-        <>
-          <Secret
-            testid="imported-bot-token"
-            label={allWords.value.tokens.done(created.value.name)}
-            value={created.value.token}
-            hint={allWords.value.tokens.botHint}
-          />
-          <SlackVariables token={created.value.token} />
-        </>
-      )}
+      {created.value !== undefined && <BotToken testid="imported-bot-token" {...created.value} />}
       <ul class="browse-list">
         {found.value?.map((bot) => (
           <li key={bot.id} class="bot">

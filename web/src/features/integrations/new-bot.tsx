@@ -9,9 +9,8 @@ import { newCid } from "../../core/store/session.ts";
 import { makeSecret } from "../../core/store/secret.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";
 import { Field } from "../../ui/field.tsx";
-import { Secret } from "../../ui/secret.tsx";
 import { useRequest } from "../../ui/use-request.ts";
-import { SlackVariables } from "./slack-variables.tsx";
+import { BotToken } from "./bot-token.tsx";
 
 export function NewBot({ onCreated }: { onCreated(): void }) {
   const { tokens: text, signUp } = allWords.value;
@@ -42,15 +41,7 @@ export function NewBot({ onCreated }: { onCreated(): void }) {
           {text.createBot}
         </SubmitButton>
       </Field>
-      {created.value !== undefined && (
-        <Secret
-          testid="bot-token"
-          label={text.done(created.value.name)}
-          value={created.value.token}
-          hint={text.botHint}
-        />
-      )}
-      {created.value !== undefined && <SlackVariables token={created.value.token} />}
+      {created.value !== undefined && <BotToken testid="bot-token" hint={text.botHint} {...created.value} />}
     </form>
   );
 }

@@ -19,6 +19,10 @@ export async function createBot(body: CreateBot): Promise<string> {
   return (await request<TokenAnswer>("api/v1/bots", withBody("POST", body))).token;
 }
 
+export async function adoptBot(bot: UserId, body: CreateBotToken): Promise<string> {
+  return (await request<TokenAnswer>(`api/v1/bots/${bot}/token`, withBody("POST", body))).token;
+}
+
 export async function importedBots(): Promise<ImportedBot[]> {
   return (await get<ImportedBotsAnswer>("api/v1/imported-bots")).bots;
 }

@@ -1,5 +1,5 @@
 // The first steps of an owner, at the beginning of the first room: name the team, import, invite. The card is
-// gone once the required steps are done or the owner hides it. A second card offers to close sign-up.
+// gone once the required steps are done or the owner hides it.
 
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
@@ -22,7 +22,6 @@ import { HistoryIcon, InviteIcon } from "../../ui/on-demand-icons.ts";
 import { tell } from "../../ui/toast.tsx";
 import "./welcome.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { CloseSignUp } from "./close-sign-up.tsx";
 
 export function Welcome({ room }: { room: RoomSync }) {
   return room.id === FIRST_ROOM && settings.value !== undefined ? <FirstSteps room={room} /> : null;
@@ -44,28 +43,11 @@ function FirstSteps({ room }: { room: RoomSync }) {
   useEffect(() => {
     if (isFinished) storage.has_hidden_welcome = true;
   }, [isFinished]);
-  // The team often joins after the steps are done, so this offer outlasts them.
-  const offersClosing = useSignal(storage.read("closing-offer") !== "hidden");
-  const hideOffer = () => {
-    storage.write("closing-offer", "hidden");
-    offersClosing.value = false;
+  const hide = () => {
+    storage.has_hidden_welcome = true;
+    is_shown.value = false;
   };
-  return (
-    <>
-      {is_shown.value && (
-        <Card
-          done={done}
-          isFirstScreen={isEmpty(room)}
-          hide={() => {
-            storage.has_hidden_welcome = true;
-            is_shown.value = false;
-            hideOffer();
-          }}
-        />
-      )}
-      {offersClosing.value && <CloseSignUp hide={hideOffer} />}
-    </>
-  );
+  return is_shown.value ? <Card done={done} isFirstScreen={isEmpty(room)} hide={hide} /> : null;
 }
 
 interface CardProps {

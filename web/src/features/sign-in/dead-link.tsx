@@ -17,7 +17,6 @@ interface DeadLinkProps {
 export function DeadLink({ reason, signIn, signUpWithoutLink }: DeadLinkProps) {
   const text = teamWords.value.visitor;
   const heading = useRef<HTMLHeadingElement>(null);
-  const current = settings.value;
   // The field that had the focus is hidden. A button would take the keys that were meant for that field.
   useEffect(() => heading.current?.focus(), []);
   return (
@@ -31,7 +30,7 @@ export function DeadLink({ reason, signIn, signUpWithoutLink }: DeadLinkProps) {
       <button type="button" class="button button-wide" data-testid="dead-sign-in" onClick={signIn}>
         {allWords.value.people.signIn.to}
       </button>
-      {(current?.sign_up === "open" || current?.has_accounts === false) && (
+      {settings.value?.sign_up === "open" && (
         <button type="button" class="button-link" data-testid="dead-sign-up" onClick={signUpWithoutLink}>
           {text.withoutLink}
         </button>

@@ -20,6 +20,7 @@ import { tell } from "../../ui/toast.tsx";
 import { DeadLink } from "./dead-link.tsx";
 import { ForgotPassword } from "./forgot-password.tsx";
 import { Heading } from "./heading.tsx";
+import { NotSetUp } from "./not-set-up.tsx";
 import { PasskeyButton, ProviderButtons } from "./other-ways.tsx";
 import { isDead, type LinkState, useInvitation } from "./use-invitation.ts";
 
@@ -52,11 +53,10 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
   const isSignUp = offer.maySignUp && (wanted === undefined ? offer.beginsWithSignUp : wanted === "sign-up");
   // Where a link is required, the way back to a dead one leads nowhere.
   const isLockedOut =
-    !offer.maySignUp ||
-    (isDead(link.state) && settings.value?.has_accounts === true && settings.value.sign_up !== "open");
-  const isInvited = isSignUp && invitation.value !== undefined;
+    !offer.maySignUp || (isDead(link.state) && (settings.value?.sign_up ?? "open") !== "open");
   const showsForm = offer.showsPassword || isOwner.value;
-  const isCovered = dead !== undefined || hasForgotten.value;
+  const lacksSetupLink = offer.needsSetupLink && (link.state === undefined || isDead(link.state));
+  const isCovered = lacksSetupLink || dead !== undefined || hasForgotten.value;
 
   useLayoutEffect(() => {
     if (!isCovered) name.current?.focus();
@@ -108,10 +108,12 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
     invitation.value = undefined;
     show("sign-up");
   };
+  const labels = labelsOf(isSignUp);
   const directories = offer.directories.map((directory) => directory.name);
   const signInHint =
     directories.length > 0 ? first.directories(listOf(directories, "disjunction")) : undefined;
 
+  if (lacksSetupLink) return <NotSetUp hasDeadLink={isDead(link.state)} />;
   return (
     <>
       {dead !== undefined && (
@@ -127,7 +129,7 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
       )}
       {/* Only hidden, so that a visitor who returns to the form keeps what they have typed. */}
       <div hidden={isCovered}>
-        <Heading>{isInvited ? text.joinTitle : isSignUp ? text.title : people.signIn.title}</Heading>
+        <Heading>{labels.title}</Heading>
         <p class="lead" data-testid="sign-up-lead">
           {dead === undefined && lead(isSignUp, hasExpired, link.state)}
         </p>
@@ -167,7 +169,7 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
               testid={isSignUp ? "sign-up-submit" : "sign-in-submit"}
               isBusy={busy.value}
             >
-              {busy.value ? text.busy : submitText(isSignUp)}
+              {busy.value ? text.busy : labels.submit}
             </SubmitButton>
           </form>
         )}
@@ -190,7 +192,7 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
             {settings.value?.sign_up === "closed" ? people.signIn.closed : people.signIn.invitationOnly}
           </p>
         )}
-        {!isLockedOut && (
+        {!isLockedOut && !offer.needsSetupLink && (
           <button
             type="button"
             class="button-link"
@@ -205,18 +207,21 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
   );
 }
 
-function submitText(isSignUp: boolean): string {
+function labelsOf(isSignUp: boolean): { title: string; submit: string } {
   const { signUp: text, people } = allWords.value;
-  if (!isSignUp) return people.signIn.submit;
-  return invitation.value === undefined ? text.submit : text.join;
+  if (!isSignUp) return people.signIn;
+  if (invitation.value === undefined) return text;
+  if (settings.value?.has_accounts === false)
+    return { title: teamWords.value.setup.owner, submit: text.submit };
+  return { title: text.joinTitle, submit: text.join };
 }
 
 function lead(isSignUp: boolean, hasExpired: boolean, link: LinkState | undefined): string {
   const { signUp: text, people } = allWords.value;
   if (isSignUp && link === "checking") return teamWords.value.visitor.checking;
   if (isSignUp && link === "guest") return teamWords.value.visitor.asGuest;
-  if (isSignUp && link === "member") return people.signIn.invited;
   if (isSignUp && settings.value?.has_accounts === false) return `${text.lead} ${people.signIn.first}`;
+  if (isSignUp && link === "member") return people.signIn.invited;
   if (hasExpired) return text.ended;
   return isSignUp ? text.lead : signInWords.value.first.lead;
 }

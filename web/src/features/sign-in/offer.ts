@@ -4,6 +4,8 @@
 import type { ProviderName, SettingsAnswer, SignInMethods } from "../../generated/api.ts";
 
 export interface Offer {
+  /** The server has no owner, and only a setup link can create one. */
+  needsSetupLink: boolean;
   maySignUp: boolean;
   /** Whether the form for a new account comes first. */
   beginsWithSignUp: boolean;
@@ -21,9 +23,10 @@ export function offerOf(
 ): Offer {
   const { passwords = true, providers = [] } = methods ?? {};
   const directories = providers.filter(({ kind }) => kind === "directory");
-  const isOpen = settings === undefined || !settings.has_accounts || settings.sign_up === "open";
+  const isOpen = settings === undefined || settings.sign_up === "open";
   const maySignUp = passwords && (isOpen || (settings.sign_up === "invitation" && isInvited));
   return {
+    needsSetupLink: !isOpen && !settings.has_accounts,
     maySignUp,
     // A returning user would enter their name and password into that form, and get a second account.
     beginsWithSignUp: maySignUp && (isInvited || settings?.has_accounts === false),
