@@ -50,7 +50,7 @@ help: ## Show this list
 	@printf '\nSettings: MODE=auto|compose|local (chaos: also k8s)  BUILD=quick|release  PORT=%s  DATA=%s\n' '$(PORT)' $(call quoted,$(DATA))
 
 .PHONY: up
-up: ## Build, start the cluster and wait until it is ready
+up: ## Build and start a cluster: a trial for this computer, unless BUILD=release or CHATTERBOX_TRIAL=0
 	@$(CLUSTER) up
 
 .PHONY: demo

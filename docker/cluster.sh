@@ -2,29 +2,44 @@
 # Starts, shows and stops a cluster on this machine: as containers with compose, or as processes
 # with `chatterbox up`. `make up`, `make down` and similar targets call it.
 #
-#   cluster.sh up | demo | down | status | logs | images | wipe | need PROGRAM… | compose WORD…
+#   cluster.sh up | demo | down | status | logs | setup-link | images | wipe | need PROGRAM… | compose WORD…
 #
 # MODE=auto|compose|local   BUILD=quick|release   PORT=1050   DATA=data   READY_SECONDS=120
+# CHATTERBOX_TRIAL=0|1, and the variables at the top of compose.yaml
 set -eu
 
 cd "$(dirname "$0")/.."
+
+# setting NAME: prints a variable as Compose sees it: from the environment, or else from docker/.env.
+setting() {
+    printenv "$1" && return 0
+    [ -f docker/.env ] || return 0
+    tr -d '\r' <docker/.env | sed -n -E "s/^[[:space:]]*(export +)?$1 *= *//p" | tail -n 1 |
+        sed -E -e "s/^\"([^\"]*)\".*|^'([^']*)'.*/\\1\\2/" -e t -e 's/[[:space:]]+(#.*)?$//'
+}
 
 MODE=${MODE:-auto}
 PORT=${PORT:-1050}
 DATA=${DATA:-data}
 READY_SECONDS=${READY_SECONDS:-120}
-PROJECT=${COMPOSE_PROJECT_NAME:-chatterbox}
-IMAGE=${CHATTERBOX_IMAGE:-chatterbox:local}
+PROJECT=$(setting COMPOSE_PROJECT_NAME)
+PROJECT=${PROJECT:-chatterbox}
+IMAGE=$(setting CHATTERBOX_IMAGE)
+IMAGE=${IMAGE:-chatterbox:local}
 BUILD=${BUILD:-quick}
 # The link that `up` leaves to the build that it has started, or else the build of `make programs`.
 PROGRAM=target/bin/chatterbox
 [ -x "$PROGRAM" ] || PROGRAM=target/release/chatterbox
-SCHEME=http
-[ -z "${CHATTERBOX_CERTIFICATE:-}" ] || SCHEME=https
+CERTIFICATE=$(setting CHATTERBOX_CERTIFICATE)
+ARCHIVE_TO=$(setting CHATTERBOX_ARCHIVE_TO)
+PROFILES=$(setting COMPOSE_PROFILES)
+PUBLISH=$(setting CHATTERBOX_PUBLISH)
+# 1 once `choose_trial` has decided on a trial.
+trial=0
 
-export CHATTERBOX_PUBLISH="${CHATTERBOX_PUBLISH:-$PORT}"
-export CHATTERBOX_IMAGE="$IMAGE"
-[ -z "${CHATTERBOX_ARCHIVE_TO:-}" ] || export COMPOSE_PROFILES="${COMPOSE_PROFILES:+$COMPOSE_PROFILES,}archive"
+# An exported variable hides the one in docker/.env.
+[ -n "$PUBLISH" ] || export CHATTERBOX_PUBLISH="127.0.0.1:$PORT"
+[ -z "$ARCHIVE_TO" ] || export COMPOSE_PROFILES="${PROFILES:+$PROFILES,}archive"
 
 print() { printf '%s\n' "$*"; }
 fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
@@ -57,17 +72,67 @@ need() {
     [ "$missing" = 0 ]
 }
 
+# --- The trial --------------------------------------------------------------------------------
+
+# choose_trial EXPOSURE: sets `trial`. EXPOSURE says why other computers may reach the gateway, or is
+# empty. A trial lets every request for the host name localhost sign up, and any client can send that name.
+choose_trial() {
+    wanted=$(setting CHATTERBOX_TRIAL)
+    trial=0
+    case $wanted in
+        0 | false) ;;
+        1 | true)
+            [ -z "$1" ] || fail "CHATTERBOX_TRIAL=$wanted would let strangers sign up, because $1. Unset CHATTERBOX_TRIAL"
+            trial=1
+            ;;
+        "") [ -n "$1" ] || [ "$BUILD" = release ] || trial=1 ;;
+        *) fail "CHATTERBOX_TRIAL is '$wanted'; it must be 0 or 1" ;;
+    esac
+}
+
+# Reads lines of NAME=VALUE or NAME: VALUE, and prints the first gateway setting that implies remote users.
+public_setting() {
+    grep -E '^ *CHATTERBOX_GATEWAY_(PUBLIC_TLS|PUBLIC_URL|PUBLIC_ORIGINS|TRUSTED_PROXIES)(=|: )' |
+        grep -v -E -e "(=|: )(null|''|\"\")?\$" -e 'URL(=|: )https?://(localhost|127\.0\.0\.1)(:[0-9]+)?/?$' |
+        sed -n '1s/^ *\([A-Z_]*\).*/\1 is set/p'
+}
+
+# Reads the merged configuration, which includes docker/.env and the operator's edits of compose.yaml.
+# Compose v2 prints host_ip before target; v1 prints a port with an address on one line.
+compose_exposure() {
+    configuration=$(compose config) || exit 1
+    print "$configuration" | awk '
+        /target: 1050$/ && previous !~ /host_ip: .?(127\.|::1.?$)/ || /:1050\/tcp.?$/ && !/- .?(127\.|\[?::1\]?:[0-9]*:1050)/ {
+            print "a gateway is published beyond loopback (CHATTERBOX_PUBLISH or CHATTERBOX_PUBLISH_SECOND)"
+            found = 1
+            exit
+        }
+        { previous = $0 }
+        END { exit !found }' || print "$configuration" | public_setting
+}
+
+# `chatterbox up` remembers --host and --domain in the data directory.
+local_exposure() {
+    if [ -e "$DATA/server/roster.pb" ] ||
+        grep -s -m 1 '"host":' "$DATA/cluster.json" | grep -q -v -e '"127\.' -e '"::1"'; then
+        print "the cluster in $DATA accepts connections from other computers"
+    else
+        env | public_setting
+    fi
+}
+
 # --- Docker -----------------------------------------------------------------------------------
 
 engine_answers() { have docker && docker version --format '{{.Server.Version}}' >/dev/null 2>&1; }
 
 # Compose v2 is a plugin of docker, v1 a program of its own.
 compose() {
-    [ -z "${CHATTERBOX_CERTIFICATE:-}" ] || set -- -f docker/https.yaml "$@"
-    case ${CHATTERBOX_ARCHIVE_TO:-} in
+    [ "$trial" = 0 ] || set -- -f docker/trial.yaml "$@"
+    [ -z "$CERTIFICATE" ] || set -- -f docker/https.yaml "$@"
+    case $ARCHIVE_TO in
         "" | s3://*) ;;
         /*) set -- -f docker/archive-directory.yaml "$@" ;;
-        *) fail "CHATTERBOX_ARCHIVE_TO is '$CHATTERBOX_ARCHIVE_TO'; Compose needs s3://BUCKET/FOLDER or an absolute path" ;;
+        *) fail "CHATTERBOX_ARCHIVE_TO is '$ARCHIVE_TO'; Compose needs s3://BUCKET/FOLDER or an absolute path" ;;
     esac
     if docker compose version >/dev/null 2>&1; then
         docker compose -p "$PROJECT" -f docker/compose.yaml "$@"
@@ -133,7 +198,7 @@ build_image() {
 # Without those of `compose run`, such as `operator backup`, which end and stay.
 containers() {
     docker ps -aq --filter "label=com.docker.compose.project=$PROJECT" \
-        --filter label=com.docker.compose.oneoff=False
+        --filter label=com.docker.compose.oneoff=False "$@"
 }
 
 # Compose ignores running containers whose profile is not named, so this names all profiles.
@@ -169,10 +234,64 @@ wait_healthy() {
     done
 }
 
+# Compose would create the missing volumes, and the replicas would form a new, empty cluster.
+refuse_lost_volumes() {
+    volumes=$(docker volume ls -q)
+    print "$volumes" | grep -q -x -e "${PROJECT}_membership" -e "${PROJECT}_started" || return 0
+    print "$volumes" | grep -q -x -e "${PROJECT}_replica-[0-9]*" -e "${PROJECT}_standby" ||
+        fail "the Compose project $PROJECT had a cluster, but the volumes of all its replicas are missing.
+  To restore a backup, see docs/operate/restore.md#restore-with-docker-compose
+  To start an empty cluster, delete the remaining volumes first: docker/cluster.sh wipe"
+}
+
+# Fails before the build, like check_local.
+check_compose() {
+    refuse_lost_volumes
+    exposure=$(compose_exposure)
+    choose_trial "$exposure"
+}
+
+# running SERVICE: prints the id of its container.
+running() { containers --filter status=running --filter "label=com.docker.compose.service=$1"; }
+
+# Prints the URL of the web app, as the running gateway has it.
+compose_url() {
+    gateway=$(running gateway-1)
+    [ -n "$gateway" ] || fail "no gateway is running; see: make status"
+    variables=$(docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$gateway")
+    print "$variables" | sed -n 's/^CHATTERBOX_GATEWAY_PUBLIC_URL=//p' | grep . && return 0
+    scheme=http
+    ! print "$variables" | grep -q '^CHATTERBOX_GATEWAY_PUBLIC_TLS=.' || scheme=https
+    docker port "$gateway" 1050/tcp |
+        sed -n -E -e 's/^(0\.0\.0\.0|127\.0\.0\.1|\[?::1?\]?)(:[0-9]+)$/localhost\2/' -e "1s|^|$scheme://|p"
+}
+
+setup_link() {
+    url=$(compose_url)
+    compose run --rm --no-deps -T operator setup-link --url "$url" </dev/null
+}
+
+how_to_sign_up() {
+    if [ "$trial" = 1 ]; then
+        print "This is a trial: on this computer, sign up with any name. The first account is the owner."
+    elif link=$(setup_link 2>&1); then
+        # Compose adds its own progress messages.
+        print "$link" | grep -B 1 '/#/invitation/'
+    elif ! print "$link" | grep -q 'has an owner'; then
+        print "If the team has no owner yet, get a setup link: docker/cluster.sh setup-link"
+    fi
+}
+
 up_compose() {
+    [ -z "$PUBLISH" ] || [ "$PORT" = 1050 ] || [ "$PORT" = "${PUBLISH##*:}" ] ||
+        print "PORT=$PORT has no effect, because CHATTERBOX_PUBLISH is $PUBLISH."
     print "Starting the containers …"
     compose up -d --no-build --remove-orphans || fail \
         "compose failed. If the port is taken: make up PORT=1060"
+    # Compose leaves a trial's second gateway running if its profile is now off.
+    [ "$trial" = 1 ] || for gateway in $(containers --filter label=chatterbox.trial); do
+        docker rm --force --volumes "$gateway" >/dev/null
+    done
     wait_healthy
     replica=$(container_states | sed -n 's/^\([^ ]*replica[^ ]*\) .*/\1/p' | head -n 1)
     # Docker restarts a container after a crash, but not after `docker kill`.
@@ -186,6 +305,9 @@ up_compose() {
 check_local() {
     need cargo node npm cc ||
         fail "build tools are missing. Install them, or install Docker so that 'make up' can build in a container"
+    [ "$MODE" = local ] || [ -z "$PUBLISH$CERTIFICATE" ] ||
+        fail "CHATTERBOX_PUBLISH and CHATTERBOX_CERTIFICATE need Docker Compose. To start without them: make up MODE=local"
+    choose_trial "$(local_exposure)"
     # With data, the port may belong to this very cluster.
     [ -d "$DATA" ] || node -e 'require("node:net").createServer().on("error", () => process.exit(1))
         .listen(Number(process.argv[1]), "127.0.0.1", () => process.exit(0))' -- "$PORT" 2>/dev/null ||
@@ -222,7 +344,7 @@ $output"
 up_local() {
     print "[3/3] Starting the cluster …"
     # Prints its own next steps.
-    "$PROGRAM" up --data "$DATA" --port "$PORT"
+    CHATTERBOX_TRIAL=$trial "$PROGRAM" up --data "$DATA" --port "$PORT"
     recommend_release local
 }
 
@@ -230,10 +352,11 @@ up_local() {
 
 # $1: a command that kills a replica. $2: how to restart it, unless that is automatic.
 welcome() {
+    url=$(compose_url)
     cat <<TEXT
 
-Chatterbox is ready:  $SCHEME://localhost:$PORT
-Sign up with any name; the first account is the owner.
+Chatterbox is ready:  $url
+$(how_to_sign_up)
 
 Try next:
   make status       show the leader and its followers
@@ -267,11 +390,13 @@ up() {
         compose)
             obstacle=$(compose_obstacle)
             [ -z "$obstacle" ] || fail "$obstacle"
+            check_compose
             build_image "$BUILD"
             up_compose
             ;;
         auto)
             obstacle=$(compose_obstacle)
+            [ -n "$obstacle" ] || check_compose
             if [ -n "$obstacle" ]; then
                 print "Containers are not available: $obstacle. Starting local processes instead."
             elif build_image "$BUILD"; then
@@ -297,8 +422,7 @@ demo() {
         up
     fi
     if compose_runs; then
-        gateway=$(docker ps -q --filter "label=com.docker.compose.project=$PROJECT" \
-            --filter label=com.docker.compose.service=gateway-1)
+        gateway=$(running gateway-1)
         [ -n "$gateway" ] || fail "no gateway is running; see: make status"
         # Only /tmp is writable, so the passwords of the sample accounts are lost with the
         # container. `chatterbox demo` then reports that it cannot sign in.
@@ -379,6 +503,7 @@ case $command in
     down) down ;;
     status) status ;;
     logs) logs ;;
+    setup-link) if compose_runs; then setup_link; else "$PROGRAM" setup-link --data "$DATA"; fi ;;
     wipe) wipe ;;
     images)
         obstacle=$(compose_obstacle)
@@ -386,6 +511,10 @@ case $command in
         build_image dist
         ;;
     need) need "$@" ;;
-    compose) compose "$@" ;;
-    *) fail "usage: cluster.sh up|demo|down|status|logs|images|wipe|need PROGRAM…|compose WORD…" ;;
+    compose)
+        # These commands create missing volumes.
+        case " $* " in *" up "* | *" run "* | *" create "*) refuse_lost_volumes ;; esac
+        compose "$@"
+        ;;
+    *) fail "usage: cluster.sh up|demo|down|status|logs|setup-link|images|wipe|need PROGRAM…|compose WORD…" ;;
 esac

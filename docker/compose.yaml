@@ -7,9 +7,12 @@
 # versions and therefore avoids `version:` (v2 warns), `name:` (v1 refuses; use -p) and `up --wait`
 # (docker/cluster.sh waits instead).
 #
-# Settings, from the environment or an .env file:
-#   CHATTERBOX_PUBLISH          port, or address:port, of the web app (1050)
-#   CHATTERBOX_PUBLISH_SECOND   the same for the second gateway (1052)
+# `docker/cluster.sh setup-link` then prints the link that creates the owner's account.
+#
+# Settings, from the environment or docker/.env:
+#   CHATTERBOX_PUBLISH          address:port of the web app (127.0.0.1:1050). 0.0.0.0:1050, or a port
+#                               alone, publishes it on all network interfaces
+#   CHATTERBOX_PUBLISH_SECOND   the same for the second gateway (127.0.0.1:1052)
 #   COMPOSE_PROFILES            a comma-separated list:
 #                               two-gateways: a second gateway on its own port
 #                               standby: a fourth replica, which replaces a dead voter
@@ -21,7 +24,7 @@
 #   CHATTERBOX_CERTIFICATES     empty: plain text between the services, for debugging
 #   CHATTERBOX_CERTIFICATE      directory with tls.crt and tls.key: HTTPS for users (https.yaml)
 #   CHATTERBOX_ARCHIVE_TO       s3://BUCKET/FOLDER, or an absolute path (archive-directory.yaml). If it
-#                               is exported, docker/cluster.sh adds the profile archive
+#                               is set, docker/cluster.sh adds the profile archive
 #   CHATTERBOX_BACKUP_RECIPIENTS
 #                               public keys that encrypt the archive and backups
 #   CHATTERBOX_ARCHIVE_WINDOW, CHATTERBOX_ARCHIVE_BASE_EVERY, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
@@ -209,7 +212,7 @@ services:
       CHATTERBOX_MEMBERSHIP_REPLICAS: "3"
       CHATTERBOX_MEMBERSHIP_METRICS: 0.0.0.0:1090
       CHATTERBOX_MEMBERSHIP_TLS: *certificate
-    volumes: ["membership:/data", "tls-membership:/tls/own:ro"]
+    volumes: ["membership:/data", "tls-membership:/tls/own:ro", "started:/started:ro"]
     healthcheck:
       <<: *probe
       test: ["CMD", "/usr/local/bin/chatterbox", "health", "grpc://127.0.0.1:1051"]
@@ -250,10 +253,11 @@ services:
     environment:
       <<: *gateway-environment
       CHATTERBOX_GATEWAY_NAME: gateway-1
-    ports: ["${CHATTERBOX_PUBLISH:-1050}:1050"]
+    ports: ["${CHATTERBOX_PUBLISH:-127.0.0.1:1050}:1050"]
 
   # Relays huddles between browsers that cannot connect directly: `--profile turn`. The relay ports are not
-  # published, because browsers reach each other's ports inside the container.
+  # published, because browsers reach each other's ports inside the container. Port 3478 is published on
+  # all interfaces, but coturn starts only if CHATTERBOX_TURN_IP and the secret are set.
   turn:
     profiles: [turn]
     image: ${CHATTERBOX_TURN_IMAGE:-coturn/coturn:4.17.0}
@@ -339,7 +343,7 @@ services:
     environment:
       <<: *gateway-environment
       CHATTERBOX_GATEWAY_NAME: gateway-2
-    ports: ["${CHATTERBOX_PUBLISH_SECOND:-1052}:1050"]
+    ports: ["${CHATTERBOX_PUBLISH_SECOND:-127.0.0.1:1052}:1050"]
 
 # The volume of a replica is its identity. A lost one is replaced by a new node, never restored from
 # a copy.
@@ -353,6 +357,8 @@ volumes:
   tls-operator:
   operator:
   archiver:
+  # Stays empty. It tells docker/cluster.sh that this project had a cluster, if the volumes below are lost.
+  started:
   membership:
   replica-1:
   replica-2:

@@ -1,6 +1,6 @@
 #!/bin/sh
 # `make test-containers`: builds docker/Dockerfile and checks the image. Then it starts a cluster with
-# `make up`, kills a replica, replaces the image, and restores a backup and an archive.
+# `make up`, kills a replica, replaces the image, restores a backup and an archive, and checks who can sign up.
 #
 #   containers.sh [PROGRAM]     puts this program into the image instead of compiling one
 #
@@ -18,17 +18,24 @@ export CHATTERBOX_IMAGE="$IMAGE"
 SIZE_MAX_MB=40
 PROJECT=chatterbox-test
 RESTORED=chatterbox-test-restored
+PUBLIC=chatterbox-test-public
+# The network of another computer, and its image.
+LAN=chatterbox-test-lan
+NODE=$(sed -n 's/^ARG NODE_IMAGE=//p' docker/Dockerfile)
 PORT=${PORT:-1150}
+unset CHATTERBOX_TRIAL
 work=$(mktemp -d)
 
 cleanup() {
     [ -n "${KEEP:-}" ] || {
-        compose "$PROJECT" --profile operator down --volumes >/dev/null 2>&1 || true
-        compose "$RESTORED" --profile operator down --volumes >/dev/null 2>&1 || true
+        for each in "$PROJECT" "$RESTORED" "$PUBLIC"; do
+            compose "$each" --profile operator down --volumes >/dev/null 2>&1 || true
+        done
     }
+    docker network rm "$LAN" >/dev/null 2>&1 || true
+    docker rmi "$IMAGE-public" >/dev/null 2>&1 || true
     # The archive belongs to the containers' user.
-    [ ! -d "$work/archive" ] || docker run --rm -v "$work:/mnt" --entrypoint rm \
-        "$(sed -n 's/^ARG NODE_IMAGE=//p' docker/Dockerfile)" -rf /mnt/archive || true
+    [ ! -d "$work/archive" ] || docker run --rm -v "$work:/mnt" --entrypoint rm "$NODE" -rf /mnt/archive || true
     rm -rf "$work"
 }
 trap cleanup EXIT
@@ -50,7 +57,8 @@ container() {
 
 require_engine() {
     need docker
-    need curl
+    need curl openssl
+    need_repository
     docker compose version >/dev/null 2>&1 || need docker-compose
     docker version >/dev/null 2>&1 || impossible "no Docker engine answers (systemctl start docker)"
 }
@@ -65,8 +73,7 @@ base_images() {
 # An engine in a chroot starts containers, but a second process sees the files of the machine. It
 # fails to enter a directory that only the container has.
 require_exec() {
-    image=$(sed -n 's/^ARG NODE_IMAGE=//p' docker/Dockerfile)
-    probe=$(docker run --detach --rm --workdir /only-in-the-container --entrypoint sleep "$image" 60)
+    probe=$(docker run --detach --rm --workdir /only-in-the-container --entrypoint sleep "$NODE" 60)
     can_exec=yes
     docker exec "$probe" true || can_exec=
     docker kill "$probe" >/dev/null
@@ -117,7 +124,7 @@ up() {
 }
 
 # Checks that every container has the restrictions of compose.yaml, and that only the gateway
-# publishes a port.
+# publishes a port, on loopback.
 check_containers() {
     for id in $(docker ps -q --filter "label=com.docker.compose.project=$PROJECT"); do
         found=$(docker inspect --format \
@@ -129,8 +136,8 @@ check_containers() {
         [ "$owner" = 65532 ] || fail "$name runs as $owner"
     done
     open=$(docker ps --filter "label=com.docker.compose.project=$PROJECT" --format '{{.Ports}}' |
-        tr ',' '\n' | sed -n 's/.*:\([0-9]*\)->\([0-9]*\)\/tcp/\1 \2/p' | sort -u)
-    [ "$open" = "$PORT 1050" ] || fail "published ports: $open"
+        tr ',' '\n' | sed -n 's/^ *\(.*:[0-9]*\)->\([0-9]*\)\/tcp/\1 \2/p' | sort -u)
+    [ "$open" = "127.0.0.1:$PORT 1050" ] || fail "published ports: $open"
     print "$(docker ps -q --filter "label=com.docker.compose.project=$PROJECT" | wc -l) containers with one published port: $PORT"
 }
 
@@ -169,7 +176,7 @@ backup_and_restore() {
     in_directory "$work/backup-1" sha256sum --quiet -c SHA256SUMS
     # For the user of the containers. Unlike the manual's `chown`, this needs no root.
     chmod -R a+rX "$work/backup-1"
-    CHATTERBOX_PUBLISH=$((PORT + 1)) compose "$RESTORED" up --no-start
+    PORT=$((PORT + 1)) compose "$RESTORED" up --no-start
     docker run --rm -v "$work/backup-1:/backup:ro" -v "${RESTORED}_replica-1:/r1" \
         -v "${RESTORED}_replica-2:/r2" -v "${RESTORED}_replica-3:/r3" "$IMAGE" \
         /usr/local/bin/chatterbox restore /backup --cluster chatterbox \
@@ -197,7 +204,7 @@ archive_and_restore() {
     mkdir -m 777 "$work/archive"
     keygen --output /mnt/key.txt
     CHATTERBOX_BACKUP_RECIPIENTS=$(keygen --confirm /mnt/key.txt)
-    export CHATTERBOX_BACKUP_RECIPIENTS CHATTERBOX_ARCHIVE_TO="$work/archive" CHATTERBOX_PUBLISH="$PORT"
+    export CHATTERBOX_BACKUP_RECIPIENTS CHATTERBOX_ARCHIVE_TO="$work/archive"
     up "$PORT" "$PROJECT"
     timeout 60 sh -c 'until docker logs "$0" 2>&1 | grep "stored a base backup"; do sleep 1; done' \
         "$(container "$PROJECT" archiver)" || fail "the archiver made no base backup"
@@ -222,6 +229,96 @@ archive_and_restore() {
     holds "$(COMPOSE_PROJECT_NAME=$RESTORED docker/cluster.sh status)" 'newest archived change'
 }
 
+# sign_up NETWORK URL HOST [INVITATION]: signs up from a container, with this Host header. Prints the new
+# account's role, or else the error code.
+sign_up() {
+    network=$1
+    shift
+    docker run --rm --interactive --network "$network" "$NODE" node --input-type=module - "$@" <tests/install/sign-up.mjs
+}
+
+# answers EXPECTED COMMAND…
+answers() {
+    expected=$1
+    shift
+    answer=$("$@")
+    [ "$answer" = "$expected" ] || fail "$*: $answer, not $expected"
+}
+
+locally() { sign_up host "http://127.0.0.1:$PORT" "${1:-localhost:$PORT}"; }
+
+check_trial() {
+    docker network create "$LAN" >/dev/null
+    machine=$(docker network inspect --format '{{(index .IPAM.Config 0).Gateway}}' "$LAN")
+    answers ECONNREFUSED sign_up "$LAN" "http://$machine:$PORT" localhost
+    answers sign_up_closed locally chat.example.org
+    answers owner locally
+    answers member locally
+}
+
+# Each start is closed although the one before was a trial. CARGO_PROFILE saves the release build.
+forget_trial() {
+    for variable in BUILD=release CHATTERBOX_TRIAL=0 CHATTERBOX_GATEWAY_TRUSTED_PROXIES=10.0.0.1; do
+        CARGO_PROFILE=quick ${MAKE:-make} --no-print-directory up MODE=compose PORT="$PORT" \
+            COMPOSE_PROJECT_NAME="$PROJECT" "$variable"
+        answers sign_up_closed locally
+        up "$PORT" "$PROJECT"
+        answers member locally
+    done
+    CHATTERBOX_TRIAL=1 PORT=$PORT compose "$PROJECT" up -d --no-build
+    curl -fsS --retry 30 --retry-all-errors --retry-delay 1 "http://127.0.0.1:$PORT/health/ready"
+    answers sign_up_closed locally
+    up "$PORT" "$PROJECT"
+}
+
+# public_up [VARIABLE=VALUE]: `make up` in a copy of the sources, whose docker/.env has all settings.
+public_up() {
+    env -u CHATTERBOX_IMAGE -u PORT -u CHATTERBOX_ARCHIVE_TO CHATTERBOX_COMMIT="$(git rev-parse HEAD)" \
+        "${MAKE:-make}" --no-print-directory -C "$work/copy" up MODE=compose "$@"
+}
+
+strangers_get_no_account() {
+    for host in "$machine:$PORT" localhost "127.0.0.1:$PORT"; do
+        answers sign_up_closed sign_up "$LAN" "$url" "$host"
+    done
+}
+
+publish() {
+    compose "$RESTORED" --profile operator down --volumes
+    copy_tracked "$work/copy" .
+    mkdir "$work/certificate"
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=chat.example.org -days 1 \
+        -keyout "$work/certificate/tls.key" -out "$work/certificate/tls.crt" 2>/dev/null
+    chmod -R a+rX "$work/certificate"
+    cat >"$work/copy/docker/.env" <<SETTINGS
+COMPOSE_PROJECT_NAME=$PUBLIC
+CHATTERBOX_IMAGE="$IMAGE-public"
+CHATTERBOX_PUBLISH=$machine:$PORT # for the office
+SETTINGS
+    refuses 'beyond loopback' public_up CHATTERBOX_TRIAL=1
+    print "CHATTERBOX_CERTIFICATE='$work/certificate'" >>"$work/copy/docker/.env"
+    refuses 'PUBLIC_TLS is set' public_up CHATTERBOX_TRIAL=1 "CHATTERBOX_PUBLISH=127.0.0.1:$PORT"
+    url=https://$machine:$PORT
+    started=$(public_up BUILD=quick)
+    holds "$started" "ready:  $url" "$url/#/invitation/"
+    answers "$IMAGE-public" docker inspect --format '{{.Config.Image}}' "$(container "$PUBLIC" gateway-1)"
+    strangers_get_no_account
+    holds "$("$work/copy/docker/cluster.sh" setup-link)" "$url/#/invitation/"
+    secret=$(print "$started" | sed -n 's|.*/#/invitation/||p')
+    answers owner sign_up "$LAN" "$url" "$machine:$PORT" "$secret"
+    answers sign_up_closed sign_up "$LAN" "$url" "$machine:$PORT" "$secret"
+    strangers_get_no_account
+    started=$(public_up BUILD=quick)
+    ! print "$started" | grep -e invitation -e setup-link || fail "make up offers a setup link to a team with an owner"
+}
+
+lose_volumes() {
+    compose "$PUBLIC" down
+    docker volume rm "${PUBLIC}_replica-1" "${PUBLIC}_replica-2" "${PUBLIC}_replica-3" "${PUBLIC}_membership"
+    refuses 'the volumes of all its replicas are missing' public_up
+    refuses 'the volumes of all its replicas are missing' compose "$PUBLIC" up -d --no-build
+}
+
 step "engine" require_engine
 chmod 755 "$work"
 step "base images" base_images
@@ -232,8 +329,12 @@ step "image: build" env CARGO_PROFILE=quick docker/cluster.sh images
 step "image: check" check_image
 step "cluster: make up" up "$PORT" "$PROJECT"
 step "cluster: restrictions" check_containers
+step "cluster: a trial for this computer" check_trial
+step "cluster: the trial is not remembered" forget_trial
 step "cluster: kill a replica" kill_one
 step "cluster: replace the image" replace_image
 step "cluster: backup and restore" backup_and_restore
 step "cluster: archive and restore" archive_and_restore
+step "cluster: published by docker/.env" publish
+step "cluster: lost volumes" lose_volumes
 printf '\n%s\nThe image and the containers work.\n' "$TIMES"

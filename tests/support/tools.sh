@@ -69,6 +69,15 @@ holds() {
     done
 }
 
+# refuses TEXT COMMAND…: the command must fail, and say this.
+refuses() {
+    expected=$1
+    shift
+    if said=$("$@" 2>&1); then fail "this succeeded: $*
+$said"; fi
+    print "$said" | grep -qF -- "$expected" || fail "'$expected' is missing in: $said"
+}
+
 # send_line TEXT COMMAND…: sends the text with a `chatterbox chat` command, and prints its output. Stdin
 # stays open until the message is shown, for at most 30 seconds: with stdin closed, the client exits on
 # the acknowledgement, which can arrive before the message.

@@ -189,12 +189,8 @@ impl Environment for Compose {
     }
 
     fn gateway_urls(&self) -> Vec<String> {
-        let gateways = self
-            .containers
-            .iter()
-            .filter(|c| c.name.starts_with("gateway"));
-        gateways
-            .map(|container| format!("http://{}:1050", container.ip))
+        (1..=GATEWAYS)
+            .map(|number| self.engine.gateway_url(number))
             .collect()
     }
 

@@ -60,13 +60,15 @@ impl Engine {
         let settings = root.join("compose.override.yaml");
         std::fs::write(&settings, override_yaml(subnet, membership, gateway))?;
         let file = compose_file()?;
-        // The engine chooses the ports, because a cluster in use may have the usual ones. The
-        // services use plain text, because the checker has no certificate to read the logs with.
+        let trial = file.replace("docker/compose.yaml", "docker/trial.yaml");
+        // The services use plain text, because the checker has no certificate to read the logs with.
         let image_setting = format!("CHATTERBOX_IMAGE={image}");
+        let first = format!("CHATTERBOX_PUBLISH={}", published(subnet, 1));
+        let second = format!("CHATTERBOX_PUBLISH_SECOND={}", published(subnet, 2));
         let variables = [
             image_setting.as_str(),
-            "CHATTERBOX_PUBLISH=0",
-            "CHATTERBOX_PUBLISH_SECOND=0",
+            first.as_str(),
+            second.as_str(),
             "CHATTERBOX_CERTIFICATES=",
         ];
         let words = ["env"]
@@ -77,6 +79,7 @@ impl Engine {
         for (flag, value) in [
             ("-p", &project),
             ("-f", &file),
+            ("-f", &trial),
             ("-f", &path_text(&settings)?),
         ] {
             words.extend([flag.to_owned(), value.clone()]);
@@ -135,6 +138,11 @@ impl Engine {
             _ => 10,
         };
         format!("10.{}.0.{last}", self.subnet)
+    }
+
+    /// The URL of the gateway with this number.
+    pub(super) fn gateway_url(&self, number: usize) -> String {
+        format!("http://{}", published(self.subnet, number))
     }
 
     fn labels(&self, name: &str) -> [String; 2] {
@@ -270,6 +278,12 @@ impl Engine {
     }
 }
 
+/// Where a gateway is published. A trial lets clients sign up only at a loopback address, and a
+/// cluster in use may have the usual ports.
+fn published(subnet: u8, gateway: usize) -> String {
+    format!("127.0.0.1:{}", 20_000 + 10 * usize::from(subnet) + gateway)
+}
+
 fn path_text(path: &Path) -> Result<String> {
     let text = path.to_str().map(str::to_owned);
     text.with_context(|| format!("{} is not valid UTF-8", path.display()))
@@ -303,7 +317,6 @@ fn override_yaml(subnet: u8, membership: &[(String, String)], gateway: &[(&str, 
     let owned = |(key, value): &(&str, &str)| ((*key).to_owned(), (*value).to_owned());
     let gateway: Vec<(String, String)> = gateway.iter().map(owned).collect();
     for number in 1..=2 {
-        // No fixed port, because clients use the container's address.
         let more = "      public: {}\n";
         service(&format!("gateway-{number}"), 50 + number, more, &gateway);
     }
