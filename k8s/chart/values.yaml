@@ -24,6 +24,8 @@ keepVoters: true
 # Runs the pods as user and group 65532. Set to false only on a platform that assigns the user and
 # the volume group itself, such as OpenShift.
 fixedUser: true
+# Allows an installation in a namespace that has backups, but has lost the volumes of all replicas.
+startEmpty: false
 
 gateway:
   # Ignored while the autoscaler is on.

@@ -31,6 +31,14 @@ check_encryption() {
 cluster. Stop all services first with make k8s-down. Your data is kept."
 }
 
+# A trial lets every request for the host name localhost sign up, and any client can send that name.
+check_trial() {
+    print "$rendered" | grep -q -E 'CHATTERBOX_(GATEWAY_)?TRIAL: "(true|1)"' || return 0
+    ! print "$rendered" | grep -q -E '^kind: (Ingress|HTTPRoute)$|^  type: (NodePort|LoadBalancer)$' ||
+        fail "OVERLAY=$OVERLAY is a trial, so strangers could sign up through its Ingress, HTTPRoute, NodePort or \
+LoadBalancer. Base the overlay on prod, or remove CHATTERBOX_GATEWAY_TRIAL from it."
+}
+
 # A stopped cluster is remembered at its namespace.
 SIZE=chatterbox/replicas
 
@@ -102,11 +110,41 @@ ran a restore or a rescue, the running cluster is new and empty.
     remember_cluster "$found"
 }
 
+# Prints the URL under which the installation is published, or nothing.
+public_url() (
+    setting deployment/gateway CHATTERBOX_GATEWAY_PUBLIC_URL | grep . && exit 0
+    host=$(field ingress/gateway '{.spec.rules[0].host}')
+    # Fails in a cluster without the Gateway API.
+    [ -n "$host" ] || host=$(field httproute/gateway '{.spec.hostnames[0]}' 2>/dev/null) || true
+    print "${host:+https://$host}"
+)
+
+welcome() {
+    url=$(public_url)
+    trial=$(setting deployment/gateway CHATTERBOX_GATEWAY_TRIAL)
+    if [ -n "$url" ] && [ "$trial" != true ]; then
+        print "Ready: $url"
+    else
+        url=http://localhost:1050
+        [ -z "$(setting deployment/gateway CHATTERBOX_GATEWAY_PUBLIC_TLS)" ] || url=https://localhost:1050
+        print "Ready. Run kubectl -n $SPACE port-forward service/gateway 1050:http, then open $url"
+    fi
+    if [ "$trial" = true ]; then
+        print "This is a trial: sign up with any name. The first account is the owner."
+    elif link=$(ctl setup-link --url "$url" 2>&1); then
+        print "$link"
+    elif ! print "$link" | grep -q 'has an owner'; then
+        print "If the team has no owner yet, get a setup link: kubectl -n $SPACE exec membership-0 -- $PROGRAM \
+setup-link --url $url"
+    fi
+}
+
 up() {
     require_overlay upgrade "$K8S/chart --reuse-values"
     rendered=$(kubectl kustomize "$K8S/overlays/$OVERLAY")
     check_certificates
     check_encryption
+    check_trial
     apply
     enlarge_disks
     # An autoscaler does not scale from 0.
@@ -116,7 +154,7 @@ up() {
     check_identity
     ! has_archiver || kube rollout status "$ARCHIVER" --timeout="${STUCK_SECONDS}s" ||
         fail "Chatterbox is running, but the archiver has not started; see: kubectl -n $SPACE logs $ARCHIVER"
-    print "Ready. Run kubectl -n $SPACE port-forward service/gateway 1050:80, then open http://localhost:1050"
+    welcome
 }
 
 # Deletes everything but the namespace and the claims, which hold all messages and backups.

@@ -17,6 +17,8 @@ from manifests import OVERLAYS, environment, render, workloads
 
 HELM = ["helm", "template", "--kube-version=1.30.0", "chat"]
 KEYS = ["age1" + letter * 58 for letter in "xy"]
+INGRESS = "ingress.enabled=true,ingress.host=a"
+ROUTE = "httpRoute.enabled=true,httpRoute.host=a,httpRoute.parentRefs[0].name=a"
 ARCHIVING = {"archive": {"url": "s3://a/archive"}, "backups": {"recipients": KEYS}}
 
 
@@ -87,6 +89,8 @@ def has_safe_defaults(programs):
     check.backups("chart", objects)
     check.services(objects)
     check.budgets(objects)
+    check.encryption("chart", objects)
+    check.trial("chart", objects)
     assert "CHATTERBOX_REPLICA_TLS" in variables(objects, "replica")
 
 
@@ -101,6 +105,19 @@ def knows_only_real_settings(programs):
         named = {f"CHATTERBOX_{service}_{name}".upper() for name in names}
         unknown = named - check.settings(service, programs)
         assert not unknown, f"the schema has settings that do not exist: {unknown}"
+
+
+def trusts_the_pod_network_only_behind_a_controller():
+    name = "CHATTERBOX_GATEWAY_TRUSTED_PROXIES"
+    for values, trusted in (
+        ("ingress.enabled=false", None),
+        (INGRESS, "10.42.1.7/16"),
+        (ROUTE, "10.42.1.7/16"),
+        (f"{INGRESS},gateway.service.type=NodePort", None),
+        (f"{INGRESS},gateway.settings.trusted_proxies[0]=10.1.2.3", "10.1.2.3"),
+        (f"{INGRESS},gateway.env[0].name={name},gateway.env[0].value=10.1.2.3", "10.1.2.3"),
+    ):
+        assert variables(chart(f"--set={values}"), "gateway").get(name) == trusted, values
 
 
 def passes_the_zones():
@@ -254,7 +271,7 @@ def upgrades_with_the_released_values(programs):
 
 
 def refuses_wrong_values_by_name():
-    both = "ingress.enabled=true,ingress.host=a,httpRoute.enabled=true,httpRoute.host=a"
+    trial = "gateway.settings.trial=true"
     for wrong, named in (
         ("voters=4", "voters"),
         ("votres=3", "votres"),
@@ -273,7 +290,13 @@ def refuses_wrong_values_by_name():
         ("archive.window=14", "window"),
         ("backups.recipients[0]=AGE-SECRET-KEY-1X", "recipients"),
         ("gateway.autoscaler.enabled=true,gateway.autoscaler.min=20", "autoscaler.min"),
-        (f"{both},httpRoute.parentRefs[0].name=a", "choose one"),
+        (f"{INGRESS},{ROUTE}", "choose one"),
+        (f"{trial},{INGRESS}", "strangers"),
+        (f"{trial},{ROUTE}", "strangers"),
+        (f"{trial},gateway.service.type=NodePort", "strangers"),
+        (f"{trial},gateway.service.type=LoadBalancer", "strangers"),
+        (f"gateway.env[0].name=CHATTERBOX_TRIAL,gateway.env[0].value=on,{INGRESS}", "strangers"),
+        ("gateway.settings.trial=no", "trial"),
     ):
         result = helm(f"--set={wrong}")
         assert result.returncode != 0 and named in result.stderr, f"{wrong}: {result.stderr}"
@@ -284,6 +307,7 @@ def main():
     equals_the_overlays()
     has_safe_defaults(programs)
     knows_only_real_settings(programs)
+    trusts_the_pod_network_only_behind_a_controller()
     passes_the_zones()
     passes_settings_as_they_were_written()
     passes_the_turn_server(programs)

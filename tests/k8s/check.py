@@ -100,10 +100,11 @@ def entrance(overlay, objects):
 
 
 def encryption(overlay, objects):
-    """Checks that no port that speaks TLS is declared as plain text."""
+    """Checks that plain text is allowed and declared exactly where there is no TLS."""
     for name in FIXED:
         container = workloads(objects)[name]["spec"]["template"]["spec"]["containers"][0]
-        is_encrypted = f"CHATTERBOX_{name.upper()}_TLS" in environment(objects, container, f"{name}-0")
+        given = environment(objects, container, f"{name}-0")
+        is_encrypted = f"CHATTERBOX_{name.upper()}_TLS" in given
         for (kind, service), found in objects.items():
             if kind == "Service" and service.startswith(name):
                 (port,) = found["spec"]["ports"]
@@ -361,6 +362,14 @@ def proxies(overlay, objects):
             assert not wide, f"{overlay}: trusts all of {private} as proxies"
 
 
+def trial(overlay, objects):
+    """Checks that only `dev` is a trial, and that only a port forward reaches its gateways."""
+    given = objects["ConfigMap", config_of(objects, "gateway")]["data"]
+    is_trial = overlay == "dev"
+    assert given.get("CHATTERBOX_GATEWAY_TRIAL") == ("true" if is_trial else None), overlay
+    assert ("ingress" in objects["NetworkPolicy", "gateway"]["spec"]) != is_trial, overlay
+
+
 def released_overlay():
     """Checks that what operators wrote on top of the released manifests keeps its effect."""
     objects = render("released-overlay", "tests/k8s")
@@ -404,6 +413,7 @@ def main():
         budgets(objects)
         probes(objects)
         proxies(overlay, objects)
+        trial(overlay, objects)
         print(f"{overlay}: {len(objects)} objects, valid for Kubernetes {', '.join(VERSIONS)}")
 
 

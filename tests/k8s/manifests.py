@@ -53,7 +53,11 @@ def environment(objects, container, pod_name):
             values[name] = value
         else:
             field = variable["valueFrom"]["fieldRef"]["fieldPath"]
-            fields = {"metadata.name": pod_name, "metadata.labels['topology.kubernetes.io/zone']": "zone-a"}
+            fields = {
+                "metadata.name": pod_name,
+                "metadata.labels['topology.kubernetes.io/zone']": "zone-a",
+                "status.podIP": "10.42.1.7",
+            }
             assert field in fields, f"{name}: {field} is not supported by the tests"
             values[name] = fields[field]
     return values

@@ -2,7 +2,7 @@
 # `make test-kubernetes`: follows docs/operate/kubernetes*.md on three real nodes (tests/k8s/lab), with
 # network policies, names that are cached for 30 s, and people who chat meanwhile.
 #
-#   ONLY=trial,upgrade,chart,chaos,archive,disasters
+#   ONLY=trial,strangers,upgrade,chart,chaos,archive,disasters
 #                                              the stories to run; tests/k8s/stories has a file for each
 #   FROM=07c3d153                              the release whose chart is upgraded; 1.0.0 by default
 #   CHAOS_MINUTES=10                           the length of the chaos run; 5 by default
@@ -15,6 +15,7 @@ cd "$(dirname "$0")/../.."
 . tests/install/old-builds.sh
 . tests/k8s/stories/observe.sh
 . tests/k8s/stories/trial.sh
+. tests/k8s/stories/strangers.sh
 . tests/k8s/stories/upgrade.sh
 . tests/k8s/stories/chart.sh
 . tests/k8s/stories/chaos.sh
@@ -25,7 +26,7 @@ cd "$(dirname "$0")/../.."
 KUSTOMIZE_RELEASE=2925fb2b
 CHART_RELEASE=${FROM:-6904fd17}
 IMAGE=registry.example.org/chatterbox
-STORIES=$(print "${ONLY:-trial,upgrade,chart,chaos,archive,disasters}" | tr , ' ')
+STORIES=$(print "${ONLY:-trial,strangers,upgrade,chart,chaos,archive,disasters}" | tr , ' ')
 # The default of ten minutes for a pod would only hide a failure.
 export READY_SECONDS=240
 export SPACE=chatterbox
@@ -35,7 +36,8 @@ lab() { tests/k8s/lab/lab.sh "$@"; }
 build_programs() {
     [ -n "${CHATTERBOX_PROGRAM:-}" ] || docker/compile.sh quick
     # The other stories need the load generator.
-    [ "$STORIES" = archive ] || cargo build --locked -p chatterbox -p chaos -p interpose --bins --tests
+    [ "$STORIES" = archive ] || [ "$STORIES" = strangers ] ||
+        cargo build --locked -p chatterbox -p chaos -p interpose --bins --tests
     case " $STORIES " in *" upgrade "*) build_old "$KUSTOMIZE_RELEASE" ;; esac
     case " $STORIES " in *" chart "*) build_old "$CHART_RELEASE" ;; esac
 }
@@ -49,13 +51,13 @@ start_lab() {
 cleanup() {
     result=$?
     [ "$result" = 0 ] || [ -z "${LAB_MACHINE:-}" ] || kubectl get pods --all-namespaces --output=wide || true
-    for process in $load $bucket; do kill -KILL "$process" 2>/dev/null || true; done
+    for process in $load $bucket $forward; do kill -KILL "$process" 2>/dev/null || true; done
     [ -n "${KEEP:-}" ] || lab down
     if [ "$result" = 0 ]; then rm -rf "$work"; else print "The histories are in $work."; fi
 }
 
 for story in $STORIES; do
-    have "story_$story" || fail "there is no story '$story'; choose trial, upgrade, chart, chaos, archive or disasters"
+    have "story_$story" || fail "there is no story '$story'; choose trial, strangers, upgrade, chart, chaos, archive or disasters"
 done
 [ "$(id -u)" = 0 ] || impossible "only root can start containers"
 need helm kubelet curl
@@ -63,7 +65,7 @@ need_repository
 [ -n "${KEEP:-}" ] || ! lab env >/dev/null 2>&1 || fail "a lab runs already: KEEP=1 uses it, tests/k8s/lab/lab.sh down removes it"
 program=${CHATTERBOX_PROGRAM:-$PWD/target/quick/chatterbox}
 work=$(mktemp -d)
-load='' bucket=''
+load='' bucket='' forward=''
 trap cleanup EXIT
 trap 'exit 143' INT TERM
 # The stories fill in the placeholders of this copy.

@@ -57,3 +57,19 @@ https://{{ .Values.ingress.host }}/
 https://{{ .Values.httpRoute.host }}/
 {{- end -}}
 {{- end }}
+
+{{/* Not empty if the gateways are a trial, by a setting or by a variable. */}}
+{{- define "chatterbox.isTrial" -}}
+{{- if .Values.gateway.settings.trial }}yes{{ end -}}
+{{- range .Values.gateway.env -}}
+  {{- if and (has .name (list "CHATTERBOX_TRIAL" "CHATTERBOX_GATEWAY_TRIAL")) (not (has .value (list "0" "false"))) }}yes{{ end -}}
+{{- end -}}
+{{- end }}
+
+{{/* Not empty if users arrive only through a controller, and the operator has not listed any proxies. */}}
+{{- define "chatterbox.trustsPods" -}}
+{{- $own := .Values.gateway -}}
+{{- $isListed := hasKey $own.settings "trusted_proxies" -}}
+{{- range $own.env }}{{ if eq .name "CHATTERBOX_GATEWAY_TRUSTED_PROXIES" }}{{ $isListed = true }}{{ end }}{{ end -}}
+{{- if and (include "chatterbox.publicUrl" .) (eq $own.service.type "ClusterIP") (not $isListed) }}yes{{ end -}}
+{{- end }}

@@ -61,6 +61,13 @@ spec:
             {{- if $hasTls }}
             - {name: CHATTERBOX_GATEWAY_TLS, value: /tls/own}
             {{- end }}
+            {{- if include "chatterbox.trustsPods" . }}
+            # The controller is a pod, and most pod networks are a /16. Whole private ranges would also
+            # contain users, who could then forge their IP addresses.
+            - name: POD_IP
+              valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            - {name: CHATTERBOX_GATEWAY_TRUSTED_PROXIES, value: $(POD_IP)/16}
+            {{- end }}
             {{- with (.Values.turn).existingSecret }}
             - name: CHATTERBOX_GATEWAY_TURN_SECRET
               valueFrom: {secretKeyRef: {name: {{ quote . }}, key: secret}}

@@ -26,9 +26,12 @@
 ---
 {{ include "chatterbox.policy" (list . "gateway" "gateway") }}
   policyTypes: [Ingress, Egress]
+  {{- /* Any pod could claim to be localhost, so a trial admits none. Policies do not apply to a port forward. */}}
+  {{- if not (include "chatterbox.isTrial" .) }}
   ingress:
     # Users, through a load balancer or an ingress controller.
     - ports: [{protocol: TCP, port: http}]
+  {{- end }}
   egress:
     {{- include "chatterbox.toServices" . | nindent 4 }}
     # Push services and mail servers, in the public internet only.

@@ -2,6 +2,9 @@
 {{- if and .Values.ingress.enabled .Values.httpRoute.enabled }}
   {{- fail "ingress.enabled and httpRoute.enabled are both set; choose one of them" }}
 {{- end }}
+{{- if and (include "chatterbox.isTrial" .) (or (include "chatterbox.publicUrl" .) (ne .Values.gateway.service.type "ClusterIP")) }}
+  {{- fail "a trial would let strangers sign up through the Ingress, HTTPRoute, NodePort or LoadBalancer. Set gateway.settings.trial=false, and remove any trial variable from gateway.env" }}
+{{- end }}
 {{- if and .Values.backups.s3.url (not .Values.backups.enabled) }}
   {{- fail "backups.s3.url is set, but backups.enabled is false, so nothing would be copied; change one of them" }}
 {{- end }}
@@ -16,6 +19,18 @@
 {{- with .Values.gateway.autoscaler }}
   {{- if and .enabled (gt (int .min) (int .max)) }}
     {{- fail "gateway.autoscaler.min is larger than gateway.autoscaler.max; change one of them" }}
+  {{- end }}
+{{- end }}
+{{- /* Kubernetes would create the missing volumes, and the replicas would form a new, empty cluster. */ -}}
+{{- if and .Release.IsInstall (not .Values.startEmpty) }}
+  {{- $hasData := false }}
+  {{- range until 8 }}
+    {{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-replica-%d" .) }}{{ $hasData = true }}{{ end }}
+  {{- end }}
+  {{- range list "backups" "data-membership-0" }}
+    {{- if and (not $hasData) (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace .) }}
+      {{- fail (printf "the namespace has the volume %s of an earlier installation, but no volume of a replica. To start an empty cluster, for example to restore a backup into it, delete the PersistentVolumeClaim data-membership-0 if it exists, and add --set startEmpty=true" .) }}
+    {{- end }}
   {{- end }}
 {{- end }}
 {{- /* A replica with TLS cannot talk to one without, so the first replaced pod would never be ready. */ -}}

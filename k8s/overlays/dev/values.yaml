@@ -4,6 +4,8 @@ keepVoters: false
 tls: {source: none}
 backups: {enabled: false}
 networkPolicy: {wholeNamespace: true}
+gateway:
+  settings: {trial: true}
 replica:
   spread: preferred
   storage: {size: 1Gi}

@@ -43,6 +43,9 @@ CONFIG
 
 start_ingress_controller() {
     ip address add "$INGRESS/24" dev eth0
+    # A controller is normally a pod, so its connections come from the pod network.
+    ip address add "$INGRESS_POD/32" dev eth0
+    for node in $(seq "$MAX_NODES"); do route_to_pods_of "$node" "$INGRESS_POD"; done
     daemon traefik traefik --entrypoints.web.address="$INGRESS:80" \
         --entrypoints.websecure.address="$INGRESS:443" --entrypoints.websecure.http.tls=true \
         --providers.kubernetesingress.ingressendpoint.ip="$INGRESS" \

@@ -34,7 +34,7 @@ connect() {
     ip link set eth0 up
     # A connection needs a route before kube-proxy's rules can change its destination.
     ip route add "$SERVICES" dev eth0
-    for other in $(seq "$MAX_NODES"); do
+    for other in $(seq 0 "$MAX_NODES"); do
         [ "$other" = "$number" ] || route_to_pods_of "$other"
     done
     # These settings belong to the network namespace. A redirect would lead the machine past kube-proxy.

@@ -9,6 +9,7 @@ CONTROL_PLANE=$NETWORK.10
 NAME_SERVER=$NETWORK.53
 INGRESS=$NETWORK.80
 PODS=10.244.0.0/16
+INGRESS_POD=10.244.0.80
 SERVICES=10.96.0.0/16
 NAME_SERVICE=10.96.0.10
 # The machine's end of its cable to the switch, and the cgroup of all pods.
@@ -22,7 +23,7 @@ host_address() { echo "$NETWORK.$((10 + $1))"; }
 pod_range() { echo "10.244.$1.0/24"; }
 on_switch() { nsenter "--net=$LAB/switch" "$@"; }
 
-route_to_pods_of() { ip route replace "$(pod_range "$1")" via "$(host_address "$1")"; }
+route_to_pods_of() { ip route replace "$(pod_range "$1")" via "$(host_address "$1")" ${2:+src "$2"}; }
 
 # await WHAT COMMAND…: waits until the command succeeds, or ends the script with its last output.
 await() {

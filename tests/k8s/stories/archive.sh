@@ -12,15 +12,6 @@ with_key() (
     print restore | cluster "$@"
 )
 
-# as_owner METHOD PATH CURL-OPTION…
-as_owner() (
-    method=$1 path=$2
-    shift 2
-    curl --silent --show-error --fail-with-body --noproxy '*' --request "$method" \
-        --header "Authorization: Bearer $owner_token" "$@" "$(gateway_url)/api/v1$path"
-)
-
-new_cid() { python3 -c 'import time, uuid; print(uuid.UUID(f"{int(time.time() * 1000):012x}7{uuid.uuid4().hex[13:]}"))'; }
 old_messages_are() { [ "$(as_owner GET '/search?q=minutes' | grep -c 'of 2020')" = "$1" ]; }
 timelines_are() { [ "$(cluster archive list | grep -c '^Timeline')" = "$1" ]; }
 archiver_nodes() {
@@ -39,9 +30,7 @@ turn_archiving_on() {
 
 # Only an import can create a message that is old enough to expire.
 import_an_old_message() {
-    owner_token=$(curl --silent --include --noproxy '*' "$(gateway_url)/api/v1/sign-up" \
-        --json "{\"cid\": \"$(new_cid)\", \"name\": \"Mia\", \"password\": \"correct horse\"}" |
-        sed -n 's/.*chatterbox_session=\([^;]*\).*/\1/p')
+    sign_in_owner
     as_owner POST '/import?format=mattermost&mode=import' --data-binary @- <<'EXPORT'
 {"type": "version", "version": 1}
 {"type": "team", "team": {"name": "old", "display_name": "old", "type": "O", "allow_open_invite": true}}

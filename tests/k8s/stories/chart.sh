@@ -23,6 +23,7 @@ install_the_released_chart() {
         --set ingress.enabled=true,ingress.host=chat.example.org,ingress.className=traefik
     # The pods comply with the strictest profile, as the upgrade will show.
     kubectl label namespace "$SPACE" pod-security.kubernetes.io/enforce=restricted
+    create_owner
     holds "$(chat Fay 'before the upgrade')" 'Fay: before the upgrade'
 }
 
@@ -41,6 +42,7 @@ upgrade_chart() {
 has_recorded_a_backup() { chat_status --json | grep '"last_backup_ms":[1-9]'; }
 
 check_the_upgraded_chart() {
+    open_sign_up
     holds "$(chat Finn 'after the upgrade')" 'Fay: before the upgrade' 'Finn: after the upgrade'
     # Before 1.0.0, no backup was recorded, so after such a release this shows that new commands are accepted.
     cluster backup

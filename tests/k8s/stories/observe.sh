@@ -3,6 +3,7 @@
 
 # What the manual promises for upgrades and drains.
 PAUSE_MAX_MS=2000
+OWNER_PASSWORD='seven lanterns in the harbour'
 
 kube() { kubectl --namespace "$SPACE" "$@"; }
 cluster() { "$work/k8s/cluster.sh" "$@"; }
@@ -23,21 +24,56 @@ $(cat "$work/attempt")"
     done
 }
 
-# refuses TEXT COMMAND…: the command must fail, and say this.
-refuses() {
-    expected=$1
-    shift
-    if said=$("$@" 2>&1); then fail "this succeeded: $*
-$said"; fi
-    print "$said" | grep -qF -- "$expected" || fail "'$expected' is missing in: $said"
-}
-
 # answering WORD VARIABLE=VALUE COMMAND: a command of cluster.sh that asks before it acts.
 answering() { print "$1" | env "$2" "$work/k8s/cluster.sh" "$3"; }
 
+new_cid() { python3 -c 'import time, uuid; print(uuid.UUID(f"{int(time.time() * 1000):012x}7{uuid.uuid4().hex[13:]}"))'; }
+await_gateway() { within 60 curl --fail --silent --max-time 2 "$(gateway_url)/health/ready"; }
+
+# credentials NAME [INVITATION]: prints the body of a sign-up or sign-in.
+credentials() {
+    printf '{"cid": "%s", "name": "%s", "password": "%s"%s}' "$(new_cid)" "$1" "$OWNER_PASSWORD" \
+        "${2:+, \"invitation\": \"$2\"}"
+}
+
+# post URL BODY CURL-OPTION…: prints the response with its headers.
+post() (
+    url=$1 body=$2
+    shift 2
+    curl --silent --show-error --include --insecure --noproxy '*' --max-time 30 --json "$body" "$@" "$url"
+)
+
+# Reads text with a setup link, and prints the link's secret.
+secret_of_link() { sed -n 's|.*/#/invitation/||p'; }
+
+# create_owner [SECRET]: a release needs no setup link.
+create_owner() {
+    await_gateway
+    holds "$(post "$(gateway_url)/api/v1/sign-up" "$(credentials Mia "${1:-}")")" '"role":"owner"'
+}
+
+sign_in_owner() {
+    await_gateway
+    owner_token=$(post "$(gateway_url)/api/v1/sign-in" "$(credentials Mia)" | sed -n 's/.*chatterbox_session=\([^;]*\).*/\1/p')
+}
+
+# as_owner METHOD PATH CURL-OPTION…
+as_owner() (
+    method=$1 path=$2
+    shift 2
+    curl --silent --show-error --fail-with-body --noproxy '*' --request "$method" \
+        --header "Authorization: Bearer $owner_token" "$@" "$(gateway_url)/api/v1$path"
+)
+
+# Lets the stories' users sign up without an invitation.
+open_sign_up() {
+    sign_in_owner
+    as_owner PATCH /settings --json "{\"cid\": \"$(new_cid)\", \"sign_up\": \"open\"}"
+}
+
 # chat NAME TEXT: sends the text to #general and prints the room.
 chat() {
-    within 60 curl --fail --silent --max-time 2 "$(gateway_url)/health/ready"
+    await_gateway
     send_line "$2" env HOME="$work" XDG_CONFIG_HOME="$work" "$program" chat --url "$(gateway_url)" --name "$1"
 }
 

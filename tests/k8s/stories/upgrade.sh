@@ -8,6 +8,7 @@ install_the_release() {
     lab image "$old_program" "$IMAGE:0.1.0"
     AUTHORITY=$work/authority CHATTERCTL=$old_program "$work/released/k8s/cluster.sh" certificates
     OVERLAY=prod "$work/released/k8s/cluster.sh" up
+    create_owner
     holds "$(chat Cem 'in the release')" 'Cem: in the release'
     # The released backup gives up at once if the policies of other machines do not know its pod yet.
     kube create --filename=- <<POLICY
@@ -64,6 +65,7 @@ restore_a_backup_of_the_release() {
     [ "$(cluster backups | wc -l)" = 2 ] || fail "there are not two backups: $(cluster backups)"
     holds "$(chat Dora 'after the backups')" 'Dora: after the backups'
     answering restore "BACKUP=$(cluster backups | head -n 1)" restore
+    open_sign_up
     room=$(chat Eve 'after the restore')
     holds "$room" 'Cem: in the release' 'Eve: after the restore'
     ! print "$room" | grep -q Dora || fail "a later message is in the restored chat"
@@ -73,6 +75,7 @@ story_upgrade() {
     SPACE=chatterbox
     step "upgrade: install $KUSTOMIZE_RELEASE" install_the_release
     measured "upgrade: from $KUSTOMIZE_RELEASE" upgrade_to current
+    step "upgrade: open sign-up" open_sign_up
     measured "upgrade: kubectl apply of a new tag" upgrade_to next
     measured "upgrade: an image that does not start" survive_a_missing_image
     measured "upgrade: while a voter is down" refuse_an_update_while_a_voter_is_down
