@@ -202,7 +202,10 @@ containers() {
 }
 
 # Compose ignores running containers whose profile is not named, so this names all profiles.
-compose_all() { compose --profile two-gateways --profile standby --profile archive --profile turn --profile observe "$@"; }
+compose_all() {
+    compose --profile two-gateways --profile standby --profile archive --profile turn --profile observe \
+        --profile operator "$@"
+}
 
 # One line per container: name, then its health, or its state when it does not run.
 container_states() {
@@ -241,7 +244,7 @@ refuse_lost_volumes() {
     print "$volumes" | grep -q -x -e "${PROJECT}_replica-[0-9]*" -e "${PROJECT}_standby" ||
         fail "the Compose project $PROJECT had a cluster, but the volumes of all its replicas are missing.
   To restore a backup, see docs/operate/restore.md#restore-with-docker-compose
-  To start an empty cluster, delete the remaining volumes first: docker/cluster.sh wipe"
+  To start an empty cluster, first run: make down && docker volume rm --force ${PROJECT}_started ${PROJECT}_membership"
 }
 
 # Fails before the build, like check_local.
@@ -353,10 +356,9 @@ up_local() {
 # $1: a command that kills a replica. $2: how to restart it, unless that is automatic.
 welcome() {
     url=$(compose_url)
+    printf '\nChatterbox is ready:  %s\n' "$url"
+    how_to_sign_up
     cat <<TEXT
-
-Chatterbox is ready:  $url
-$(how_to_sign_up)
 
 Try next:
   make status       show the leader and its followers
@@ -422,11 +424,12 @@ demo() {
         up
     fi
     if compose_runs; then
-        gateway=$(running gateway-1)
-        [ -n "$gateway" ] || fail "no gateway is running; see: make status"
+        url=$(compose_url)
         # Only /tmp is writable, so the passwords of the sample accounts are lost with the
         # container. `chatterbox demo` then reports that it cannot sign in.
-        docker exec -e XDG_STATE_HOME=/tmp "$gateway" /usr/local/bin/chatterbox demo
+        summary=$(docker exec -e XDG_STATE_HOME=/tmp "$(running gateway-1)" /usr/local/bin/chatterbox demo)
+        # The summary has the port inside the container.
+        print "$summary" | sed "s|http://localhost:1050|$url|"
     else
         "$PROGRAM" demo --url "http://localhost:$PORT"
     fi

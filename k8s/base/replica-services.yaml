@@ -4,7 +4,7 @@
 # of its own, whose address never changes. There are nine, so that scaling needs no further objects.
 #
 # All publish pods that are not ready: replicas connect to each other while they form the cluster or
-# catch up, and people can read while there is no quorum.
+# catch up, and people can read during an election.
 apiVersion: v1
 kind: Service
 metadata:

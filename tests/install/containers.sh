@@ -254,6 +254,7 @@ check_trial() {
     answers sign_up_closed locally chat.example.org
     answers owner locally
     answers member locally
+    holds "$(MODE=compose COMPOSE_PROJECT_NAME=$PROJECT docker/cluster.sh demo)" "Open http://localhost:$PORT"
 }
 
 # Each start is closed although the one before was a trial. CARGO_PROFILE saves the release build.
@@ -317,6 +318,8 @@ lose_volumes() {
     docker volume rm "${PUBLIC}_replica-1" "${PUBLIC}_replica-2" "${PUBLIC}_replica-3" "${PUBLIC}_membership"
     refuses 'the volumes of all its replicas are missing' public_up
     refuses 'the volumes of all its replicas are missing' compose "$PUBLIC" up -d --no-build
+    docker volume rm "${PUBLIC}_started"
+    holds "$(public_up BUILD=quick)" "$url/#/invitation/"
 }
 
 step "engine" require_engine
