@@ -19,8 +19,11 @@ ops::settings! {
         /// Cluster name. Replicas that belong to a cluster with a different name are rejected.
         pub cluster: String = "chatterbox".to_owned(),
         /// Directory containing ca.crt, tls.crt and tls.key for mutual TLS with the other services.
-        /// Traffic is unencrypted when empty.
+        /// Required unless `listen` is a loopback address.
         pub tls: PathBuf = PathBuf::new(),
+        /// Allows listening on a network address without `tls`. Anyone who can connect then controls
+        /// the cluster, so use it only in a service mesh or a similarly protected network.
+        pub allow_plaintext: bool = false,
         /// Number of replicas that a new cluster starts with, 1 to 7. With 0, this service never
         /// creates a cluster, and learns the existing one from its replicas.
         #[range(0..=REPLICAS_MAX)]

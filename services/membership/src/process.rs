@@ -26,6 +26,9 @@ async fn run(options: Options, shutdown: Token) -> anyhow::Result<()> {
     options.require_cluster(&tls)?;
     // Bind the port first, because that also keeps a second process away from the same files.
     let listener = ops::net::bind(&options.listen, "CHATTERBOX_MEMBERSHIP_LISTEN").await?;
+    if options.tls.as_os_str().is_empty() && !options.allow_plaintext {
+        ops::net::require_loopback(&listener, "CHATTERBOX_MEMBERSHIP_ALLOW_PLAINTEXT")?;
+    }
     let store = Store::open(&options.data)?;
     let stored = store.load(&options.cluster)?;
     let service = Service::new(&options, stored);

@@ -27,6 +27,15 @@ pub enum Error {
         address: String,
         setting: &'static str,
     },
+    #[error(
+        "without TLS, anyone who can reach {address} could read and change all data: set `tls` (see \
+         `chatterbox ca ensure --help`), or listen on 127.0.0.1. If the network itself authenticates and \
+         encrypts all traffic, pass --allow-plaintext or set {setting}=true"
+    )]
+    Plaintext {
+        address: String,
+        setting: &'static str,
+    },
     /// For example an invalid address, or one of another machine.
     #[error("cannot listen on {address}: {source}; check {setting}")]
     Other {
@@ -64,6 +73,18 @@ pub async fn bind(address: &str, setting: &'static str) -> Result<TcpListener, E
         }
     };
     listen(address).await.map_err(with_setting)
+}
+
+/// For an internal service without TLS. `setting` is the one that lifts this limit, for the error.
+///
+/// It checks the listener instead of the setting, because a host name may resolve to any address.
+pub fn require_loopback(listener: &TcpListener, setting: &'static str) -> Result<(), Error> {
+    let address = match listener.local_addr() {
+        Ok(address) if address.ip().to_canonical().is_loopback() => return Ok(()),
+        Ok(address) => address.to_string(),
+        Err(_) => "this service".to_owned(),
+    };
+    Err(Error::Plaintext { address, setting })
 }
 
 /// Listens on the first address of the host that is available.

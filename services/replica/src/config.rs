@@ -27,8 +27,11 @@ ops::settings! {
         /// is accepted when empty.
         pub cluster: String = String::new(),
         /// Directory containing ca.crt, tls.crt and tls.key for mutual TLS with the other services.
-        /// Traffic is unencrypted when empty.
+        /// Required unless `listen` is a loopback address.
         pub tls: PathBuf = PathBuf::new(),
+        /// Allows listening on a network address without `tls`. Anyone who can connect then controls
+        /// the cluster, so use it only in a service mesh or a similarly protected network.
+        pub allow_plaintext: bool = false,
         /// Uses gRPC instead of the direct protocol to send to other replicas. Turn this on if a
         /// proxy between the replicas only passes gRPC.
         pub grpc_peers: bool = false,

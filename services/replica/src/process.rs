@@ -17,6 +17,9 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
             crate::failpoints::set_from_environment()?;
         }
         let listener = ops::net::bind(&options.listen, "CHATTERBOX_REPLICA_LISTEN").await?;
+        if options.tls.as_os_str().is_empty() && !options.allow_plaintext {
+            ops::net::require_loopback(&listener, "CHATTERBOX_REPLICA_ALLOW_PLAINTEXT")?;
+        }
         tracing::info!(address = options.listen, "listening");
         // Spawned, because on the main thread each timer would wake first a worker and then the main thread.
         Ok(tokio::spawn(crate::run(options, listener, shutdown)).await??)
