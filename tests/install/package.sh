@@ -11,6 +11,8 @@ set -eu
 # Each part runs as a process of its own, with its own traps; one of them in another view of the machine.
 PART=${PART:-all}
 PORT=${PORT:-1250}
+# The users sign up on localhost. tests/servers/strangers.test.mjs tests a package that is closed.
+export CHATTERBOX_TRIAL=1
 binary=${1:-target/installed/bin/chatterbox}
 
 # A part that has failed leaves its cluster running.

@@ -8,7 +8,7 @@ import path from "node:path";
 import { after } from "node:test";
 
 import { Client } from "./client.mjs";
-import { CHATTERBOX, gatewayEnv, reservePorts } from "./cluster.mjs";
+import { CHATTERBOX, gatewayEnv, invitationIn, reservePorts } from "./cluster.mjs";
 import { Command } from "./command.mjs";
 import { waitForExit } from "./processes.mjs";
 import { until } from "./waiting.mjs";
@@ -61,6 +61,11 @@ export class LoopbackServer {
 
   run(...words) {
     return new Command(CHATTERBOX, [...words, "--data", this.data], { env: { ...process.env, ...this.env } });
+  }
+
+  /** Creates the first owner with a setup link. @type {(name: string) => Promise<Client>} */
+  async signUpOwner(name) {
+    return this.client().signUp(name, invitationIn(await this.run("setup-link").output()));
   }
 
   /** The address and the token for `join`. @returns {Promise<[string, string]>} */

@@ -7,13 +7,13 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use local_cluster::plan::PACKAGE_DATA as DATA;
 use local_cluster::server_file;
 use local_cluster::state::Lock;
 
 use crate::cli::Command;
 
 const PROGRAM: &str = "/usr/bin/chatterbox";
-const DATA: &str = "/var/lib/chatterbox";
 /// The unit may have been started a moment ago, by the installation.
 const START_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -25,6 +25,7 @@ pub(crate) fn redirect(command: &Command) -> anyhow::Result<()> {
         // With `--port`, the command is meant for a second cluster.
         Command::Up(args) if args.port.is_none() && !args.foreground && is_in_use() => true,
         Command::Join(args) => !args.up.foreground,
+        Command::SetupLink(_) => true,
         Command::Server(_) | Command::Logs(_) => false,
         // A machine that runs the services separately has the directory too, with a stopped cluster.
         Command::Status(_) | Command::Node(_) if is_in_use() => false,

@@ -5,6 +5,7 @@ use std::process::ExitCode;
 use clap::Args;
 use cluster_client::args::ClusterArgs;
 use cluster_client::status::{Services, examine, render};
+use cluster_client::{leader, owner};
 use terminal::Output;
 
 #[derive(Debug, Args)]
@@ -28,6 +29,12 @@ pub(crate) async fn run(args: StatusArgs, output: &mut Output) -> anyhow::Result
         output.line(&serde_json::to_string(&view)?)?;
     } else {
         output.line(&render::text(&view))?;
+        if view.quorum
+            && let Ok(leader) = leader::connect_in(&view).await
+            && let Ok(false) = owner::exists(leader).await
+        {
+            output.line(&format!("\n{}", owner::MISSING))?;
+        }
     }
     let is_well = if args.strict {
         view.healthy

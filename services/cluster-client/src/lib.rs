@@ -6,6 +6,7 @@ pub mod audit;
 pub mod backup;
 pub mod http;
 pub mod leader;
+pub mod owner;
 pub mod remote;
 pub mod servers;
 pub mod setup_link;

@@ -7,6 +7,7 @@
 pub mod archiving;
 pub mod ca;
 pub mod kind;
+pub mod lost_data;
 pub mod plan;
 mod rebuild;
 pub mod roster;

@@ -15,6 +15,8 @@ pub const PORT: u16 = 1050;
 const REPLICAS: u16 = 3;
 pub const REPLICAS_MAX: u16 = 7;
 pub const LOCAL_CLUSTER: &str = "local";
+/// The data directory of the Debian package.
+pub const PACKAGE_DATA: &str = "/var/lib/chatterbox";
 /// Name of the archiver's process, log and work directory.
 pub const ARCHIVER: &str = "archiver";
 

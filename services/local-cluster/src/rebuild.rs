@@ -10,8 +10,7 @@ use crate::plan::{Plan, REPLICAS_MAX, log_file};
 
 /// The plan of the cluster in `data`; `None` if there are no replicas.
 pub(super) fn plan(data: &Path) -> Option<Plan> {
-    let has_data = |number: &u16| data.join(format!("r{number}")).join("log.db").exists();
-    let highest = (1..=REPLICAS_MAX).rev().find(has_data)?;
+    let highest = highest_replica(data)?;
     let voters = first_voters(data);
     // The directory of a replica may be lost as well.
     let replicas = u16::try_from(voters.len()).unwrap_or(0).max(highest);
@@ -35,10 +34,21 @@ pub(super) fn plan(data: &Path) -> Option<Plan> {
     ))
 }
 
+/// The highest number of a replica that has a log.
+pub(super) fn highest_replica(data: &Path) -> Option<u16> {
+    let has_data = |number: &u16| data.join(format!("r{number}")).join("log.db").exists();
+    (1..=REPLICAS_MAX).rev().find(has_data)
+}
+
+/// `Null` if the file is missing or corrupt.
+pub(super) fn membership_file(data: &Path) -> Value {
+    let file = fs::read(data.join("membership").join("membership.json"));
+    serde_json::from_slice(&file.unwrap_or_default()).unwrap_or_default()
+}
+
 /// Addresses of the voters at the creation of the cluster, as membership stores them.
 fn first_voters(data: &Path) -> Vec<String> {
-    let file = fs::read(data.join("membership").join("membership.json"));
-    let content: Value = serde_json::from_slice(&file.unwrap_or_default()).unwrap_or_default();
+    let content = membership_file(data);
     let voters = content["genesis"]["voters"].as_array();
     let voters = voters.into_iter().flatten();
     let address = |voter: &Value| voter["address"].as_str().unwrap_or_default().to_owned();

@@ -33,6 +33,13 @@ pub struct State {
     /// file.
     #[serde(default)]
     pub applied_roster: Option<String>,
+    /// The first `up` has begun, and the replicas have not formed a cluster yet. Only then may they
+    /// form an empty one.
+    #[serde(default)]
+    pub is_new: bool,
+    /// The gateways' `public_url` setting, for commands that do not have their environment.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_url: Option<String>,
     /// `cluster.json` was lost or damaged, and this was rebuilt from the data.
     #[serde(skip)]
     pub rebuilt: bool,
@@ -88,6 +95,8 @@ impl State {
             processes: plan.processes().into_iter().map(Process::from).collect(),
             applied_roster: Some(String::new()),
             plan,
+            is_new: false,
+            public_url: None,
             rebuilt: false,
         }
     }

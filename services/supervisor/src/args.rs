@@ -42,6 +42,10 @@ pub struct UpArgs {
     /// Turn off TLS between the services, for example to capture traffic.
     #[arg(long)]
     pub plain: bool,
+    /// Let anyone on this computer sign up without a link or an invitation. This is never
+    /// remembered: `up` without it ends a running trial.
+    #[arg(long, env = crate::trial::VARIABLE, value_parser = switch)]
+    pub trial: bool,
     /// Run in the foreground until Ctrl+C.
     #[arg(long)]
     pub foreground: bool,
@@ -94,6 +98,14 @@ impl ServerArgs {
             &self.acme_directory,
         ];
         texts.iter().any(|text| text.is_some()) || self.acme_ca.is_some()
+    }
+}
+
+fn switch(text: &str) -> anyhow::Result<bool> {
+    match text.trim().to_lowercase().as_str() {
+        "1" | "true" | "yes" | "on" => Ok(true),
+        "0" | "false" | "no" | "off" | "" => Ok(false),
+        _ => anyhow::bail!("use 1 or 0"),
     }
 }
 

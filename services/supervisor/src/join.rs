@@ -33,7 +33,7 @@ use crate::archiving::CheckArchive;
 use crate::args::JoinArgs;
 use crate::server_ready::SERVER_PORT;
 use crate::takeover::OldSupervisor;
-use crate::{server_setup, slots, up};
+use crate::{server_setup, slots, trial, up};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The cluster checks this server's port, its own leader and a server with the same name.
@@ -56,6 +56,11 @@ pub async fn run(
     check_archive: CheckArchive,
     output: &mut Output,
 ) -> anyhow::Result<ExitCode> {
+    ensure!(
+        !args.up.trial,
+        "a trial is only for this computer, so it cannot join a cluster: {}",
+        trial::REMEDY
+    );
     let address = entry::address(&args.address, SERVER_PORT)
         .with_context(|| format!("`{}` is not the address of a server", args.address))?;
     let token = read_token(args.token.as_deref(), output)?;
@@ -154,6 +159,8 @@ async fn enter(
     if former.is_none() {
         Box::pin(require_no_accounts(data)).await?;
     }
+    // The supervisor connects the gateway to the other cluster as soon as the roster is saved.
+    trial::end(data, output).await?;
     // Always a new key: this machine may be a copy of another one, or may have been stolen.
     slots::delete(data, &new_authority(data))?;
     let authority = Authority::open_or_create(&new_authority(data), LOCAL_CLUSTER)?;

@@ -12,6 +12,7 @@ pub mod args;
 mod children;
 pub mod down;
 mod environment;
+pub mod first_owner;
 pub mod join;
 pub mod logs;
 mod process;
@@ -28,6 +29,7 @@ mod slots;
 mod spec;
 pub mod supervise;
 mod takeover;
+mod trial;
 pub mod up;
 
 pub use self::archiving::CheckArchive;

@@ -8,10 +8,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use local_cluster::ca;
+use local_cluster::kind::Kind;
 use local_cluster::plan::LOCAL_CLUSTER;
 use local_cluster::running::is_service;
 use local_cluster::state::State;
+use local_cluster::{ca, lost_data};
 use ops::shutdown::Token;
 use rustix::process::{Pid, Signal, kill_process};
 use tls::authority::CERTIFICATE_LIFETIME;
@@ -19,6 +20,7 @@ use tokio::process::{Child, Command};
 use tokio::time::{sleep, timeout};
 
 use crate::spec::Spec;
+use crate::trial;
 
 /// First pause before a restart. A process that fails immediately must not occupy a whole core.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
@@ -92,6 +94,13 @@ impl SharedState {
         if !State::is_saved(&self.data) {
             tracing::warn!("cluster.json is missing or corrupt; writing it again");
             self.change(|_| {});
+        }
+    }
+
+    /// Records that a new cluster has formed.
+    pub(crate) fn note_formation(&self) {
+        if self.current().is_new && lost_data::has_formed(&self.data) {
+            self.change(|state| state.is_new = false);
         }
     }
 
@@ -200,7 +209,7 @@ pub(crate) async fn run_process(
             }),
             None => {
                 certify(&spec);
-                start(&spec).map(Running::Child)
+                start(&spec, &state).map(Running::Child)
             }
         };
         match running {
@@ -240,7 +249,7 @@ fn certify(spec: &Spec) {
     }
 }
 
-fn start(spec: &Spec) -> anyhow::Result<Child> {
+fn start(spec: &Spec, state: &SharedState) -> anyhow::Result<Child> {
     let log = File::options()
         .create(true)
         .append(true)
@@ -249,9 +258,21 @@ fn start(spec: &Spec) -> anyhow::Result<Child> {
     let errors = log
         .try_clone()
         .context("cannot redirect stderr to the log file")?;
-    Command::new(&spec.program)
-        .args(&spec.args)
-        .envs(&spec.env)
+    let mut command = Command::new(&spec.program);
+    command.args(&spec.args).envs(&spec.env);
+    // These two change while the supervisor runs, and must apply to every restart.
+    match spec.process.kind {
+        Kind::Gateway => {
+            command.env_remove(trial::VARIABLE);
+            command.arg(trial::gateway_option(&state.data));
+        }
+        // If the disks vanish, it must not create a new cluster from the empty replicas.
+        Kind::Membership if !state.current().is_new => {
+            command.arg("--replicas=0");
+        }
+        _ => {}
+    }
+    command
         .stdin(Stdio::null())
         .stdout(log)
         .stderr(errors)

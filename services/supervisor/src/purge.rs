@@ -11,7 +11,7 @@ use local_cluster::state::{LOCKS, Lock, State};
 use terminal::Output;
 
 use crate::args::PurgeArgs;
-use crate::slots;
+use crate::{slots, trial};
 
 /// A word, because `y` is typed too easily by accident.
 const WORD: &str = "delete";
@@ -74,7 +74,7 @@ pub fn run(
     remove(&certificates(&data))?;
     for file in LOCKS
         .into_iter()
-        .chain(["cluster.json.new", "cluster.json"])
+        .chain([trial::FILE, "cluster.json.new", "cluster.json"])
     {
         let _ = fs::remove_file(data.join(file));
     }

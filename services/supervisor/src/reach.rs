@@ -12,25 +12,31 @@ pub(crate) fn own_addresses() -> Vec<IpAddr> {
     outward.map(|one| one.ip()).collect()
 }
 
-/// `restart`: the commands that stop the cluster and start it again.
-pub(crate) fn advice(plan: &Plan, restart: &str, own: &[IpAddr]) -> String {
+/// The URLs at which other computers reach the gateway.
+pub(crate) fn urls(plan: &Plan, own: &[IpAddr]) -> Vec<String> {
     let host = plan.listens_on();
-    if host.is_loopback() {
-        return format!(
-            "Only this computer can open Chatterbox. To let colleagues on your network \
-             join:\n  {restart} --host 0.0.0.0"
-        );
-    }
     let addresses: Vec<IpAddr> = match host {
         IpAddr::V4(_) if host.is_unspecified() => {
             own.iter().copied().filter(IpAddr::is_ipv4).collect()
         }
         _ if host.is_unspecified() => own.to_vec(),
+        _ if host.is_loopback() => Vec::new(),
         _ => vec![host],
     };
     let scheme = if plan.https { "https" } else { "http" };
     let url = |address: &IpAddr| format!("{scheme}://{}", SocketAddr::new(*address, plan.port));
-    let urls: Vec<String> = addresses.iter().map(url).collect();
+    addresses.iter().map(url).collect()
+}
+
+/// `restart`: the commands that stop the cluster and start it again.
+pub(crate) fn advice(plan: &Plan, restart: &str, own: &[IpAddr]) -> String {
+    if plan.listens_on().is_loopback() {
+        return format!(
+            "Only this computer can open Chatterbox. To let colleagues on your network \
+             join:\n  {restart} --host 0.0.0.0"
+        );
+    }
+    let urls = urls(plan, own);
     if urls.is_empty() {
         return "Colleagues cannot reach Chatterbox until this computer has a network address."
             .to_owned();

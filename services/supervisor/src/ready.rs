@@ -124,23 +124,11 @@ pub(crate) async fn wait(
 }
 
 /// For a cluster that was already running. It does not wait, because scripts repeat `up`.
-pub(crate) async fn report_unready(
-    data: &Path,
-    state: &State,
-    output: &mut Output,
-) -> anyhow::Result<()> {
-    if !state.plan.plain {
-        // Without a usable certificate, the check fails and refers to `status`.
-        let _ = remote::use_operator_certificate(data);
-    }
-    let is_ready = match local_cluster::server_file::exists(data) {
+pub(crate) async fn is_ready(data: &Path, state: &State) -> bool {
+    match local_cluster::server_file::exists(data) {
         true => server_ready::is_ready(state).await,
         false => matches!(check(state).await.0, Progress::Ready(_) | Progress::Usable),
-    };
-    if !is_ready {
-        output.line("WARNING: it is not ready. `chatterbox status` shows why.")?;
     }
-    Ok(())
 }
 
 /// The progress, and the name of a process that it waits for.

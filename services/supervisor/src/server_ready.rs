@@ -213,9 +213,7 @@ pub(crate) fn welcome(data: &Path, invites: bool) -> anyhow::Result<String> {
     let count = roster::members(&local.roster).len();
     let mut text = format!("Ready:  {}\n\n", state.url);
     text.push_str(&match count {
-        1 => "The cluster has one server. The first account becomes the owner, so sign up now if \
-              you have not yet."
-            .to_owned(),
+        1 => "The cluster has one server.".to_owned(),
         2 => "The cluster has two servers, which do not yet tolerate a failure. Add a third one."
             .to_owned(),
         _ => format!(

@@ -69,6 +69,7 @@ pub(crate) async fn run(data: &Path, shutdown: Token) -> anyhow::Result<()> {
     }
     supervisor.children.stop_all().await;
     let _ = rotating.await;
+    supervisor.state.note_formation();
     supervisor.state.change(|state| state.supervisor = None);
     tracing::info!("all processes have stopped");
     Ok(())
@@ -115,6 +116,7 @@ impl Supervisor {
     async fn step(&mut self) {
         // Other commands find the cluster by `cluster.json`.
         self.state.restore_file();
+        self.state.note_formation();
         if self.certified.elapsed() >= ca::CHECK_EVERY && !self.plan.plain {
             self.certified = Instant::now();
             let renewed = renew(&self.data);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
+use std::io::IsTerminal as _;
 use std::net::TcpListener;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
@@ -12,18 +13,18 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use cluster_client::remote;
 use local_cluster::archiving::Archiving;
-use local_cluster::ca;
 use local_cluster::kind::Kind;
 use local_cluster::plan::{LOCAL_CLUSTER, PORT, Plan, certificates, log_file};
 use local_cluster::server_file::{self, Local};
 use local_cluster::state::{Lock, Process, State};
+use local_cluster::{ca, lost_data};
 use terminal::{Output, counted, shell_word};
 use tls::authority::CERTIFICATE_LIFETIME;
 
 use crate::archiving::{self, CheckArchive};
 use crate::args::UpArgs;
 use crate::takeover::OldSupervisor;
-use crate::{reach, ready, server_ready, server_setup, supervise};
+use crate::{first_owner, reach, ready, server_ready, server_setup, supervise, trial};
 
 /// A killed process keeps its ports until its last write to the disk has ended.
 const DYING_TIMEOUT: Duration = Duration::from_secs(2);
@@ -59,6 +60,7 @@ pub(crate) fn prepare_directory(directory: &Path) -> anyhow::Result<PathBuf> {
 /// Names the options that differ from the running cluster's, and that it cannot apply.
 fn report_ignored(
     args: &UpArgs,
+    data: &Path,
     running: &Plan,
     is_change: bool,
     output: &mut Output,
@@ -72,6 +74,7 @@ fn report_ignored(
         ("--gateways", differs(args.gateways, running.gateways)),
         ("--metrics", differs(args.metrics, running.metrics_port())),
         ("--plain", args.plain && !running.plain),
+        ("--trial", args.trial && !trial::is_on(data)),
     ] {
         if is_ignored {
             output.line(&format!(
@@ -97,50 +100,24 @@ pub(crate) async fn start(
     let archiving = archiving::from_args(&args, check_archive)?;
     let starting = lock_start(&data).await?;
     let before = State::load(&data)?;
+    trial::check(&args, &data, before.as_ref().map(|state| &state.plan))?;
+    let has_ended_trial = !args.trial && trial::end(&data, output).await?;
     let archived = before
         .as_ref()
         .and_then(|state| state.plan.archiving.clone());
     if starting.is_none() {
-        let changes_server =
-            purpose == Purpose::Join || args.replicas.is_some() || args.host.is_some();
-        let is_change = args.server.is_any_set() || (changes_server && server_file::exists(&data));
-        if let Some(local) = Local::load(&data).ok().flatten() {
-            server_ready::require_member(&local)?;
-        }
-        if !is_change {
-            let url = before.as_ref().map_or("", |state| &state.url);
-            output.line(&format!(
-                "Already running: {url}  (chatterbox status, chatterbox down)"
-            ))?;
-        }
-        if let Some(state) = &before {
-            report_ignored(&args, &state.plan, is_change, output)?;
-            if !is_change {
-                ready::report_unready(&data, state, output).await?;
-            }
-        }
         if archiving.is_some() && archiving != archived {
             output.line(
                 "Archive settings take effect only at startup: run `chatterbox down` first.",
             )?;
         }
-        if let Some(state) = before.filter(|_| is_change) {
-            let old = OldSupervisor::find(&state, &data)?;
-            server_setup::apply(&data, &state.plan, &args)?;
-            if let Some(old) = old {
-                old.replace(&data).await?;
-                output.line(
-                    "Took over from an earlier version. Its gateway keeps running until the next \
-                     restart, unless its settings change.",
-                )?;
-            }
-            await_server(&data, &args, purpose, output).await?;
-        }
+        Box::pin(repeat(&args, purpose, &data, has_ended_trial, output)).await?;
         return Ok(ExitCode::SUCCESS);
     }
     if let Some(state) = before.as_ref().filter(|_| !server_file::exists(&data)) {
         supervise::require_local_cluster(state, &data)?;
     }
+    lost_data::require_replicas(&data, before.as_ref())?;
     let plan = plan(&args, before.as_ref().map(|state| &state.plan))?.archiving(archiving);
     let adopted = match &before {
         Some(state) => state.running(&data),
@@ -177,9 +154,9 @@ pub(crate) async fn start(
     }
     Box::pin(server_setup::require_no_twin(&data)).await?;
     server_setup::apply(&data, &plan, &args)?;
-    match before {
-        Some(before) => before.restarted(plan.clone()).save(&data)?,
-        None => State::new(plan.clone()).save(&data)?,
+    save_state(&data, before, plan.clone())?;
+    if args.trial {
+        trial::begin(&data)?;
     }
     let within = Duration::from_secs(args.timeout);
     if args.foreground {
@@ -196,7 +173,67 @@ pub(crate) async fn start(
     ready::wait(&data, within, output, is_alive).await?;
     archiving::report(&data, output).await?;
     output.line(&welcome(&plan, directory, started.elapsed()))?;
+    first_owner::report(&data, false, output).await?;
     Ok(ExitCode::SUCCESS)
+}
+
+fn save_state(data: &Path, before: Option<State>, plan: Plan) -> anyhow::Result<()> {
+    let is_new = before.as_ref().is_none_or(|state| state.is_new);
+    let mut state = match before {
+        Some(before) => before.restarted(plan),
+        None => State::new(plan),
+    };
+    state.is_new = is_new && !lost_data::has_formed(data);
+    state.public_url = ops::config::inherited(Kind::Gateway.prefix(), "public_url");
+    state.save(data)
+}
+
+/// `up` on a running cluster.
+async fn repeat(
+    args: &UpArgs,
+    purpose: Purpose,
+    data: &Path,
+    has_ended_trial: bool,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    let changes_server = purpose == Purpose::Join || args.replicas.is_some() || args.host.is_some();
+    let is_change = args.server.is_any_set() || (changes_server && server_file::exists(data));
+    if let Some(local) = Local::load(data).ok().flatten() {
+        server_ready::require_member(&local)?;
+    }
+    let state = State::load(data)?;
+    if !is_change {
+        let url = state.as_ref().map_or("", |state| &state.url);
+        output.line(&format!(
+            "Already running: {url}  (chatterbox status, chatterbox down)"
+        ))?;
+    }
+    let Some(state) = state else {
+        return Ok(());
+    };
+    report_ignored(args, data, &state.plan, is_change, output)?;
+    if is_change {
+        let old = OldSupervisor::find(&state, data)?;
+        server_setup::apply(data, &state.plan, args)?;
+        if let Some(old) = old {
+            old.replace(data).await?;
+            output.line(
+                "Took over from an earlier version. Its gateway keeps running until the next \
+                 restart, unless its settings change.",
+            )?;
+        }
+        return await_server(data, args, purpose, output).await;
+    }
+    if !state.plan.plain {
+        // Without a usable certificate, the check fails and refers to `status`.
+        let _ = remote::use_operator_certificate(data);
+    }
+    if has_ended_trial {
+        ready::wait(data, Duration::from_secs(args.timeout), output, || true).await?;
+    } else if !ready::is_ready(data, &state).await {
+        return Ok(output.line("WARNING: it is not ready. `chatterbox status` shows why.")?);
+    }
+    first_owner::report(data, false, output).await
 }
 
 async fn await_server(
@@ -215,7 +252,11 @@ async fn await_server(
     .await?;
     archiving::report(data, output).await?;
     let invites = purpose == Purpose::Up && (server.domain.is_some() || server.advertise.is_some());
-    Ok(output.line(&server_ready::welcome(data, invites)?)?)
+    output.line(&server_ready::welcome(data, invites)?)?;
+    match purpose {
+        Purpose::Up => first_owner::report(data, false, output).await,
+        Purpose::Join => Ok(()),
+    }
 }
 
 /// Only a warning, because some operators switch to root for good, to listen on port 443.
@@ -264,6 +305,9 @@ pub(crate) fn plan(args: &UpArgs, before: Option<&Plan>) -> anyhow::Result<Plan>
             "CHATTERBOX_GATEWAY_LISTEN is `{listen}`, but `chatterbox up` chooses the addresses: use \
              --host and --port instead"
         );
+    }
+    if setting(Kind::Gateway, "trial").is_some() {
+        bail!("CHATTERBOX_GATEWAY_TRIAL has no effect on `chatterbox up`: use --trial instead");
     }
     let metrics = Kind::SERVICES.into_iter();
     let metrics = metrics.filter_map(|kind| Some((kind, setting(kind, "metrics")?)));
@@ -454,6 +498,7 @@ async fn foreground(
             Box::pin(supervise::run(&data, shutdown)).await
         }
     });
+    let is_logged = !std::io::stdout().is_terminal();
     let is_alive = || !supervised.is_finished();
     let waited = shutdown
         .run_until_cancelled(ready::wait(data, within, output, is_alive))
@@ -465,7 +510,10 @@ async fn foreground(
                 .line("This server is starting: see `chatterbox status`. Press Ctrl+C to stop.")?;
             let waiting = Box::pin(server_ready::wait(data, within, false, output));
             match shutdown.run_until_cancelled(waiting).await {
-                Some(Ok(())) => archiving::report(data, output).await?,
+                Some(Ok(())) => {
+                    archiving::report(data, output).await?;
+                    first_owner::report(data, is_logged, output).await?;
+                }
                 Some(Err(error)) => output.line(&format!("WARNING: {error:#}"))?,
                 None => {}
             }
@@ -473,6 +521,7 @@ async fn foreground(
         Some(Ok(())) => {
             archiving::report(data, output).await?;
             output.line(&welcome(plan, data, started.elapsed()))?;
+            first_owner::report(data, is_logged, output).await?;
             output.line("Press Ctrl+C to stop.")?;
         }
         Some(Err(error)) => {

@@ -167,8 +167,8 @@ test("takes over no password, and raises no account that exists", async () => {
   assert.ok(!(await team.cluster.ctl("log", "r1")).includes(password));
 });
 
-test("after an import into an empty cluster, the next to sign up is the owner", async (t) => {
-  const empty = await Team.start({ t, owner: null });
+test("after an import into an empty cluster, only the setup link creates the owner", async (t) => {
+  const empty = await Team.start({ t, owner: null, trial: false });
   const slack = new SlackExport("founding");
   const fred = slack.user("Fred", {
     is_primary_owner: true,
@@ -182,8 +182,10 @@ test("after an import into an empty cluster, the next to sign up is the owner", 
   slack.user("Gone", { deleted: true });
   slack.bot("Robot");
   await importAndCheck(empty, slack);
-  const [first, second] = [await empty.signUp("First"), await empty.signUp("Second")];
-  assert.deepEqual([(await first.me()).role, (await second.me()).role], ["owner", "member"]);
+  assert.match(await (await startImport(empty, slack)).output(), /no owner yet.*chatterbox setup-link/);
+  await assert.rejects(empty.signUp("Stranger"), /sign_up_closed/);
+  const first = await empty.visitor().signUp("First", await empty.cluster.setupSecret());
+  assert.equal((await first.me()).role, "owner");
   assert.deepEqual(await first.texts("general"), ["The first word"]);
 
   await t.test("and the command lists a link for each person who can claim an account", async () => {

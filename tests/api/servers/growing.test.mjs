@@ -20,7 +20,7 @@ await run("backup", "keygen", "--output", key).output();
 const recipient = (await run("backup", "keygen", "--confirm", key).output()).trim();
 
 const a = await LoopbackServer.first("a", { options: ["--archive-to", archive, "--recipient", recipient] });
-const ann = await a.client().signUp("Ann");
+const ann = await a.signUpOwner("Ann");
 const file = Buffer.from("a file that must move with the voters");
 const fileId = await ann.upload("plan.txt", file);
 await ann.post({ id: GENERAL }, "0", { files: [fileId] });

@@ -12,7 +12,7 @@ import { eventually, until } from "../../support/waiting.mjs";
 
 await MovedClock.requireLibrary();
 const first = await LoopbackServer.first("first", { options: ["--replicas", "1"] });
-await first.client().signUp("Ann");
+await first.signUpOwner("Ann");
 const other = await LoopbackServer.first("other", { options: ["--replicas", "1"] });
 const second = await LoopbackServer.create("second");
 const names = async (server) => (await server.status()).servers.map(({ name }) => name);
@@ -65,7 +65,7 @@ test("a wrong address, port or clock is named", async () => {
 
 test("joining never deletes accounts", async () => {
   const busy = await LoopbackServer.local("busy", { options: ["--replicas", "1"] });
-  const ben = await busy.client().signUp("Ben");
+  const ben = await busy.signUpOwner("Ben");
   assert.match(await busy.join(await first.invite()).error(), /has a cluster of its own/);
   assert.equal((await ben.me()).name, "Ben");
   await busy.run("down").output();

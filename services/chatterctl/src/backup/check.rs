@@ -105,6 +105,7 @@ pub(crate) async fn start_restored(
         gateways: Some(0),
         metrics: Some(0),
         plain: true,
+        trial: false,
         foreground: false,
         timeout: READY_SECONDS,
     };

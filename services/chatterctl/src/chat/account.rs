@@ -102,7 +102,8 @@ pub(super) async fn sign_up(
         ),
         Err(Failure::Refused { code, .. }) if code == "sign_up_closed" => bail!(
             "a new account needs an invitation: pass the invitation link with --invitation, or \
-             set CHATTERBOX_PASSWORD to sign in to your account"
+             set CHATTERBOX_PASSWORD to sign in to your account. If the server has no owner yet, \
+             `chatterbox setup-link` prints the link"
         ),
         answer => answer?,
     };

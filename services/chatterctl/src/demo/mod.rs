@@ -46,7 +46,7 @@ pub(crate) struct DemoArgs {
     /// that SSL_CERT_FILE points to.
     #[arg(long, default_value = "http://localhost:1050", env = "CHATTERBOX_URL")]
     pub(crate) url: String,
-    /// Invitation secret, if sign-up requires an invitation.
+    /// Invitation link or its secret, unless the server is a trial.
     #[arg(long, value_name = "SECRET")]
     pub(crate) invitation: Option<String>,
 }
@@ -55,9 +55,12 @@ pub(crate) async fn run(args: DemoArgs, output: &mut Output) -> anyhow::Result<E
     let url = remote::gateway(&args.url)?;
     let seed = Seed::of(&url)?;
     let first = !person::has_accounts(&url).await?;
+    // A setup link would admit only the first user, as an owner whose password nobody learns.
+    let invitation = args.invitation.as_deref().filter(|_| !first);
+    let invitation = invitation.and_then(|link| link.rsplit('/').next());
     let mut people = BTreeMap::new();
     for name in PEOPLE {
-        let person = Person::sign_in(&url, name, &seed, args.invitation.as_deref()).await?;
+        let person = Person::sign_in(&url, name, &seed, invitation).await?;
         people.insert(name, person);
     }
     let mut demo = Demo {

@@ -124,8 +124,9 @@ impl Person {
                  local one"
             ),
             Err(error) if is_refused(&error, "sign_up_closed") => bail!(
-                "sign-up requires an invitation: use chatterbox demo --invitation SECRET, with an \
-                 invitation for {} accounts",
+                "sign-up requires an invitation. For a trial, run `chatterbox down` and `chatterbox up \
+                 --trial`. Otherwise create the owner with `chatterbox setup-link` if there is none, \
+                 and use `chatterbox demo --invitation LINK` with an invitation for {} accounts",
                 PEOPLE.len()
             ),
             Err(error) => return Err(error.context(format!("cannot sign up {name}"))),

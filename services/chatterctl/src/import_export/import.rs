@@ -5,7 +5,7 @@ use std::io::Read as _;
 use std::process::ExitCode;
 
 use anyhow::Context as _;
-use cluster_client::leader;
+use cluster_client::{leader, owner};
 use content::csv;
 use proto::v1::RestoreUserAccessRequest;
 use proto::v1::restore_user_access_request::Change;
@@ -78,7 +78,13 @@ fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Res
     };
     let printed = match args.json {
         true => report::json(&finished, output),
-        false => report::text(&finished, &options, output),
+        false => report::text(&finished, &options, output).and_then(|()| {
+            let has_owner = async { owner::exists(leader::connect(&args.cluster).await?).await };
+            match Handle::current().block_on(has_owner) {
+                Ok(false) if options.mode == Mode::Import => Ok(output.line(owner::MISSING)?),
+                _ => Ok(()),
+            }
+        }),
     };
     match printed {
         // A reader such as `head` must not turn a failed check into a success.

@@ -8,7 +8,7 @@ import { LoopbackServer } from "../../../support/loopback-server.mjs";
 
 test("a second server joins a running local cluster, and gets a voter", async () => {
   const first = await LoopbackServer.local("first");
-  const ann = await first.client().signUp("Ann");
+  const ann = await first.signUpOwner("Ann");
   await ann.post({ id: GENERAL }, "from before");
   const gateway = async () => (await first.state()).processes.find(({ name }) => name === "gateway-1").pid;
   const before = await gateway();

@@ -19,7 +19,7 @@ use rcgen::{CertificateParams, KeyPair};
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
 use scenarios::client::GENERAL;
-use scenarios::{Cluster, ports};
+use scenarios::{Client, Cluster, ports};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
@@ -599,6 +599,11 @@ async fn serves_the_chat_behind_each_proxy_of_the_manual() -> Result<()> {
         key_pem: key.serialize_pem(),
         login: login.local_addr()?.port(),
     };
+    // A trial admits no sign-up through a proxy.
+    let gateway = &environment.cluster.gateway_urls[0];
+    let owner = Client::sign_up(gateway, "owner").await?;
+    let open = json!({"sign_up": "open"});
+    wire::ask(gateway, owner.token(), "PATCH", "settings", open).await?;
     tokio::spawn(serve_login(login));
     let checks = installed
         .iter()

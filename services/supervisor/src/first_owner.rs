@@ -1,0 +1,83 @@
+//! Tells the operator how the first owner gets an account.
+
+use std::path::Path;
+
+use cluster_client::args::{ClusterArgs, DataArgs};
+use cluster_client::{leader, owner, setup_link};
+use local_cluster::plan::PACKAGE_DATA;
+use local_cluster::server_file::Local;
+use local_cluster::state::State;
+use terminal::{Output, shell_word};
+
+use crate::{reach, trial};
+
+/// Prints a setup link, unless the team has an owner. The cluster must be ready.
+///
+/// `is_logged`: the output goes to a log, which more people can read. It gets only the command.
+pub(crate) async fn report(
+    data: &Path,
+    is_logged: bool,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    // The cluster runs, so a failure here must not fail `up`, or stop it in the foreground.
+    let text = Box::pin(text(data, is_logged))
+        .await
+        .unwrap_or_else(|error| {
+            Some(format!(
+                "WARNING: cannot check for an owner: {error:#}. If there is none yet, run `{}`.",
+                command(data)
+            ))
+        });
+    if let Some(text) = text {
+        output.line(&format!("\n{text}"))?;
+    }
+    Ok(())
+}
+
+async fn text(data: &Path, is_logged: bool) -> anyhow::Result<Option<String>> {
+    if trial::is_on(data) {
+        return Ok(Some(trial::NOTICE.to_owned()));
+    }
+    let cluster = ClusterArgs {
+        data: DataArgs { data: data.into() },
+        membership: None,
+        replica: Vec::new(),
+    };
+    if owner::exists(leader::connect(&cluster).await?).await? {
+        return Ok(None);
+    }
+    let command = command(data);
+    if is_logged {
+        return Ok(Some(format!(
+            "This server has no owner yet. To get the link that creates one, run `{command}`."
+        )));
+    }
+    let link = setup_link::create(&cluster, &page_url(data)?).await?;
+    Ok(link.map(|link| {
+        format!(
+            "Open this link to create the owner's account. It works once and expires after 7 days:\
+             \n\n  {link}\n\nFor a link with another URL, run `{command} --url URL`."
+        )
+    }))
+}
+
+fn command(data: &Path) -> String {
+    match data == Path::new(PACKAGE_DATA) {
+        true => "sudo chatterbox setup-link".to_owned(),
+        false => format!(
+            "chatterbox setup-link --data {}",
+            shell_word(data.display())
+        ),
+    }
+}
+
+/// The URL at which users open the local cluster in `data`.
+pub fn page_url(data: &Path) -> anyhow::Result<String> {
+    let state = State::require(data)?;
+    let host = Local::load(data)?.and_then(|local| local.server().public_host.parse().ok());
+    let plan = state.plan.host(host);
+    // With a domain, the state has a URL of its own.
+    let urls = reach::urls(&plan, &reach::own_addresses());
+    let on_network = urls.into_iter().find(|_| state.url == plan.url());
+    Ok(state.public_url.or(on_network).unwrap_or(state.url))
+}
