@@ -129,6 +129,8 @@ needs_servers() {
     from_debian dnsmasq dnsmasq-base
     from_debian pebble pebble
     from_debian certutil libnss3-tools
+    from_debian nginx nginx
+    from_debian curl curl
 }
 
 needs_huddles() {

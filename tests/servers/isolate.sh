@@ -22,7 +22,7 @@ if [ -n "${LAB_CGROUP:-}" ]; then
 fi
 
 [ "$(id -u)" = 0 ] || impossible "the lab needs root"
-need unshare nsenter ip nft systemd-nspawn dnsmasq pebble certutil dpkg-deb
+need unshare nsenter ip nft systemd-nspawn dnsmasq pebble certutil nginx curl dpkg-deb
 grep -qw overlay /proc/filesystems || modprobe overlay || impossible "this machine has no overlay file systems"
 cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET) || impossible "this machine has no cgroup v2"
 

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { invitationIn } from "../support/cluster.mjs";
 import { DAY_MS } from "../support/moved-clock.mjs";
 import { DOMAIN, labTest } from "./src/lab.mjs";
 import { clientOf, errorOf, httpsCertificate, joinCommand, joinCommandIn, settled } from "./src/servers.mjs";
@@ -41,9 +42,9 @@ labTest("`up --domain` names what keeps the CA from validating", {}, async (lab,
   await fails(t, "the CA is down", host, up, /ca\.example\.org/);
   await lab.ca.setDown(false);
 
-  await host.run(up);
+  const printed = await host.run(up);
   await httpsCertificate(lab, host);
-  await clientOf(lab).signUp("Ann");
+  await clientOf(lab).signUp("Ann", invitationIn(printed));
   await settled([host]);
 });
 

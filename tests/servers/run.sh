@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../.."
 RELEASE=6904fd17
 export RELEASE
 
-[ $# -gt 0 ] || set -- replace failover mistakes renewal grow
+[ $# -gt 0 ] || set -- strangers replace failover mistakes renewal grow
 for name in "$@"; do
     [ -f "tests/servers/$name.test.mjs" ] || fail "tests/servers/$name.test.mjs does not exist"
 done

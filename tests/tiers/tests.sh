@@ -121,7 +121,7 @@ tier_install() {
 # `make test-servers`: after a change of joining, certificates, the supervisor or the package.
 tier_servers() {
     build
-    for servers_test in $(print "${ONLY:-replace failover mistakes renewal grow}" | tr , ' '); do
+    for servers_test in $(print "${ONLY:-strangers replace failover mistakes renewal grow}" | tr , ' '); do
         suite "servers: $servers_test" tests/servers/run.sh "$servers_test"
     done
 }

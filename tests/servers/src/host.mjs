@@ -120,10 +120,10 @@ export class Host {
     return stdout;
   }
 
-  /** Installs or upgrades a Debian package. @param {string} file */
-  async install(file) {
+  /** Installs or upgrades a Debian package, and returns the output. @param {string} file */
+  install(file) {
     this.copy(file, "/opt/chatterbox.deb");
-    await this.run("dpkg --force-confold --install /opt/chatterbox.deb && rm /opt/chatterbox.deb");
+    return this.run("dpkg --force-confold --install /opt/chatterbox.deb && rm /opt/chatterbox.deb");
   }
 
   /** What `chatterbox status --json` prints, whatever its exit status. @returns {Promise<Record<string, any>>} */

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import tls from "node:tls";
 
 import { Client } from "../../support/client.mjs";
+import { invitationIn } from "../../support/cluster.mjs";
 import { eventually } from "../../support/waiting.mjs";
 import { DOMAIN, URL } from "./lab.mjs";
 
@@ -23,11 +24,14 @@ export function joinCommandIn(output) {
 /** Creates a token on `host`, and returns the command that joins with it. @param {Host} host */
 export const joinCommand = async (host) => joinCommandIn(await host.run("chatterbox server token"));
 
-/** Installs the package on three hosts, and makes them one cluster with HTTPS. @param {Lab} lab */
+/** Installs the package on three hosts, and makes them one cluster with HTTPS and open sign-up. @param {Lab} lab */
 export async function startServers(lab) {
   const hosts = [await lab.addHost("chat-1")];
   await lab.publish(hosts);
-  const join = joinCommandIn(await hosts[0].run(`chatterbox up --domain ${DOMAIN} ${lab.acme}`));
+  const printed = await hosts[0].run(`chatterbox up --domain ${DOMAIN} ${lab.acme}`);
+  const owner = await clientOf(lab).signUp("Owner", invitationIn(printed));
+  await owner.ok("PATCH", "/settings", { sign_up: "open" });
+  const join = joinCommandIn(printed);
   for (const name of ["chat-2", "chat-3"]) {
     hosts.push(await lab.addHost(name));
     await hosts.at(-1).run(join);
