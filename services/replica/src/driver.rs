@@ -18,6 +18,7 @@ mod proposals;
 
 // The core's outputs, and what other threads report back.
 mod execute;
+mod leader_contact;
 
 pub(crate) mod signals;
 

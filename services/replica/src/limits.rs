@@ -416,6 +416,10 @@ pub const HEARTBEATS_PER_RESPONSE: usize = 5;
 
 // Background work.
 
+/// How long a replica without a leader still confirms sessions. It cannot learn of revocations meanwhile.
+pub const LEADERLESS_SESSIONS_FOR: Duration = Duration::from_secs(30);
+/// A driver that has not run for this long was paused. A sleeping one runs every second.
+pub const DRIVER_PAUSE_MIN: Duration = Duration::from_secs(5);
 /// Where short failures are normal, a failure is logged only once it has lasted this long.
 pub const LASTING_FAILURE_THRESHOLD: Duration = Duration::from_secs(1);
 /// How long the membership service may reject this disk as in use before that is logged. After a restart, the

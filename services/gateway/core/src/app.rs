@@ -1,6 +1,7 @@
 //! The gateway's shared state, and the startup of the background tasks that feed it.
 
 mod isolation;
+mod leaderless;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
@@ -110,6 +111,7 @@ impl App {
         tokio::spawn(Tail::new(&self.replicas, hub, jobs, team, wakeups, name).run());
         tokio::spawn(cluster_updates::run(Arc::clone(self)));
         tokio::spawn(isolation::run(Arc::clone(self)));
+        tokio::spawn(leaderless::run(Arc::clone(self)));
 
         let app = Arc::clone(self);
         tokio::spawn(async move { app.auth.token_uses.run(&app.replicas).await });

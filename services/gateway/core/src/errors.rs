@@ -310,6 +310,12 @@ pub(crate) fn another_replica_may_answer(status: &tonic::Status) -> bool {
     )
 }
 
+/// Whether a read failed because the replica needs a leader for it, or is not reachable.
+pub(crate) fn lacks_leader(status: &tonic::Status) -> bool {
+    matches!(status.code(), Code::FailedPrecondition | Code::Unavailable)
+        && !status.message().contains(BEHIND)
+}
+
 impl From<tonic::Status> for Error {
     fn from(status: tonic::Status) -> Self {
         Self::from_status(&status)

@@ -19,6 +19,10 @@ use std::time::Duration;
 
 pub use frames::limits::{EMOJI_BYTES_MAX, MESSAGE_BYTES_MAX};
 
+/// A response extension that delays the response. While it waits, its request no longer counts as in progress.
+#[derive(Clone, Copy, Debug)]
+pub struct NotBefore(pub tokio::time::Instant);
+
 /// Removes unused entries whenever a map would grow, which takes constant time per insertion on average.
 fn prune<K: Eq + Hash, V>(map: &mut HashMap<K, V>, mut is_used: impl FnMut(&mut V) -> bool) {
     if map.len() == map.capacity() {
@@ -39,9 +43,15 @@ pub(crate) const ROOMS_FRAME_PART_BYTES: usize = 16 * 1024;
 /// Rooms and unread threads per page of a user's state. Reading a page takes some tens of milliseconds.
 pub(crate) const USER_STATE_PAGE: u32 = 2000;
 
-/// The most token buckets that the rate limiter keeps for accounts and IP addresses. They take a
-/// few MiB.
-pub(crate) const RATE_LIMITER_KEYS_MAX: usize = 20_000;
+/// The most token buckets that the rate limiter keeps for accounts and IP addresses. They take
+/// about 10 MiB.
+pub(crate) const RATE_LIMITER_KEYS_MAX: usize = 100_000;
+/// The failed sign-ins that each account still gets from proxies that are over their limit: enough for a typo,
+/// but only about 100 guesses a day.
+pub(crate) const RESERVED_ATTEMPTS: token_bucket::Rate = token_bucket::Rate {
+    burst: 3,
+    per_second: 1.0 / (15.0 * 60.0),
+};
 /// Per-address limits are this many times higher for a trusted proxy that does not forward client addresses.
 /// One user behind it must not easily lock out the others, but password guessing must still hit a limit.
 pub(crate) const SHARED_ADDRESS_FACTOR: u32 = 10;
@@ -300,6 +310,8 @@ pub(crate) const PING_AFTER: Duration = Duration::from_secs(17);
 pub(crate) const START_TIMEOUT: Duration = Duration::from_secs(5);
 /// A client that reads less than [`OUTBOX_BYTES_MAX`] in this time is disconnected.
 pub(crate) const FLUSH_TIMEOUT: Duration = Duration::from_secs(35);
+/// How often a gateway that reaches no leader checks whether a replica still confirms sessions.
+pub(crate) const LEADERLESS_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a cached session is valid. The log usually reports a revocation at once, so this bound matters
 /// only for a gateway that cannot follow the log.
 pub(crate) const SESSION_CACHED_FOR: Duration = Duration::from_secs(30);

@@ -92,6 +92,7 @@ impl Driver {
         }
         let status = self.core.status();
         self.watch_quorum(&status, clock);
+        self.signals.leader_contact().update(status.happy, clock);
         let voters = &status.configuration.voters;
         let newest = machine::limits::BATCH_VERSION;
         self.all_understand_newest = self.directory.all_understand(voters, newest);

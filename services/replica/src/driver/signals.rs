@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use paxos::ids::{DiskSeq, NodeId, PersistSeq, Slot};
 use tokio::sync::{Notify, watch};
 
+use super::leader_contact::LeaderContact;
 use crate::state::wipe::Wipes;
 use crate::watchdog::Vitals;
 
@@ -40,6 +41,8 @@ pub(crate) struct Signals {
     /// Whether all voters support the newest batch version, so the next batch can use it. Written by the
     /// driver.
     all_understand_newest: AtomicBool,
+    /// Written by the driver.
+    leader_contact: Mutex<LeaderContact>,
     /// What is damaged in `state.db`, once a read has found it.
     state_damage: watch::Sender<Option<Arc<str>>>,
     /// The time until which reports of damage are ignored.
@@ -88,6 +91,7 @@ impl Signals {
             space_low: AtomicBool::new(false),
             rules_version: AtomicU32::new(0),
             all_understand_newest: AtomicBool::new(false),
+            leader_contact: Mutex::default(),
             damage_ignored_until: Mutex::new(Instant::now()),
             state_damage: watch::Sender::new(None),
             applied: AtomicU64::new(applied.0),
@@ -122,6 +126,12 @@ impl Signals {
 
     pub(crate) fn take_doubts(&self) -> Option<Doubts> {
         self.doubts().take()
+    }
+
+    pub(crate) fn leader_contact(&self) -> MutexGuard<'_, LeaderContact> {
+        self.leader_contact
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     fn doubts(&self) -> MutexGuard<'_, Option<Doubts>> {

@@ -10,6 +10,7 @@ import { backoffMs } from "./backoff.ts";
 import {
   CLOSE_ABNORMAL,
   CLOSE_BAD_REQUEST,
+  CLOSE_BEHIND,
   CLOSE_GOING_AWAY,
   CLOSE_IDLE,
   isFinal,
@@ -58,7 +59,7 @@ export type Start = Extract<ClientFrame, { t: "start" }>;
 export type ConnectionStatus =
   | { kind: "stopped"; code: number; reason: string }
   /** `is_refused`: the last socket did not open, and the browser does not say why. */
-  | { kind: "waiting"; is_refused?: boolean; isOverloaded?: boolean }
+  | { kind: "waiting"; is_refused?: boolean; isOverloaded?: boolean; isBehind?: boolean }
   | { kind: "connecting" }
   | { kind: "ready" };
 
@@ -341,7 +342,7 @@ export class Connection {
     this.transport = undefined;
     this.close(code, reason);
     if (isFinal(code)) this.setStatus({ kind: "stopped", code, reason });
-    else this.retry(is_refused);
+    else this.retry(is_refused, code === CLOSE_BEHIND && this.rejection?.code !== "overloaded");
   }
 
   private close(code: number, reason: string): void {
@@ -354,16 +355,22 @@ export class Connection {
     transport?.close(code, reason);
   }
 
-  private retry(is_refused = false): void {
+  private retry(is_refused = false, isBehind = false): void {
     const { clock, random } = this.options;
     const announced_ms = Math.max(0, (this.reconnect_at_ms ?? 0) - clock.now());
     const isDrained = announced_ms > 0 && this.rejection === undefined;
-    const delay_ms = Math.max(announced_ms, isDrained ? 0 : backoffMs(this.attempt, random, this.rejection?.retry_ms));
+    const retryMs = this.rejection?.retry_ms ?? (isBehind ? 0 : undefined);
+    const delay_ms = Math.max(announced_ms, isDrained ? 0 : backoffMs(this.attempt, random, retryMs));
     const isOverloaded = this.rejection?.code === "overloaded";
     this.attempt += 1;
     this.cancelRetry?.();
     this.cancelRetry = clock.after(delay_ms, () => this.connect());
-    this.setStatus({ kind: "waiting", ...(is_refused && { is_refused }), ...(isOverloaded && { isOverloaded }) });
+    this.setStatus({
+      kind: "waiting",
+      ...(is_refused && { is_refused }),
+      ...(isOverloaded && { isOverloaded }),
+      ...(isBehind && { isBehind }),
+    });
   }
 
   private setStatus(status: ConnectionStatus): void {

@@ -62,6 +62,8 @@ export class ConnectionReport {
   private readonly first_attempts = signal(FIRST_FAILURES_MAX);
   /** The first connection waits for its turn at a busy gateway, which is no problem to report. */
   private readonly isQueued = signal(false);
+  /** The gateway closed the last socket itself. If there is no quorum, that is the reason. */
+  private readonly isBehind = signal(false);
   private readonly lacking = computed(() => {
     const cluster = this.options.cluster.value;
     if (cluster?.quorum !== false) return "nothing";
@@ -118,6 +120,7 @@ export class ConnectionReport {
       this.blocked.value = "refused";
     if (status.kind === "waiting") {
       this.isQueued.value = status.isOverloaded === true && !this.was_ready;
+      this.isBehind.value = status.isBehind === true;
       this.first_attempts.value -= 1;
     }
     if (status.kind !== "ready") {
@@ -182,7 +185,8 @@ export class ConnectionReport {
     const status = this.options.status.value;
     if (status.kind === "stopped")
       return { kind: "stopped", reason: status.reason || String(status.code) };
-    if (this.is_interrupted.value) {
+    const isExplained = this.isBehind.value && !this.is_offline.value && this.lacking.value !== "nothing";
+    if (this.is_interrupted.value && !isExplained) {
       if (this.is_offline.value && status.kind !== "ready") return { kind: "offline" };
       if (this.blocked.value === "proven") return { kind: "blocked" };
       return { kind: this.first_attempts.value > 0 || this.isQueued.value ? "loading" : "reconnecting" };

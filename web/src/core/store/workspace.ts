@@ -5,7 +5,7 @@ import { batch, computed, type ReadonlySignal, signal, type Signal, untracked } 
 import { browserClock } from "../clock/clock.ts";
 import { Throttle } from "../clock/throttle.ts";
 import type { Cluster, ErrorCode, Me, Person, SidebarSection, UserId, UserStatus } from "../../generated/api.ts";
-import { dropDeadConnections, history, me, people, unread } from "../http/api.ts";
+import { cluster as clusterState, dropDeadConnections, history, me, people, unread } from "../http/api.ts";
 import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
 import { indexedDbStorage } from "../outbox/indexeddb.ts";
 import type { OutboxEntry } from "../outbox/outbox.ts";
@@ -476,10 +476,17 @@ export class Workspace {
         this.activity.peek()?.presence.disconnected();
       }
     });
+    if (status.kind === "waiting" && status.isBehind) void this.loadCluster();
     if (status.kind !== "stopped") return;
     if (status.code === CLOSE_UNAUTHENTICATED) events.ended();
     // The gateway rejects events that it does not have. Without the history, a reload can connect.
     if (status.code === CLOSE_BAD_REQUEST && !was_ready) void deleteHistory();
+  }
+
+  /** After 30 s without a quorum, the gateway accepts no socket that could report the cluster's state. */
+  private async loadCluster(): Promise<void> {
+    const latest = await clusterState().catch(() => undefined);
+    if (latest !== undefined && this.status.peek().kind !== "ready") this.cluster.value = latest;
   }
 
   private async loadActivity(): Promise<void> {

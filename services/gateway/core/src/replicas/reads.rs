@@ -23,12 +23,12 @@ use tonic::{Code, Status};
 use self::call::{call, wrong_response};
 use self::order::candidates;
 use crate::convert;
-use crate::errors::{Error, another_replica_may_answer};
+use crate::errors::{Error, another_replica_may_answer, lacks_leader};
 use crate::limits::{
     LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, READ_SLOW_AFTER,
 };
 use crate::replicas::channels::{Channels, Purpose};
-use crate::replicas::cluster::{Cluster, View};
+use crate::replicas::cluster::{Cluster, SendProblem, View};
 use crate::replicas::seen::SeenSlot;
 use crate::telemetry::logs::LogThrottle;
 use frames::ids::{NodeId, RoomId, Seq, Slot, UserId};
@@ -250,9 +250,27 @@ impl Reads {
             // A lagging replica may not know a new session yet, and the client has no slot to wait for. So
             // only a leader with a quorum may declare a session invalid.
             Err(status) if status.code() == Code::NotFound => self.query_leader(request).await?,
+            // A replica that has had no leader lately confirms no session. During an election, such as
+            // after a restart, the read waits for the new leader.
+            Err(status) if lacks_leader(&status) => {
+                match self.cluster.view().lasting_send_problem() {
+                    Some(SendProblem::NoQuorum) => return Err(Error::no_quorum()),
+                    _ => self.query_leader(request).await?,
+                }
+            }
             found => Some(found?),
         };
         Ok(session.and_then(unless_ended))
+    }
+
+    /// Whether any replica still tells valid sessions from revoked ones.
+    pub(crate) async fn confirms_sessions(&self) -> bool {
+        let request = GetSessionRequest {
+            token_hash: vec![0; 32],
+            ..Default::default()
+        };
+        let answer = self.query_at(Slot(0), request).await;
+        answer.is_err_and(|status| status.code() == Code::NotFound)
     }
 
     /// The users that this user can see.

@@ -291,6 +291,11 @@ impl Hub {
         }
     }
 
+    /// Forgets all cached sessions and closes all sockets, so that each client must be authenticated again.
+    pub(crate) fn close_all(&self) {
+        self.lock().close_all(&self.sessions);
+    }
+
     /// Tells the sessions to close, because the gateway is stopping or cannot send commands. If
     /// other gateways take over, the sessions are told group by group. Otherwise all close at once,
     /// and their clients get staggered delays so that they reconnect after the restart.
@@ -326,6 +331,13 @@ impl Hub {
 }
 
 impl State {
+    fn close_all(&self, sessions: &SessionCache) {
+        sessions.clear();
+        for subscription in self.subscriptions.values().flatten() {
+            subscription.connection.outbox.close(CloseReason::Behind);
+        }
+    }
+
     /// Closes the sockets of the user's sessions that have ended.
     fn end_sessions(&self, user: UserId, ended: impl Fn(&Connection) -> bool) {
         let subscriptions = self.subscriptions.get(&user).into_iter().flatten();
@@ -473,10 +485,7 @@ impl LogConsumer for Hub {
         state.position = None;
         state.rooms.clear();
         // The missing part of the log may have ended sessions.
-        self.sessions.clear();
-        for subscription in state.subscriptions.values().flatten() {
-            subscription.connection.outbox.close(CloseReason::Behind);
-        }
+        state.close_all(&self.sessions);
         drop(state);
         self.positions.send_replace(None);
     }

@@ -1,6 +1,8 @@
 //! Runs a query once its `min_slot` and `linearizable` conditions are met. [`Reader::query`] answers it, so a
 //! new kind of query needs no change here.
 
+use std::time::Instant;
+
 use machine::{QueryError, Reader};
 use paxos::ids::Slot;
 use paxos::output::Rejection;
@@ -20,8 +22,14 @@ pub(in crate::rpc) async fn answer(
     // `kind` is `None` for a query that a newer version has added, because the decoder skips unknown fields.
     let kind = request.kind.ok_or(RpcError::UnknownQuery)?;
     let mut min_slot = request.min_slot;
-    // Credentials are always read linearizably, so that a changed password takes effect at once.
-    if request.linearizable || matches!(kind, Kind::GetCredentials(_)) {
+    let needs_leader = match kind {
+        // A changed password takes effect at once.
+        Kind::GetCredentials(_) => true,
+        // A majority elsewhere may have revoked the session.
+        Kind::GetSession(_) => !member.signals.leader_contact().is_recent(Instant::now()),
+        _ => false,
+    };
+    if request.linearizable || needs_leader {
         min_slot = min_slot.max(read_index(member).await?.0);
     }
     if let Kind::GetTeamChanges(request) = kind {
