@@ -47,7 +47,18 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
     {
         return preview_process::main(args.get(2));
     }
-    ops::process::run(args, async |options: Options, shutdown| {
+    ops::process::run(args, async |mut options: Options, shutdown| {
+        if let Some(limit) = ops::config::open_file_limit()
+            && options.fit_connections(limit)
+        {
+            tracing::warn!(
+                "the open file limit is {limit}, so this gateway accepts only {} connections and \
+                 {} WebSockets. To accept more, raise the limit with `ulimit -n`, or with \
+                 LimitNOFILE in a systemd unit",
+                options.connections,
+                options.sockets
+            );
+        }
         let listener = ops::net::bind(&options.listen, "CHATTERBOX_GATEWAY_LISTEN").await?;
         tracing::info!(address = options.listen, "listening");
         Ok(run(options, listener, shutdown).await?)

@@ -23,6 +23,7 @@ use serde::de::DeserializeOwned;
 pub use declaration::Declared;
 pub use errors::{ConfigError, ConfigErrors};
 pub use manual::check_manual;
+pub use open_files::open_file_limit;
 pub use source::inherited;
 use source::{RawSetting, RawValue};
 
@@ -38,9 +39,6 @@ pub trait Settings: Declared + Default + Serialize + DeserializeOwned {
     const PREFIX: &'static str;
     /// One sentence for `--help`.
     const ABOUT: &'static str;
-    /// The setting that limits the connections from outside, if there is one. Each needs an open
-    /// file.
-    const CONNECTIONS: &'static str = "connections";
     /// Keys that a variable without the service's name also sets, such as `CHATTERBOX_TRIAL`.
     const GLOBAL: &'static [&'static str] = &[];
     /// Keys whose values are never printed or logged.
@@ -149,8 +147,7 @@ impl<T: Settings> Loaded<T> {
         &self.settings
     }
 
-    /// Logs the effective configuration in one line, without secrets, and warns if the limit on open
-    /// files is too low for it.
+    /// Logs the effective configuration in one line, without secrets.
     pub fn log(&self) {
         tracing::info!(
             program = T::PROGRAM,
@@ -159,14 +156,6 @@ impl<T: Settings> Loaded<T> {
             "configuration: {}",
             render::line::<T>(&values(&self.settings), &self.sources)
         );
-        if let Some(warning) = self.connections().and_then(open_files::shortage) {
-            tracing::warn!("{warning}");
-        }
-    }
-
-    fn connections(&self) -> Option<u64> {
-        let limit = values(&self.settings).remove(T::CONNECTIONS)?;
-        limit.to_num()?.to_u128()?.try_into().ok()
     }
 
     /// The effective configuration as a TOML file that names the source of each value.

@@ -2,6 +2,7 @@
 
 pub mod smtp;
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use argon2::Params;
@@ -46,7 +47,8 @@ ops::settings! {
         /// Sustained rate limit for sign-ups on this gateway, in accounts per second.
         #[range(1..=1_000_000)]
         pub sign_ups_per_second: u32 = 50,
-        /// Maximum password attempts per minute for each account.
+        /// Maximum password attempts per minute for each account. One IP address can fail two thirds
+        /// of them. Devices that have used the account get the same number again.
         #[range(1..=1_000_000)]
         pub sign_ins_per_minute: u32 = 10,
         /// Maximum failed sign-ins per minute from each IP address.
@@ -58,6 +60,7 @@ ops::settings! {
         pub argon2_passes: u32 = 2,
         /// Networks of trusted reverse proxies, such as 10.0.0.0/8. For requests from these
         /// proxies, per-address limits apply to the client IP address in `client_address_header`.
+        /// If empty, a gateway that listens only on loopback trusts 127.0.0.1 and `::1`.
         pub trusted_proxies: Vec<String> = Vec::new(),
         /// Header in which trusted proxies send the client's IP address: X-Forwarded-For,
         /// Forwarded, or a single-address header such as X-Real-IP. The proxy must overwrite or
@@ -74,7 +77,8 @@ ops::settings! {
         /// Closes the public port while this gateway is isolated, so that browsers try another DNS
         /// record. Leave it off behind a load balancer.
         pub dns_failover: bool = false,
-        /// Maximum open connections to the public port, including WebSockets.
+        /// Maximum open connections to the public port, including WebSockets. If the open file limit
+        /// is too low for that, the gateway lowers this setting, `sockets` and `connections_per_address`.
         #[range(1..=1_000_000)]
         pub connections: u32 = 19_000,
         /// Maximum anonymous connections per IP address (per /64 for IPv6). The same limit applies
@@ -205,6 +209,27 @@ impl Options {
     /// Whether `public_url` is set to a value that [`Self::page_address`] cannot use.
     pub fn ignores_public_url(&self) -> bool {
         !self.public_url.is_empty() && !is_page_url(&self.public_url)
+    }
+
+    /// Whether only this machine can reach the public port.
+    pub fn listens_on_loopback(&self) -> bool {
+        ops::net::host_and_port(&self.listen).is_some_and(|(host, _)| is_loopback(host))
+    }
+
+    /// Lowers the connection limits to fit the open file limit, and returns whether that was necessary. A
+    /// gateway without a free file descriptor could neither accept a client nor reach a replica.
+    pub fn fit_connections(&mut self, open_files: u64) -> bool {
+        let open_files = u32::try_from(open_files).unwrap_or(u32::MAX);
+        // The rest is for connections to replicas, push services and integrations.
+        let connections = open_files - (open_files / 4).min(1000);
+        if self.connections <= connections {
+            return false;
+        }
+        self.connections = connections;
+        // Neither WebSockets nor one client may take all connections.
+        self.sockets = self.sockets.min(connections - connections / 6);
+        self.connections_per_address = self.connections_per_address.min(connections / 2);
+        true
     }
 
     /// `None`: `outgoing_proxy` is empty or invalid.
@@ -379,6 +404,11 @@ impl Settings for Options {
             format!("`{contact}` must begin with mailto: or https://"),
         );
     }
+}
+
+fn is_loopback(host: &str) -> bool {
+    let address = host.trim_matches(['[', ']']).parse();
+    host.eq_ignore_ascii_case("localhost") || address.is_ok_and(|ip: IpAddr| ip.is_loopback())
 }
 
 fn web_url(text: &str) -> Option<Url> {

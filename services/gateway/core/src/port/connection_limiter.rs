@@ -37,6 +37,9 @@ struct Entry {
     /// `None` for the connection of a proxy.
     client: Option<Client>,
     idle_since: Option<Instant>,
+    /// Whether the connection has sent nothing yet. Only the gateway's total limit evicts such a connection:
+    /// at a client's own limit, each connection of a burst would evict an earlier one.
+    is_silent: bool,
     evicted: Arc<Notify>,
 }
 
@@ -66,9 +69,15 @@ impl InUse {
     }
 
     fn insert(&mut self, id: u64, entry: Entry) {
-        for usage in self.usages(&entry) {
+        let idle = entry.idle_since.map(|since| (since, id));
+        if let Some(client) = entry.client {
+            let usage = self.by_client.entry(client).or_default();
             usage.count += 1;
-            usage.idle.extend(entry.idle_since.map(|since| (since, id)));
+            usage.idle.extend(idle.filter(|_| !entry.is_silent));
+        }
+        if entry.is_connection {
+            self.total.count += 1;
+            self.total.idle.extend(idle);
         }
         self.entries.insert(id, entry);
     }
@@ -187,7 +196,8 @@ impl ConnectionLimiter {
             Entry {
                 is_connection,
                 client,
-                idle_since: None,
+                idle_since: is_connection.then(Instant::now),
+                is_silent: true,
                 evicted: Arc::clone(&evicted),
             },
         );
@@ -211,12 +221,12 @@ impl Permit {
         }
     }
 
-    /// Marks the connection as idle, which allows its eviction, or as busy. A proxy's connection is
-    /// never marked idle, because proxies do not retry a request that races with the close.
+    /// Marks the connection as idle, which allows its eviction, or as busy. A proxy's connection has no
+    /// client, so it is evicted only when the gateway is full.
     pub(super) fn set_idle(&self, is_idle: bool) {
         let mut in_use = self.limiter.lock();
         if let Some(mut entry) = in_use.remove(self.id) {
-            entry.idle_since = (is_idle && entry.client.is_some()).then(Instant::now);
+            (entry.idle_since, entry.is_silent) = (is_idle.then(Instant::now), false);
             in_use.insert(self.id, entry);
         }
     }
@@ -273,6 +283,9 @@ mod tests {
         let rejection = limiter.acquire(ip("127.0.0.1")).unwrap_err();
         assert_eq!(rejection, Rejection::Address);
         let others = ["127.0.0.2", "127.0.0.3"].map(|text| limiter.acquire(ip(text)).unwrap());
+        for busy in others.iter().chain([&first, &second]) {
+            busy.set_idle(false);
+        }
         let rejection = limiter.acquire(ip("127.0.0.4")).unwrap_err();
         assert_eq!(rejection, Rejection::Full);
         drop((first, second, others));
@@ -288,6 +301,7 @@ mod tests {
         let open = || limiter.acquire(ip("127.0.0.1"));
         let office = [1, 2, 3, 4].map(|user| {
             let permit = open().unwrap();
+            permit.set_idle(false);
             permit.assign(UserId(user));
             permit
         });

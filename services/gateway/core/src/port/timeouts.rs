@@ -146,7 +146,8 @@ pub(super) struct TimedStream<S> {
     /// The connection's permit. It is held until the connection closes, even if it has become a
     /// WebSocket.
     permit: Arc<Permit>,
-    /// Whether the connection may be evicted: its last response is written, and no request has begun.
+    /// Whether the connection may be evicted: it is new or its last response is written, and no request has
+    /// begun.
     is_idle: bool,
 }
 
@@ -166,7 +167,7 @@ impl<S> TimedStream<S> {
             lingering: None,
             linger_end: None,
             permit,
-            is_idle: false,
+            is_idle: true,
         }
     }
 
@@ -280,8 +281,11 @@ impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for TimedStream<S> {
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let flushed = Pin::new(&mut self.stream).poll_flush(context);
-        let is_idle = flushed.is_ready() && self.phase.lock().state == Phase::Idle;
-        self.set_idle(is_idle);
+        let state = self.phase.lock().state;
+        // hyper also flushes while it waits for the first request.
+        if state != Phase::Head {
+            self.set_idle(flushed.is_ready() && state == Phase::Idle);
+        }
         self.check_stall(flushed, context)
     }
 

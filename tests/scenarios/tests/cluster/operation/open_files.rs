@@ -1,5 +1,7 @@
-//! A gateway raises its limit on open files, and warns if it is too low for its connections.
+//! A gateway raises its limit on open files, and accepts no more connections than fit.
 
+use std::io::{Read as _, Write as _};
+use std::net::TcpStream;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -7,50 +9,50 @@ use anyhow::{Result, ensure};
 use scenarios::ports;
 use scenarios::process::binary;
 
-/// Starts a gateway after `ulimit`, and returns its log and its limits.
-fn start_with(ulimit: &str) -> Result<(String, String)> {
-    let directory = tempfile::tempdir()?;
-    let path = directory.path().join("log");
-    let log = std::fs::File::create(&path)?;
-    let mut gateway = Command::new("sh")
-        .args(["-c", &format!("ulimit {ulimit} && exec \"$0\"")])
-        .arg(binary("gateway")?)
-        .env(
-            "CHATTERBOX_GATEWAY_LISTEN",
-            format!("127.0.0.1:{}", ports::free()),
-        )
-        .env("CHATTERBOX_GATEWAY_MEMBERSHIP", "http://127.0.0.1:9")
-        .env("CHATTERBOX_GATEWAY_CONNECTIONS", "900")
-        .stdin(Stdio::null())
-        .stdout(log.try_clone()?)
-        .stderr(log)
-        .spawn()?;
+/// Sends a request, and returns its connection once the response has begun.
+fn request(address: &str) -> Result<TcpStream> {
+    let mut stream = TcpStream::connect(address)?;
+    stream.set_read_timeout(Some(Duration::from_secs(20)))?;
+    stream.write_all(b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n")?;
+    let mut status = [0; 12];
+    stream.read_exact(&mut status)?;
+    ensure!(&status == b"HTTP/1.1 200");
+    Ok(stream)
+}
+
+/// Opens more idle and more silent connections than the gateway has files.
+fn serves_beside_idle_connections(address: &str) -> Result<()> {
     let deadline = Instant::now() + Duration::from_secs(20);
-    let mut text = String::new();
-    // The line after the warning.
-    while !text.contains("NO TLS") && Instant::now() < deadline {
+    while request(address).is_err() {
+        ensure!(Instant::now() < deadline, "the gateway did not start");
         std::thread::sleep(Duration::from_millis(20));
-        text = std::fs::read_to_string(&path)?;
     }
-    let limits = std::fs::read_to_string(format!("/proc/{}/limits", gateway.id()));
-    gateway.kill()?;
-    gateway.wait()?;
-    ensure!(text.contains("NO TLS"), "{text}");
-    Ok((text, limits?))
+    let mut open = Vec::new();
+    for _ in 0..300 {
+        open.extend([TcpStream::connect(address)?, request(address)?]);
+    }
+    Ok(())
 }
 
 #[test]
-fn raises_the_limit_on_open_files_or_warns() -> Result<()> {
-    let (log, limits) = start_with("-Sn 256")?;
-    ensure!(!log.contains("the open file limit is"), "{log}");
-    let files = limits
-        .lines()
-        .find(|line| line.starts_with("Max open files"));
-    let files: Vec<&str> = files.unwrap_or_default().split_whitespace().collect();
-    ensure!(files.len() > 4 && files[3] == files[4], "{limits}");
-
-    let (log, _) = start_with("-n 256")?;
-    let warning = "the open file limit is 256, but connections=900 needs 1100";
-    ensure!(log.matches(warning).count() == 1, "{log}");
-    Ok(())
+fn fits_its_connections_to_the_open_file_limit() -> Result<()> {
+    let log = tempfile::NamedTempFile::new()?;
+    let address = format!("127.0.0.1:{}", ports::free());
+    let mut gateway = Command::new("sh")
+        .args(["-c", "ulimit -n 256 && ulimit -Sn 128 && exec \"$0\""])
+        .arg(binary("gateway")?)
+        .env("CHATTERBOX_GATEWAY_LISTEN", &address)
+        .env("CHATTERBOX_GATEWAY_MEMBERSHIP", "http://127.0.0.1:9")
+        .env("CHATTERBOX_GATEWAY_HEAD_TIMEOUT_MS", "600000")
+        .stdin(Stdio::null())
+        .stdout(log.as_file().try_clone()?)
+        .stderr(log.as_file().try_clone()?)
+        .spawn()?;
+    let served = serves_beside_idle_connections(&address);
+    gateway.kill()?;
+    gateway.wait()?;
+    let log = std::fs::read_to_string(log.path())?;
+    let notice = "the open file limit is 256, so this gateway accepts only 192 connections";
+    ensure!(log.contains(notice), "{log}");
+    served
 }
