@@ -2,6 +2,7 @@
 
 import { once } from "node:events";
 import { createServer } from "node:net";
+import { TLSSocket } from "node:tls";
 
 import { Queue } from "./queue.mjs";
 
@@ -35,6 +36,8 @@ export class MailServer {
   emails = new Queue();
   /** Offer `AUTH PLAIN` without TLS, and reject every password with a reply that quotes it. */
   rejectsPasswords = false;
+  /** Offer STARTTLS with this certificate, and reject unencrypted emails. @type {{cert: string, key: string} | undefined} */
+  certificate;
   /** @type {Map<string, Promise<unknown> | undefined>} */
   #greylisted = new Map();
   #refusals = 0;
@@ -101,6 +104,12 @@ export class MailServer {
         } else if (part.startsWith("RCPT")) {
           recipient = /<(.*)>/.exec(part)[1];
           say(this.refusal ?? "250 fine");
+        } else if (part === "STARTTLS") {
+          say("220 go on");
+          socket.removeAllListeners("data");
+          return this.#talk(new TLSSocket(socket, { isServer: true, ...this.certificate }));
+        } else if (this.certificate && !socket.encrypted) {
+          say(part.startsWith("EHLO") ? "250-test\r\n250 STARTTLS" : "530 encrypt first");
         } else if (part.startsWith("EHLO") && this.rejectsPasswords) {
           say("250-test\r\n250 AUTH PLAIN");
         } else if (part.startsWith("AUTH") && this.rejectsPasswords) {
@@ -110,7 +119,7 @@ export class MailServer {
         }
       }
     });
-    say("220 test");
+    if (!socket.encrypted) say("220 test");
   }
 }
 

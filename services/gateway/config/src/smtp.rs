@@ -1,14 +1,13 @@
 //! Reads the settings for mails.
 //!
 //! Must hold: a password leaves this machine only inside TLS (RFC 8314, section 3), unless the
-//! operator writes `tls=none`.
-
-use std::net::IpAddr;
+//! operator writes `tls=none`. Without a `tls` parameter, email is encrypted if the server offers STARTTLS.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use lettre::message::Mailbox;
 use lettre::transport::smtp::SMTP_PORT;
+use lettre::transport::smtp::client::{Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use lettre::{AsyncSmtpTransport, Tokio1Executor};
 use percent_encoding::percent_decode_str;
@@ -42,6 +41,9 @@ impl Smtp {
     pub fn new(smtp_url: &str, mail_from: &str, public_url: &str) -> Option<Self> {
         let url = parse(smtp_url)?;
         let mut transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str()).ok()?;
+        if url.scheme() == "smtp" && url.query().is_none() && !turns_tls_off(smtp_url) {
+            transport = transport.tls(opportunistic_tls(url.host_str()?)?);
+        }
         // The library greets with the path of the URL if there is one.
         if url.path().len() <= 1 {
             transport = transport.hello_name(hello_name(ClientId::default(), public_url));
@@ -60,14 +62,8 @@ impl Smtp {
 /// The URL with the parameter `tls` that the mail library needs. `None`: it is no URL of a server.
 fn parse(setting: &str) -> Option<Url> {
     let mut url: Url = setting.parse().ok()?;
-    let host = url.host_str()?.trim_matches(['[', ']']);
-    let is_loopback = host.eq_ignore_ascii_case("localhost")
-        || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
-    let parameter = |name: &str| {
-        let found = url.query_pairs().find(|(key, _)| key == name);
-        found.map(|(_, value)| value.to_ascii_lowercase())
-    };
-    let (tls, starttls) = (parameter("tls"), parameter("starttls"));
+    let is_loopback = crate::is_loopback(url.host_str()?);
+    let (tls, starttls) = (parameter(&url, "tls"), parameter(&url, "starttls"));
     // Other programs spell it so, and ignoring it would send in clear what was meant not to be.
     let asks_for_tls = starttls.is_some_and(|value| !["false", "0", "no"].contains(&&*value));
     let needs_tls = asks_for_tls || (url.password().is_some() && !is_loopback);
@@ -82,6 +78,25 @@ fn parse(setting: &str) -> Option<Url> {
     };
     url.set_query(tls.map(|tls| format!("tls={tls}")).as_deref());
     Some(url)
+}
+
+fn parameter(url: &Url, name: &str) -> Option<String> {
+    let found = url.query_pairs().find(|(key, _)| key == name);
+    found.map(|(_, value)| value.to_ascii_lowercase())
+}
+
+fn turns_tls_off(setting: &str) -> bool {
+    let url = setting.parse().ok();
+    url.and_then(|url| parameter(&url, "tls")).as_deref() == Some("none")
+}
+
+/// Encrypts if the server offers it, with any certificate (RFC 7435). Verifying would only lock out relays with a
+/// self-signed certificate: an attacker who can replace the certificate can also hide the offer.
+fn opportunistic_tls(host: &str) -> Option<Tls> {
+    let parameters = TlsParameters::builder(host.to_owned())
+        .dangerous_accept_invalid_certs(true)
+        .dangerous_accept_invalid_hostnames(true);
+    parameters.build().ok().map(Tls::Opportunistic)
 }
 
 /// Strict servers refuse a greeting without a full domain (RFC 5321, section 2.3.5), and the host

@@ -112,6 +112,11 @@ impl Mailer {
                  sender in mail_from.",
                 false,
             ),
+            None if cause.contains("certificate") => (
+                "Use the host name on the server's certificate in smtp_url, and add its \
+                 certificate authority to this machine's trust store or to SSL_CERT_FILE.",
+                true,
+            ),
             None if cause.contains("STARTTLS") => (
                 "Use a port with TLS, or add ?tls=none to smtp_url to send without encryption.",
                 true,
@@ -125,7 +130,11 @@ impl Mailer {
             None if cause.contains("SMTPUTF8") => {
                 ("Use an email address with only ASCII characters.", false)
             }
-            None => ("Check the host, port and TLS mode in smtp_url.", true),
+            None => (
+                "Check the host, port and TLS mode in smtp_url. If the server's TLS is broken, \
+                 ?tls=none sends without encryption.",
+                true,
+            ),
         };
         Failure {
             error: format!("Cannot deliver the email to the mail server: {cause}. {remedy}"),

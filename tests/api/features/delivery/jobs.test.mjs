@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { MINUTE_MS } from "../../../support/moved-clock.mjs";
+import { serverCertificate } from "../../../support/servers/certificate.mjs";
 import {
   assertFields,
   assertIncludes,
@@ -153,4 +154,17 @@ test("keeps an email until a wrong password is corrected", async (t) => {
   await setSmtpUrl(scene, scene.mail.url);
   const [email] = await scene.expectEmails(ann);
   assertIncludes(email.body, "@ann hello");
+});
+
+test("uses STARTTLS if the mail server offers it, and verifies the certificate if TLS is required", async (t) => {
+  const scene = await Scene.alone(t);
+  scene.mail.certificate = serverCertificate(["mail.example.org"]);
+  assert.equal((await sendTestEmail(scene, "en")).error, undefined);
+  for (const [tls, error] of [
+    ["required", /invalid peer certificate.*trust store/],
+    ["none", /encrypt first/],
+  ]) {
+    await setSmtpUrl(scene, `${scene.mail.url}?tls=${tls}`);
+    assert.match((await sendTestEmail(scene, "en")).error, error);
+  }
 });
