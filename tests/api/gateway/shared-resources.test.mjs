@@ -2,9 +2,7 @@
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import http from "node:http";
 import { test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { Team } from "../../support/team.mjs";
 
@@ -44,20 +42,22 @@ test("the cached list of people is current, and a guest gets neither it nor matc
     assert.deepEqual(await names(`/people${query}`, guest), ["Anne"], query);
 });
 
-test("paused downloads of one user do not block those of another", async (t) => {
+test("paused downloads of other users block no download", async (t) => {
   const body = randomBytes(24 << 20);
   const files = `${owner.url}/api/v1/files`;
   const upload = await fetch(`${files}/video.bin`, { method: "PUT", headers: owner.headers, body });
   const { id } = (await upload.json()).file;
   await owner.ok("POST", "/rooms/1/messages", { body: "A video", files: [id] });
   const other = await team.signUp("Other");
-  for (let count = 0; count < 70; count++) {
-    const request = http.get(`${files}/${id}`, { headers: owner.headers }, (response) => response.pause());
-    t.after(() => request.destroy());
-    request.on("error", () => {});
+  for (let users = 0; users < 9; users++) {
+    const user = await team.signUp();
+    for (let count = 0; count < 8; count++) {
+      const paused = await user.open("GET", `/api/v1/files/${id}`);
+      t.after(() => paused.destroy());
+      assert.equal(paused.statusCode, 200);
+    }
   }
-  // The buffers of the paused connections fill.
-  await sleep(2000);
-  const download = await fetch(`${files}/${id}`, { headers: other.headers });
-  assert.ok(body.equals(Buffer.from(await download.arrayBuffer())));
+  assert.ok(body.equals(await other.bytes(`/files/${id}`)));
+  const part = await other.bytes(`/files/${id}`, { headers: { range: "bytes=1000000-3000000" } });
+  assert.ok(body.subarray(1_000_000, 3_000_001).equals(part));
 });

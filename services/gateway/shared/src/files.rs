@@ -3,7 +3,7 @@
 //! In: bodies of uploads and requests for downloads, after the routes have checked who may do what. Out:
 //! chunks on a majority of the voters, and their hashes in the log.
 //! Must hold: an upload or a download needs the same memory whatever the size of the file, and one user
-//! can take only a share of each limit.
+//! can take only a share of each limit. A client that reads slowly makes no other user wait.
 
 pub mod records;
 
@@ -24,6 +24,7 @@ use content::media_type;
 use proto::v1::files_client::FilesClient;
 use proto::v1::{FileChunk, GetChunkRequest, PutChunkRequest, PutChunkResponse};
 use ring::digest::{SHA256, digest};
+use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
@@ -31,14 +32,15 @@ use tonic::{Code, Response, Status};
 
 use crate::files::preview::Previews;
 use crate::limits::{
-    DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX, FILE_CHUNK_TIMEOUT, FILE_NEARBY_ROUND_TRIP,
-    FILE_READ_TIMEOUT, FILE_RETRY_DELAY, FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT,
-    UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX, UPLOADS_MAX, UPLOADS_PER_USER_MAX,
+    DOWNLOAD_CHUNKS_MAX, DOWNLOAD_WINDOW, DOWNLOADS_PER_USER_MAX, DOWNLOADS_READING_AHEAD_MAX,
+    FILE_CHUNK_TIMEOUT, FILE_NEARBY_ROUND_TRIP, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
+    FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX,
+    UPLOAD_WAIT_TIMEOUT, UPLOADS_MAX, UPLOADS_PER_USER_MAX, UPLOADS_RESERVED,
 };
 use frames::ErrorCode;
-use frames::ids::FileId;
+use frames::ids::{FileId, UserId};
 use gateway_core::errors::Error;
-use gateway_core::limits::shares::Shares;
+use gateway_core::limits::shares::{Permit, Shares};
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::cluster::{Node, SHARD, View};
 use gateway_core::state::Config;
@@ -50,9 +52,15 @@ pub struct Files {
     config: Config,
     /// One permit per request whose body is being received.
     uploads: Arc<Shares>,
+    reserved_uploads: Arc<Shares>,
     /// One permit per chunk on its way to the replicas.
     upload_chunks: Arc<Shares>,
+    /// Limits only the downloads of each user, because a client can keep one open for hours.
     downloads: Arc<Shares>,
+    /// One permit per download that reads ahead. No download waits for one.
+    read_ahead: Arc<Semaphore>,
+    /// One permit per chunk on its way from a replica.
+    download_chunks: Arc<Shares>,
     previews: Arc<Previews>,
 }
 
@@ -63,8 +71,24 @@ impl Files {
             config,
             uploads: Arc::new(Shares::new(UPLOADS_MAX, UPLOADS_PER_USER_MAX)),
             upload_chunks: Arc::new(Shares::new(UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX)),
-            downloads: Arc::new(Shares::new(DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX)),
+            reserved_uploads: Arc::new(Shares::new(UPLOADS_RESERVED, 1)),
+            downloads: Arc::new(Shares::new(Semaphore::MAX_PERMITS, DOWNLOADS_PER_USER_MAX)),
+            read_ahead: Arc::new(Semaphore::new(DOWNLOADS_READING_AHEAD_MAX)),
+            download_chunks: Arc::new(Shares::new(
+                DOWNLOAD_CHUNKS_MAX,
+                DOWNLOADS_PER_USER_MAX * DOWNLOAD_WINDOW,
+            )),
             previews: Arc::default(),
+        }
+    }
+
+    /// Waits for the permit to receive a body.
+    async fn begin_upload(&self, user: UserId) -> Result<Permit, Error> {
+        tokio::select! {
+            biased;
+            permit = self.uploads.acquire(user) => Ok(permit),
+            permit = self.reserved_uploads.acquire(user) => Ok(permit),
+            () = sleep(UPLOAD_WAIT_TIMEOUT) => Err(Error::overloaded("too many uploads", 1000)),
         }
     }
 

@@ -29,17 +29,23 @@ pub(crate) const UPLOAD_CHUNKS_MAX: usize = 64;
 /// The share of one user: four uploads at full speed.
 pub(crate) const UPLOAD_CHUNKS_PER_USER_MAX: usize = 4 * UPLOAD_WINDOW;
 /// Requests whose content is received at the same time, each with a chunk or two in memory. Others wait.
-pub(crate) const UPLOADS_MAX: usize = 512;
+pub(crate) const UPLOADS_MAX: usize = 256;
 /// The share of one user: more than the files of a message.
-pub(crate) const UPLOADS_PER_USER_MAX: usize = 16;
+pub(crate) const UPLOADS_PER_USER_MAX: usize = 15;
+/// Further uploads, of which each user gets only one. They remain when slow clients occupy the others.
+pub(crate) const UPLOADS_RESERVED: usize = 256;
 /// How long an upload waits for others to end.
 pub(crate) const UPLOAD_WAIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Chunks that a download has ready. One is being sent, the next one is read.
 pub(crate) const DOWNLOAD_WINDOW: usize = 2;
-/// Downloads at the same time, each with up to three chunks in memory. Others wait.
-pub(crate) const DOWNLOADS_MAX: usize = 64;
-/// The share of one user: more than the six connections of a browser.
+/// Downloads that read ahead, each with up to three chunks in memory. Others read piece by piece.
+pub(crate) const DOWNLOADS_READING_AHEAD_MAX: usize = 64;
+/// What one of those others keeps of a chunk. Each piece costs a read of the whole chunk.
+pub(crate) const DOWNLOAD_PIECE_BYTES: usize = FILE_CHUNK_BYTES / 4;
+/// Downloads of one user: more than the six connections of a browser.
 pub(crate) const DOWNLOADS_PER_USER_MAX: usize = 8;
+/// Chunks that are on their way from the replicas: 64 MiB.
+pub(crate) const DOWNLOAD_CHUNKS_MAX: usize = 64;
 /// A drawing is its own preview, which the browser of every reader has to draw.
 pub(crate) const SVG_PREVIEW_BYTES_MAX: u64 = 1 << 20;
 /// Previews in memory.
@@ -52,7 +58,7 @@ pub(crate) const PICTURE_BODY_TIMEOUT: Duration = Duration::from_secs(60);
 pub const LINK_TIMEOUT: Duration = Duration::from_secs(5);
 /// Enough for a short link that leads to a site that chooses a language.
 pub(crate) const LINK_REDIRECTS_MAX: usize = 5;
-/// How long a download waits for others to end.
+/// How long a download waits for the user's other downloads to end.
 pub(crate) const DOWNLOAD_WAIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// An upload ends if nothing arrives for this long. What has arrived is kept.
 pub const UPLOAD_STALL_TIMEOUT: Duration = Duration::from_secs(60);

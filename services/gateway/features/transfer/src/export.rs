@@ -9,11 +9,13 @@ use bytes::Bytes;
 use proto::v1::record_transfer::Kind;
 use serde::Deserialize;
 use serde_json::json;
+use tokio::runtime::Handle;
+use tokio::sync::{Semaphore, SemaphorePermit};
 use transfer::export::{self, Own, Team};
 
 use super::link::{ADMINS, EVERYONE, Link, OWNERS};
 use super::{Pieces, Transfers, api_error, streamed};
-use crate::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT};
+use crate::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT, EXPORTS_WORKING_MAX};
 use frames::ErrorCode::ForbiddenOrigin;
 use frames::ids::{RoomId, Seq, Slot};
 use gateway_core::auth::Identity;
@@ -228,7 +230,8 @@ impl Transfers {
                 .insert(header::CONTENT_DISPOSITION, value);
         }
         tokio::task::spawn_blocking(move || {
-            let mut out = BufWriter::with_capacity(EXPORT_PIECE_BYTES, Sending(&pieces, &link));
+            let mut out =
+                BufWriter::with_capacity(EXPORT_PIECE_BYTES, Sending(&pieces, &link, take_turn()));
             let written = write(begun, &link, &mut out).and_then(|()| Ok(out.flush()?));
             drop((out.into_parts(), place));
             if let Err(error) = written {
@@ -253,12 +256,21 @@ fn require_own_page(headers: &HeaderMap) -> Result<(), Error> {
     }
 }
 
-struct Sending<'a>(&'a Pieces, &'a Link);
+/// Blocks until this export may work.
+fn take_turn() -> Option<SemaphorePermit<'static>> {
+    static WORKING: Semaphore = Semaphore::const_new(EXPORTS_WORKING_MAX);
+    Handle::current().block_on(WORKING.acquire()).ok()
+}
+
+/// Gives up its turn while it waits for the client.
+struct Sending<'a>(&'a Pieces, &'a Link, Option<SemaphorePermit<'static>>);
 
 impl Write for Sending<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.1.require_current_right().map_err(io::Error::other)?;
+        self.2 = None;
         let sent = self.0.blocking_send(Ok(Bytes::copy_from_slice(bytes)));
+        self.2 = take_turn();
         sent.map(|()| bytes.len())
             .map_err(|_| io::Error::other("the client disconnected"))
     }

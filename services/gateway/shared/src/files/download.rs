@@ -4,6 +4,7 @@
 //! content, only pictures, sounds, videos and PDF are shown, and all have a policy that loads nothing.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
@@ -18,7 +19,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::range::{Part, parse_range};
 use super::{Files, media_type, names};
-use crate::limits::{DOWNLOAD_WAIT_TIMEOUT, DOWNLOAD_WINDOW};
+use crate::limits::{DOWNLOAD_PIECE_BYTES, DOWNLOAD_WAIT_TIMEOUT, DOWNLOAD_WINDOW};
 use frames::ids::{FileId, UserId};
 use gateway_core::convert;
 use gateway_core::errors::Error;
@@ -84,7 +85,7 @@ impl Files {
         Ok(response)
     }
 
-    /// The content as the body of a response, which holds one of the places for downloads.
+    /// The content as the body of a response, which counts as one of the user's downloads.
     async fn body(
         &self,
         user: UserId,
@@ -97,54 +98,62 @@ impl Files {
             .acquire_within(user, DOWNLOAD_WAIT_TIMEOUT)
             .await;
         let permit = permit.ok_or_else(|| Error::overloaded("too many downloads", 1000))?;
-        let pieces = self.content(file, chunks, part).map(move |piece| {
+        let read_ahead = Arc::clone(&self.read_ahead).try_acquire_owned().ok();
+        let content = self.content(user, file, chunks, part, read_ahead.is_some());
+        let pieces = content.map(move |piece| {
             // Held until the last piece is taken.
-            let _downloading = &permit;
+            let _downloading = (&permit, &read_ahead);
             piece
         });
         Ok(Body::from_stream(pieces))
     }
 
-    /// Reads the chunks one by one, a little ahead of the reader.
+    /// Reads the chunks one by one. Unless it `reads_ahead`, a reader that pauses keeps no chunk in memory.
     pub(super) fn content(
         &self,
+        user: UserId,
         file: FileId,
         chunks: Vec<FileChunk>,
         part: Range<u64>,
+        reads_ahead: bool,
     ) -> BoxStream<'static, Result<Bytes, Error>> {
+        let (piece_bytes, window) = match reads_ahead {
+            true => (usize::MAX, DOWNLOAD_WINDOW),
+            false => (DOWNLOAD_PIECE_BYTES, 1),
+        };
         let (mut start, mut wanted) = (0, Vec::new());
         for chunk in chunks {
             let end = start + u64::from(chunk.size);
-            let from = part.start.max(start);
-            let to = part.end.min(end);
-            if from < to {
-                wanted.push((chunk.sha256, from - start, to - start));
+            let index = |position: u64| (position.clamp(start, end) - start) as usize;
+            let to = index(part.end);
+            for from in (index(part.start)..to).step_by(piece_bytes) {
+                let range = from..to.min(from.saturating_add(piece_bytes));
+                wanted.push((chunk.sha256.clone(), range));
             }
             start = end;
         }
         let files = self.clone();
         stream::iter(wanted)
-            .map(move |(sha256, from, to)| {
+            .map(move |(sha256, range)| {
                 let files = files.clone();
                 // A task of its own, because nothing polls this stream while its client pauses. An unread chunk
-                // would fill the HTTP/2 window of the connection that all downloads share.
-                let read =
-                    AbortOnDropHandle::new(tokio::spawn(
-                        async move { files.read(file, &sha256).await },
-                    ));
-                async move {
-                    let bytes = read
-                        .await
-                        .map_err(|_| Error::internal("the gateway is shutting down"))??;
-                    let index = |position: u64| usize::try_from(position).unwrap_or(usize::MAX);
-                    let (from, to) = (index(from), index(to));
-                    match to <= bytes.len() {
-                        true => Ok::<Bytes, Error>(bytes.slice(from..to)),
-                        false => Err(Error::internal("a stored chunk of the file is too short")),
+                // would keep its permit, and fill the HTTP/2 window of the connection that all downloads share.
+                let read = AbortOnDropHandle::new(tokio::spawn(async move {
+                    let _reading = files.download_chunks.acquire(user).await;
+                    let chunk = files.read(file, &sha256).await?;
+                    match chunk.get(range) {
+                        Some(piece) if reads_ahead => Ok(chunk.slice_ref(piece)),
+                        // A slice would keep the whole chunk in memory.
+                        Some(piece) => Ok(Bytes::copy_from_slice(piece)),
+                        None => Err(Error::internal("a stored chunk of the file is too short")),
                     }
+                }));
+                async move {
+                    let stopped = |_| Err(Error::internal("the gateway is shutting down"));
+                    read.await.unwrap_or_else(stopped)
                 }
             })
-            .buffered(DOWNLOAD_WINDOW)
+            .buffered(window)
             .boxed()
     }
 }

@@ -12,7 +12,7 @@ use super::metadata::Metadata;
 use super::preview::run_process;
 use super::upload::{Position, receive};
 use super::{Files, media_type, records};
-use crate::limits::{PICTURE_BODY_TIMEOUT, UPLOAD_WAIT_TIMEOUT};
+use crate::limits::PICTURE_BODY_TIMEOUT;
 use frames::ErrorCode;
 use frames::ids::{FileId, UserId};
 use gateway_core::errors::Error;
@@ -31,8 +31,7 @@ impl Files {
             return Err(too_large(purpose));
         }
         // The permit bounds the pictures that are in memory. Storing the result takes another one.
-        let permit = self.uploads.acquire_within(user, UPLOAD_WAIT_TIMEOUT).await;
-        let permit = permit.ok_or_else(|| Error::overloaded("too many uploads", 1000))?;
+        let permit = self.begin_upload(user).await?;
         let content = timeout(PICTURE_BODY_TIMEOUT, read(purpose, body)).await;
         let content = content.map_err(|_| Error::bad_request("the image upload timed out"))??;
         let picture = self.convert(user, purpose, content).await?;

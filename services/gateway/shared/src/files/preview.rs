@@ -120,17 +120,19 @@ impl Files {
         // The turn comes first. Other readers of the picture would otherwise wait for this request,
         // and with it for all earlier ones of this user.
         let _turn = self.previews.turn.acquire(user).await;
-        let make = self.shrink(file, size, chunks);
+        let make = self.shrink(user, file, size, chunks);
         cache.get_or_insert_async(&file, make).await
     }
 
     async fn shrink(
         &self,
+        user: UserId,
         file: FileId,
         size: u64,
         chunks: Vec<FileChunk>,
     ) -> Result<Preview, Error> {
-        let (picture, status) = run_process(None, self.content(file, chunks, 0..size)).await?;
+        let content = self.content(user, file, chunks, 0..size, true);
+        let (picture, status) = run_process(None, content).await?;
         let is_picture = ["image/jpeg", "image/png"].contains(&media_type::of(&picture));
         Ok(match (status.success(), picture.is_empty()) {
             (true, true) => Preview::Original,

@@ -77,11 +77,7 @@ impl Upload {
     /// Stores and appends side by side. With distant replicas, each takes a round trip per chunk.
     async fn run(self) -> Result<u64, Error> {
         let (files, position) = (self.files.clone(), self.position);
-        let permit = files
-            .uploads
-            .acquire_within(position.user, UPLOAD_WAIT_TIMEOUT)
-            .await;
-        let _receiving = permit.ok_or_else(|| Error::overloaded("too many uploads", 1000))?;
+        let _receiving = files.begin_upload(position.user).await?;
         let (sender, receiver) = mpsc::channel(UPLOAD_WINDOW);
         let (stored, offset) = tokio::join!(
             self.store_all(sender),
