@@ -4,6 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
 import type { ErrorCode } from "../generated/api.ts";
+import { causeOf } from "../core/protocol/error-cause.ts";
 import { RequestFailed } from "../core/protocol/history.ts";
 import { RequestCancelled } from "../core/sync/requests.ts";
 import { announce } from "./announcer.tsx";
@@ -37,7 +38,8 @@ export function useRequest(texts: Partial<Record<ErrorCode, string | ((message: 
       if (is_open.current) then(result);
     } catch (error) {
       if (error instanceof RequestCancelled) return;
-      const text = error instanceof RequestFailed ? texts[error.code] : undefined;
+      const isGeneral = error instanceof RequestFailed && causeOf(error) !== "commonPassword";
+      const text = isGeneral ? texts[error.code] : undefined;
       refuse(typeof text === "function" ? text((error as Error).message) : (text ?? reasonOf(error)));
     } finally {
       busy.value = false;

@@ -20,5 +20,6 @@ export function causeOf({
   temporary?: boolean;
 }) {
   if (code === "rate_limited" && !temporary) return "hourlyLimit";
+  if (code === "bad_request" && message.includes("too common")) return "commonPassword";
   return (code === "forbidden" && FORBIDDEN.find(([, part]) => message.includes(part))?.[0]) || code;
 }

@@ -11,6 +11,7 @@ import { offerOf } from "./offer.ts";
 import { invitation } from "../../ui/navigation/route.ts";
 import { loadSettings, settings } from "../../core/store/session.ts";
 import { loadMethods, methods, setback, signIn, signUp } from "./state.ts";
+import { causeOf } from "../../core/protocol/error-cause.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
 import { announce } from "../../ui/announcer.tsx";
 import { SubmitButton } from "../../ui/buttons.tsx";
@@ -230,6 +231,7 @@ function lead(isSignUp: boolean, hasExpired: boolean, link: LinkState | undefine
 function reason(error: unknown, isSignUp: boolean): Failure {
   if (!(error instanceof RequestFailed)) return { at: "name", text: String(error) };
   const { errors, signUp: text } = allWords.value;
+  if (causeOf(error) === "commonPassword") return { at: "password", text: errors.commonPassword };
   if (error.code === "bad_request" && isSignUp) return { at: "name", text: text.refused };
   const at = error.code === "wrong_credentials" ? "password" : "name";
   return { at, text: errors[error.code] };

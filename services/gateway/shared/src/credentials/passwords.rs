@@ -30,8 +30,10 @@ pub struct Passwords {
     workers: Arc<Semaphore>,
     /// The memory of idle workers, kept for the next password until the time beside it.
     memory: Arc<Mutex<Vec<(Memory, Instant)>>>,
-    /// One permit per password that is being hashed or waits for it.
-    queue: Semaphore,
+    /// One permit per password that is being verified or waits for it.
+    verifying: Semaphore,
+    /// The same for new passwords, so that a flood of sign-ups leaves room for sign-ins.
+    hashing: Semaphore,
     /// The hash that passwords are verified against when there is no account. It costs the same.
     decoy: Arc<OnceLock<String>>,
 }
@@ -46,7 +48,8 @@ impl Passwords {
             params: argon2_params(memory_kib, passes).unwrap_or_default(),
             workers: Arc::new(Semaphore::new(workers)),
             memory: Arc::default(),
-            queue: Semaphore::new(workers + PASSWORDS_WAITING_MAX),
+            verifying: Semaphore::new(workers + PASSWORDS_WAITING_MAX),
+            hashing: Semaphore::new(workers + PASSWORDS_WAITING_MAX),
             decoy: Arc::default(),
         }
     }
@@ -55,7 +58,9 @@ impl Passwords {
     pub async fn hash(&self, password: Password) -> Result<String, Error> {
         let params = self.params.clone();
         let phc = self
-            .work(move |memory| memory.hash(&params, password.0.as_bytes()))
+            .work(&self.hashing, move |memory| {
+                memory.hash(&params, password.0.as_bytes())
+            })
             .await?;
         phc.ok_or_else(|| Error::internal("the password could not be hashed"))
     }
@@ -64,7 +69,7 @@ impl Passwords {
     /// nothing matches it, and the answer takes as long.
     pub async fn verify(&self, password: Password, phc: String) -> Result<bool, Error> {
         let (params, decoy) = (self.params.clone(), Arc::clone(&self.decoy));
-        self.work(move |memory| {
+        self.work(&self.verifying, move |memory| {
             let exists = !phc.is_empty();
             let phc = if exists {
                 &phc
@@ -79,10 +84,10 @@ impl Passwords {
 
     async fn work<T: Send + 'static>(
         &self,
+        queue: &Semaphore,
         work: impl FnOnce(&mut Memory) -> T + Send + 'static,
     ) -> Result<T, Error> {
-        let _queued = self
-            .queue
+        let _queued = queue
             .try_acquire()
             .map_err(|_| Error::overloaded("too many sign-ins at once; try again shortly", 1000))?;
         let stopping = || Error::internal("the gateway is shutting down");
@@ -114,7 +119,7 @@ async fn free_unused(idle: Arc<Mutex<Vec<(Memory, Instant)>>>, at: Instant) {
     idle.retain(|(_, until)| *until > at);
 }
 
-/// Enforces a minimum length but no composition rules, as NIST SP 800-63B asks in each revision.
+/// Checks a new password as NIST SP 800-63B asks: a minimum length and a blocklist, but no composition rules.
 pub fn require_strong(password: &Password) -> Result<(), Error> {
     let chars = password.0.chars().count();
     if chars < PASSWORD_CHARS_MIN || password.0.len() > PASSWORD_BYTES_MAX {
@@ -123,7 +128,23 @@ pub fn require_strong(password: &Password) -> Result<(), Error> {
              {PASSWORD_BYTES_MAX} bytes"
         )));
     }
+    if is_common(&password.0) {
+        // The web app recognises "too common".
+        return Err(Error::bad_request(
+            "password: is too common and easy to guess; choose another one, such as a few unrelated words",
+        ));
+    }
     Ok(())
+}
+
+/// Whether a password is on the list, repeats one character, or is the product's name with digits and symbols.
+fn is_common(password: &str) -> bool {
+    let password = password.to_lowercase();
+    let mut list = include_str!("passwords/common.txt").split_ascii_whitespace();
+    let first = password.chars().next();
+    list.any(|common| common == password)
+        || password.chars().all(|other| Some(other) == first)
+        || password.trim_matches(|c: char| !c.is_alphabetic()) == "chatterbox"
 }
 
 #[cfg(test)]
@@ -255,15 +276,28 @@ mod tests {
     }
 
     #[test]
-    fn rejects_passwords_that_are_too_short_or_too_long() {
-        for (text, wanted) in [
-            ("1234567".to_owned(), false),
-            ("12345678".to_owned(), true),
-            ("äöüäöüäö".to_owned(), true),
-            ("x".repeat(PASSWORD_BYTES_MAX), true),
-            ("x".repeat(PASSWORD_BYTES_MAX + 1), false),
+    fn rejects_short_long_and_common_passwords() {
+        let longest = "xy".repeat(PASSWORD_BYTES_MAX / 2);
+        for text in [
+            "k7-fjord",
+            "äöüäöüäö",
+            "correct horse",
+            "correct horse battery",
+            &longest,
         ] {
-            assert_eq!(require_strong(&Password(text)).is_ok(), wanted);
+            assert!(require_strong(&password(text)).is_ok(), "{text}");
+        }
+        for (text, reason) in [
+            ("k7-fjor", "at least"),
+            (&format!("{longest}x"), "at most"),
+            ("password", "too common"),
+            ("Password123", "too common"),
+            ("12345678", "too common"),
+            ("üüüüüüüü", "too common"),
+            ("Chatterbox2027!", "too common"),
+        ] {
+            let error = require_strong(&password(text)).unwrap_err();
+            assert!(error.message.contains(reason), "{text}: {error}");
         }
     }
 }
