@@ -5,7 +5,7 @@
 
 pub mod forwarded;
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use axum::extract::ConnectInfo;
 use axum::http::header::FORWARDED;
@@ -19,6 +19,8 @@ use gateway_config::{Options, parse_header, parse_network};
 #[derive(Clone, Debug)]
 pub struct TrustedProxies {
     networks: Vec<IpNet>,
+    /// Whether `networks` is the default: see [`trusts_loopback`].
+    is_assumed: bool,
     /// Only this header is read. Any other could come from the client, because proxies pass on unknown
     /// headers.
     pub header: HeaderName,
@@ -52,6 +54,12 @@ impl ClientAddress {
         Self { address, ..self }
     }
 
+    /// Whether this could be a proxy with many users behind it. A proxy that is missing in
+    /// `trusted_proxies` usually connects from a private address.
+    pub fn may_be_proxy(self) -> bool {
+        self.shared || is_private(self.address)
+    }
+
     /// How many times higher the limits per address are.
     pub(crate) const fn limit_factor(self) -> u32 {
         if self.shared {
@@ -65,10 +73,16 @@ impl ClientAddress {
 impl TrustedProxies {
     /// Reads the proxies from the settings, which must have been validated.
     pub fn new(options: &Options) -> Self {
-        let networks = options.trusted_proxies.iter();
+        let configured = options.trusted_proxies.iter();
+        let loopback: [IpAddr; 2] = [Ipv4Addr::LOCALHOST.into(), Ipv6Addr::LOCALHOST.into()];
+        let is_assumed = trusts_loopback(options);
         let header = parse_header(&options.client_address_header);
         Self {
-            networks: networks.filter_map(|text| parse_network(text)).collect(),
+            networks: match is_assumed {
+                true => loopback.map(IpNet::from).to_vec(),
+                false => configured.filter_map(|text| parse_network(text)).collect(),
+            },
+            is_assumed,
             header: header.unwrap_or(HeaderName::from_static("x-forwarded-for")),
         }
     }
@@ -82,6 +96,10 @@ impl TrustedProxies {
 
     /// The client of a request that arrived from `peer`.
     pub fn client(&self, peer: IpAddr, headers: &HeaderMap) -> ClientAddress {
+        // This may be a browser on the gateway's own machine.
+        if self.is_assumed && !headers.contains_key(&self.header) {
+            return ClientAddress::single(peer);
+        }
         // Each proxy appends the address of its own peer, so the last one that is not a trusted
         // proxy is the client. Everything before it was written by the client and cannot be
         // trusted. Commas within quotes are not respected: a client could hide the proxy's entry
@@ -111,6 +129,22 @@ impl TrustedProxies {
             true => forwarded::parameter(entry, "for")?,
             false => entry,
         })
+    }
+}
+
+/// Whether the gateway assumes a proxy on its own machine, because users can reach it in no other way. If that
+/// proxy does not set the header, clients can claim any address. So an address must never grant access.
+pub(crate) fn trusts_loopback(options: &Options) -> bool {
+    options.trusted_proxies.is_empty() && options.listens_on_loopback()
+}
+
+pub(crate) fn is_private(address: IpAddr) -> bool {
+    match address.to_canonical() {
+        // Some Kubernetes networks use 100.64.0.0/10 (RFC 6598).
+        IpAddr::V4(v4) => {
+            v4.is_private() || v4.is_loopback() || matches!(v4.octets(), [100, 64..128, ..])
+        }
+        IpAddr::V6(v6) => v6.is_unique_local() || v6.is_loopback(),
     }
 }
 
@@ -195,6 +229,25 @@ mod tests {
         ] {
             let lines: Vec<_> = line.iter().map(|line| line.as_bytes()).collect();
             assert_eq!(client("10.1.2.3", &lines), wanted, "{line:?}");
+        }
+    }
+
+    #[test]
+    fn trusts_loopback_by_default_only_if_nothing_else_can_connect() {
+        let name = HeaderName::from_static("x-forwarded-for");
+        let headers = HeaderMap::from_iter([(name, HeaderValue::from_static("192.0.2.1"))]);
+        for (listen, wanted) in [
+            ("127.0.0.1:1050", "192.0.2.1"),
+            ("localhost:1050", "192.0.2.1"),
+            ("[::1]:1050", "192.0.2.1"),
+            ("0.0.0.0:1050", "127.0.0.1"),
+        ] {
+            let proxies = TrustedProxies::new(&Options {
+                listen: listen.to_owned(),
+                ..Options::default()
+            });
+            let client = proxies.client(Ipv4Addr::LOCALHOST.into(), &headers);
+            assert_eq!(client.address.to_string(), wanted, "{listen}");
         }
     }
 

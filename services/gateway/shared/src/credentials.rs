@@ -2,6 +2,7 @@
 //!
 //! `gateway_core::auth` finds the user of a session token.
 
+pub mod known_devices;
 pub mod passwords;
 pub mod tickets;
 pub mod tokens;

@@ -43,6 +43,11 @@ impl Key {
         }
     }
 
+    /// A key for content that must end together with another secret.
+    pub(crate) fn from_secret(secret: &[u8]) -> Self {
+        Self(secret.to_vec())
+    }
+
     pub fn seal<T: Content>(&self, content: &T) -> Result<String, Error> {
         self.seal_until(content, now_ms() + T::VALID_FOR.as_millis() as u64)
             .ok_or_else(|| Error::internal("cannot encrypt the state token"))

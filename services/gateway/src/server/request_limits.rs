@@ -14,8 +14,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
 use bytes::BytesMut;
 use futures_util::StreamExt as _;
-use tokio::sync::{Semaphore, SemaphorePermit};
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::limits::{
     FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX,
@@ -23,6 +22,7 @@ use crate::limits::{
 };
 use frames::ErrorCode;
 use gateway_core::errors::Error;
+use gateway_core::limits::NotBefore;
 use gateway_core::limits::overload::{
     READS_PER_ACCOUNT_MAX, REQUEST_WAIT, RETRY_DELAY_MAX, RETRY_SPACING,
 };
@@ -81,7 +81,7 @@ pub(super) struct RequestLimits {
     last_retry: Mutex<Instant>,
     read_queue: Arc<ReadQueue>,
     /// Bodies above [`HTTP_BODY_BYTES_MAX`] that are in memory, whole or in part.
-    large_bodies: Semaphore,
+    large_bodies: Shares<Option<Client>>,
 }
 
 /// Why a request does not get the response of its handler.
@@ -103,7 +103,11 @@ pub(super) async fn enforce(
     next: Next,
 ) -> Response {
     let handled = limits.run(request, move |request| next.run(request)).await;
-    handled.unwrap_or_else(|exceeded| limits.refusal(exceeded))
+    let response = handled.unwrap_or_else(|exceeded| limits.refusal(exceeded));
+    if let Some(&NotBefore(time)) = response.extensions().get() {
+        sleep_until(time).await;
+    }
+    response
 }
 
 impl RequestLimits {
@@ -137,7 +141,7 @@ impl RequestLimits {
             queue_timeout: REQUEST_WAIT,
             last_retry: Mutex::new(Instant::now()),
             read_queue,
-            large_bodies: Semaphore::new(HTTP_LARGE_BODIES_MAX),
+            large_bodies: Shares::new(HTTP_LARGE_BODIES_MAX, HTTP_LARGE_BODIES_MAX / 2),
         }
     }
 
@@ -154,7 +158,7 @@ impl RequestLimits {
             return Ok(handler(request).await);
         }
         let (parts, body) = request.into_parts();
-        let read = timeout(self.body_timeout, self.read(body)).await;
+        let read = timeout(self.body_timeout, self.read(client, body)).await;
         let (bytes, _large_body) = read.map_err(|_| Exceeded::BodyTime)??;
         let _in_progress = self.begin(queue, client, is_read).await?;
         let response = handler(Request::from_parts(parts, Body::from(bytes)));
@@ -205,7 +209,11 @@ impl RequestLimits {
     }
 
     /// The whole body, with its permit if it is a large one.
-    async fn read(&self, body: Body) -> Result<(Bytes, Option<SemaphorePermit<'_>>), Exceeded> {
+    async fn read(
+        &self,
+        client: Option<Client>,
+        body: Body,
+    ) -> Result<(Bytes, Option<Permit>), Exceeded> {
         if body.size_hint().lower() > self.body_bytes_max as u64 {
             return Err(Exceeded::BodySize);
         }
@@ -218,8 +226,8 @@ impl RequestLimits {
                 return Err(Exceeded::BodySize);
             }
             if length > HTTP_BODY_BYTES_MAX && permit.is_none() {
-                let acquired = self.large_bodies.try_acquire();
-                permit = Some(acquired.map_err(|_| Exceeded::LargeBodies)?);
+                let acquired = self.large_bodies.try_acquire(client);
+                permit = Some(acquired.ok_or(Exceeded::LargeBodies)?);
             }
             bytes.extend_from_slice(&chunk);
         }

@@ -20,6 +20,7 @@ use tracing::Level;
 use crate::features::Features;
 use crate::openapi;
 use crate::server::client_limits::{limit_connections, limit_rate};
+use crate::server::device_cookie::add_device_cookie;
 use crate::server::request_limits::{Group, RequestLimits, enforce};
 use crate::server::{health, page};
 use gateway_chat::tus;
@@ -138,6 +139,7 @@ fn api(app: &Arc<App>, features: &Arc<Features>) -> Router {
             header::CACHE_CONTROL,
             HeaderValue::from_static("no-store"),
         ))
+        .layer(from_fn_with_state(Arc::clone(app), add_device_cookie))
         // For the audit log.
         .layer(from_fn_with_state(Arc::clone(app), name_client))
 }

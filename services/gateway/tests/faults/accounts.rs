@@ -133,13 +133,13 @@ async fn keeps_passwords_from_the_replicas() {
     }
 }
 
-/// Attempts are counted per name, whether it exists or not. Above the limit even the right password
-/// is rejected; other accounts are not affected.
+/// Attempts are counted per name, whether it exists or not. One address gets three of four. Then even
+/// the right password is rejected; other accounts are not affected.
 #[tokio::test(flavor = "multi_thread")]
 async fn limits_password_attempts_per_account() {
     let cluster = FakeCluster::start().await;
     let gateway = Gateway::start(gateway::config::Options {
-        sign_ins_per_minute: 3,
+        sign_ins_per_minute: 4,
         ..cluster.options()
     })
     .await;

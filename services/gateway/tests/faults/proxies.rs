@@ -107,9 +107,9 @@ async fn signs_up_behind_two_proxies() {
 #[tokio::test(flavor = "multi_thread")]
 async fn keeps_idle_connections_of_proxies() {
     let cluster = FakeCluster::start().await;
-    for (trusted, answers) in [(vec!["127.0.0.1".to_owned()], 2), (Vec::new(), 1)] {
+    for (trusted, answers) in [("127.0.0.1", 2), ("192.0.2.1", 1)] {
         let options = Options {
-            trusted_proxies: trusted,
+            trusted_proxies: vec![trusted.to_owned()],
             idle_timeout_ms: 100,
             // Only the idle timeout can close the connection before the test gives up.
             head_timeout_ms: 60_000,

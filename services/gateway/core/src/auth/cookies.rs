@@ -37,6 +37,11 @@ impl SessionCookies {
         Self { own }
     }
 
+    /// The name of the cookie that marks a device as known. It outlasts the session.
+    pub fn device_cookie(&self) -> Option<String> {
+        Some(self.own.as_ref()?.replacen("session", "device", 1))
+    }
+
     /// The request's tokens: first from this cluster's own cookie, then from the shared cookie.
     /// Either token can be invalid: the first may have expired, and the second may belong to
     /// another cluster.
@@ -79,6 +84,15 @@ impl SessionCookies {
     }
 }
 
+/// The token of the session that a response with these headers starts.
+pub fn started_session(response: &HeaderMap) -> Option<Token> {
+    let mut cookies = response.get_all(header::SET_COOKIE).iter();
+    cookies.find_map(|cookie| {
+        let (name, value) = cookie.to_str().ok()?.split(';').next()?.split_once('=')?;
+        Token::parse(value).filter(|_| name == SHARED)
+    })
+}
+
 fn pairs(headers: &HeaderMap) -> impl Iterator<Item = (&str, &str)> {
     headers
         .get_all(header::COOKIE)
@@ -102,7 +116,7 @@ pub fn value<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     pairs(headers).find_map(|(found, value)| (found == name).then_some(value))
 }
 
-/// A short-lived cookie, for state between two steps of a sign-in.
+/// A cookie that is not a session, such as the state between two steps of a sign-in.
 pub fn lasting(name: &str, value: &str, age: Duration, headers: &HeaderMap) -> Option<HeaderValue> {
     cookie(name, value, u32::try_from(age.as_secs()).ok()?, headers)
 }

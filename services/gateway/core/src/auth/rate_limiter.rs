@@ -3,7 +3,7 @@
 //!
 //! In: the account that is tried, and the client's address. Out: permission, or the time to wait.
 //! Must hold: an account that does not exist is limited like one that does, so that the limit does
-//! not reveal which names exist; memory is bounded.
+//! not reveal which names exist; memory is bounded; one client cannot keep others from signing in.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -12,23 +12,80 @@ use std::sync::{Mutex, PoisonError};
 use tokio::time::Instant;
 
 use crate::errors::Error;
-use crate::limits::RATE_LIMITER_KEYS_MAX;
 use crate::limits::token_bucket::{Rate, TokenBucket};
-use crate::proxies::ClientAddress;
+use crate::limits::{RATE_LIMITER_KEYS_MAX, RESERVED_ATTEMPTS, SHARED_ADDRESS_FACTOR};
+use crate::proxies::{ClientAddress, trusts_loopback};
 use crate::telemetry::logs::{LogThrottle, over_limit};
 use crate::telemetry::metrics::{METRICS, Rejection};
 use crate::telemetry::overload::limit_reached;
 use frames::ids::UserId;
 use gateway_config::Options;
 
-/// Identifies the token bucket that an attempt or request is charged to.
+tokio::task_local! {
+    /// Task-local, because only the LDAP client learns which entry a typed name stands for.
+    static ALLOWANCE: Allowance;
+}
+
+/// The limits that apply to the password attempts of a request.
+#[derive(Clone, Debug)]
+pub enum Allowance {
+    /// An unknown device. It can use only a part of an account's attempts.
+    Address(ClientAddress),
+    /// An unknown device behind a proxy that is over its limit, with the error of that limit. It may be a
+    /// colleague of the client that used up the limit, so each account has [`RESERVED_ATTEMPTS`] for it.
+    Reserve(Error),
+    /// A device that has used the account, with the account's LDAP entries as in
+    /// [`AttemptedAccount::Unknown`]. Its attempt is already counted, except on other entries.
+    Device(Vec<String>),
+}
+
+impl Allowance {
+    /// Applies this allowance to each [`RateLimiter::attempt_on`] in `work`.
+    pub async fn apply<F: Future>(&self, work: F) -> F::Output {
+        ALLOWANCE.scope(self.clone(), work).await
+    }
+}
+
+/// An account, or a name in lower case.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+enum Target {
+    Account(UserId),
+    Name(String),
+}
+
+impl From<AttemptedAccount<'_>> for Target {
+    fn from(account: AttemptedAccount<'_>) -> Self {
+        match account {
+            AttemptedAccount::Known(user) => Self::Account(user),
+            AttemptedAccount::Unknown(name) => Self::Name(name.trim().to_lowercase()),
+        }
+    }
+}
+
+/// Identifies the token bucket that an attempt or request is charged to. An address is an IPv4 address, or an
+/// IPv6 /64, which usually belongs to one customer.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Key {
-    Account(UserId),
-    /// A name without an account, in lower case.
-    Name(String),
-    /// Password attempts from an address: an IPv4 address, or an IPv6 /64, which usually belongs to one
-    /// customer.
+    /// Password attempts from all unknown devices.
+    AttemptsOn(Target),
+    /// The failed ones among them from one address.
+    FailuresOn(Target, ClientAddress),
+    /// See [`Allowance::Reserve`].
+    Reserve(Target),
+    /// The same for password reset emails.
+    ReservedEmails(UserId),
+    /// Password attempts from all devices that have used the account.
+    KnownDevices(UserId),
+    /// Passwords that a signed-in user enters again.
+    SignedIn(UserId),
+    /// Second factors after a right password.
+    SecondFactors(UserId),
+    /// Failed sign-ins from an address.
+    SignInsFrom(ClientAddress),
+    /// Failed sign-ins through a proxy that is trusted only by default. Its clients may be able to claim a
+    /// new address each time.
+    SignInsThroughLoopback,
+    /// Other attempts from an address, such as password resets. Wrong passwords do not use them up.
     AttemptsFrom(ClientAddress),
     /// Anonymous HTTP requests from an address.
     RequestsFrom(ClientAddress),
@@ -43,9 +100,11 @@ enum Key {
 #[derive(Debug)]
 pub struct RateLimiter {
     attempts_per_account: Rate,
+    failures_per_account_and_address: Rate,
     attempts_per_address: Rate,
     requests_per_address: Rate,
     requests_per_account: Rate,
+    trusts_loopback: bool,
     buckets: Mutex<HashMap<Key, TokenBucket>>,
     attempts_log: LogThrottle,
     requests_log: LogThrottle,
@@ -71,25 +130,70 @@ impl RateLimiter {
         };
         Self {
             attempts_per_account: per_minute(options.sign_ins_per_minute),
+            failures_per_account_and_address: per_minute(
+                options.sign_ins_per_minute - options.sign_ins_per_minute / 3,
+            ),
             attempts_per_address: per_minute(options.sign_ins_per_minute_address),
             requests_per_address: per_second(options.requests_per_second_address),
             requests_per_account: per_second(match options.requests_per_second_account {
                 0 => options.requests_per_second_address,
                 count => count,
             }),
+            trusts_loopback: trusts_loopback(options),
             buckets: Mutex::default(),
             attempts_log: LogThrottle::default(),
             requests_log: LogThrottle::default(),
         }
     }
 
-    /// Counts a password attempt from this address.
+    /// Counts a sign-in from an unknown device at this address.
+    pub fn sign_in_from(&self, client: ClientAddress) -> Result<Allowance, Error> {
+        let key = Key::SignInsFrom(client.prefix());
+        match self.take_for_address(key.clone(), client) {
+            Err(error) if client.may_be_proxy() => return Ok(Allowance::Reserve(error)),
+            taken => taken?,
+        }
+        if self.trusts_loopback
+            && let Err(error) = self.take_for_address(Key::SignInsThroughLoopback, client)
+        {
+            // A full bucket can be forgotten, so claimed addresses cannot fill the map.
+            self.adjust(&key, 1.0);
+            return Ok(Allowance::Reserve(error));
+        }
+        Ok(Allowance::Address(client))
+    }
+
+    /// Counts a sign-in from a device that has used this account.
+    pub fn sign_in_from_known_device(&self, user: UserId) -> Result<(), Error> {
+        self.take_for_account(Key::KnownDevices(user))
+    }
+
+    /// Refunds a sign-in with the right password to the limits that count only failures.
+    pub fn refund_sign_in(&self, allowance: &Allowance, account: AttemptedAccount<'_>) {
+        match allowance {
+            Allowance::Address(client) => {
+                self.adjust(&Key::FailuresOn(account.into(), client.prefix()), 1.0);
+                self.adjust(&Key::SignInsFrom(client.prefix()), 1.0);
+                self.adjust(&Key::SignInsThroughLoopback, 1.0);
+            }
+            Allowance::Reserve(_) => self.adjust(&Key::Reserve(account.into()), 1.0),
+            Allowance::Device(_) => {}
+        }
+    }
+
+    /// Counts a second factor for an account whose first factor is verified.
+    pub fn second_factor_of(&self, user: UserId) -> Result<(), Error> {
+        self.take_for_account(Key::SecondFactors(user))
+    }
+
+    /// Counts an attempt from this address that is not a sign-in with a password.
     pub fn attempt_from(&self, client: ClientAddress) -> Result<(), Error> {
-        self.take(Key::AttemptsFrom(client.prefix()))
-            .inspect_err(|_| {
-                METRICS.limited_sign_ins.inc();
-                over_limit(&self.attempts_log, client, "sign_ins_per_minute_address");
-            })
+        self.take_for_address(Key::AttemptsFrom(client.prefix()), client)
+    }
+
+    /// Whether the user still gets a password reset email that was requested through a proxy over its limit.
+    pub fn take_reserved_email(&self, user: UserId) -> bool {
+        self.take(Key::ReservedEmails(user)).is_ok()
     }
 
     /// Refunds a successful attempt, so that a whole office behind one IP address can sign in.
@@ -130,28 +234,60 @@ impl RateLimiter {
             .inspect_err(|_| limit_reached("requests_per_second_account"))
     }
 
-    /// Counts a password attempt for this account.
+    /// Counts a password attempt for this account. Without an [`Allowance`], the caller is signed in.
     pub fn attempt_on(&self, account: AttemptedAccount<'_>) -> Result<(), Error> {
-        let key = match account {
-            AttemptedAccount::Known(user) => Key::Account(user),
-            AttemptedAccount::Unknown(name) => Key::Name(name.trim().to_lowercase()),
-        };
+        let target = Target::from(account.clone());
+        match (ALLOWANCE.try_with(Allowance::clone).ok(), account) {
+            (None, AttemptedAccount::Known(user)) => {
+                return self.take_for_account(Key::SignedIn(user));
+            }
+            (Some(Allowance::Device(own)), AttemptedAccount::Unknown(entry))
+                if own.iter().any(|one| one == entry) =>
+            {
+                return Ok(());
+            }
+            (Some(Allowance::Address(client)), _) => {
+                self.take_for_account(Key::FailuresOn(target.clone(), client.prefix()))?;
+            }
+            (Some(Allowance::Reserve(_)), _) => {
+                return self.take_for_account(Key::Reserve(target));
+            }
+            (None | Some(Allowance::Device(_)), _) => {}
+        }
+        self.take_for_account(Key::AttemptsOn(target))
+    }
+
+    fn take_for_account(&self, key: Key) -> Result<(), Error> {
         self.take(key).inspect_err(|_| {
             limit_reached("sign_ins_per_minute");
             METRICS.limited_sign_ins.inc();
         })
     }
 
+    fn take_for_address(&self, key: Key, client: ClientAddress) -> Result<(), Error> {
+        self.take(key).inspect_err(|_| {
+            METRICS.limited_sign_ins.inc();
+            over_limit(&self.attempts_log, client, "sign_ins_per_minute_address");
+        })
+    }
+
     fn rate(&self, key: &Key) -> Rate {
-        let (rate, client) = match key {
-            Key::Account(_) | Key::Name(_) => return self.attempts_per_account,
+        let (rate, factor) = match key {
+            Key::AttemptsOn(_)
+            | Key::KnownDevices(_)
+            | Key::SignedIn(_)
+            | Key::SecondFactors(_) => return self.attempts_per_account,
+            Key::FailuresOn(..) => return self.failures_per_account_and_address,
+            Key::Reserve(_) | Key::ReservedEmails(_) => return RESERVED_ATTEMPTS,
             Key::RequestsOf(_) => return self.requests_per_account,
-            Key::AttemptsFrom(client) | Key::InvitationChecksFrom(client) => {
-                (self.attempts_per_address, client)
+            Key::SignInsThroughLoopback => (self.attempts_per_address, SHARED_ADDRESS_FACTOR),
+            Key::SignInsFrom(client)
+            | Key::AttemptsFrom(client)
+            | Key::InvitationChecksFrom(client) => {
+                (self.attempts_per_address, client.limit_factor())
             }
-            Key::RequestsFrom(client) => (self.requests_per_address, client),
+            Key::RequestsFrom(client) => (self.requests_per_address, client.limit_factor()),
         };
-        let factor = client.limit_factor();
         Rate {
             burst: rate.burst.saturating_mul(factor),
             per_second: rate.per_second * f64::from(factor),
@@ -171,6 +307,7 @@ impl RateLimiter {
         if buckets.len() >= RATE_LIMITER_KEYS_MAX {
             buckets.retain(|key, bucket| !bucket.is_full(self.rate(key), now));
         }
+        let is_secret = matches!(key, Key::Reserve(_) | Key::ReservedEmails(_));
         let full = buckets.len() >= RATE_LIMITER_KEYS_MAX;
         let bucket = match buckets.entry(key) {
             Entry::Occupied(entry) => entry.into_mut(),
@@ -180,16 +317,18 @@ impl RateLimiter {
             }
             Entry::Vacant(entry) => entry.insert(TokenBucket::new(rate, now)),
         };
-        bucket
-            .take_and_report(rate, now)
-            .map_err(|ms| Error::rate_limited("too many attempts; try again later", ms))
+        // Only accounts that exist have a reserve, so the response headers must not show it.
+        let taken = match is_secret {
+            true => bucket.take(rate, now),
+            false => bucket.take_and_report(rate, now),
+        };
+        taken.map_err(|ms| Error::rate_limited("too many attempts; try again later", ms))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::SHARED_ADDRESS_FACTOR;
 
     fn limiter(attempts_per_account: u32, attempts_per_address: u32) -> RateLimiter {
         RateLimiter::new(&Options {

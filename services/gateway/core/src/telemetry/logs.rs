@@ -7,7 +7,7 @@ use axum::http::{HeaderMap, HeaderName};
 use tokio::time::Instant;
 
 use crate::limits::WARNING_INTERVAL;
-use crate::proxies::ClientAddress;
+use crate::proxies::{ClientAddress, is_private};
 
 /// Lets one log line pass per `WARNING_INTERVAL`.
 #[derive(Debug, Default)]
@@ -82,13 +82,6 @@ impl ProxyWarnings {
                 );
             });
         }
-    }
-}
-
-fn is_private(address: IpAddr) -> bool {
-    match address.to_canonical() {
-        IpAddr::V4(v4) => v4.is_private() || v4.is_loopback(),
-        IpAddr::V6(v6) => v6.is_unique_local() || v6.is_loopback(),
     }
 }
 

@@ -8,13 +8,12 @@ use proto::v1::command::Body;
 use proto::v1::{self, GetCredentialsResponse, Proof, SignInMethod};
 
 use super::SignIn;
-use super::password::credentials_of;
+use super::password::{credentials_of, directory_entries};
 use super::sessions::FirstFactor;
 use frames::ids::UserId;
 use frames::{ConfirmSession, PasskeyPurpose, Password};
-use gateway_core::auth::rate_limiter::AttemptedAccount;
+use gateway_core::auth::rate_limiter::{Allowance, AttemptedAccount};
 use gateway_core::errors::Error;
-use gateway_core::proxies::ClientAddress;
 use gateway_core::telemetry::metrics::METRICS;
 use gateway_shared::api::extract::{Device, JsonBody, TrustedOrigin};
 use gateway_shared::api::routes::{Routes, api_routes};
@@ -31,12 +30,12 @@ pub(crate) fn routes() -> Routes<SignIn> {
 async fn confirm(
     State(state): State<SignIn>,
     _: TrustedOrigin,
-    client: ClientAddress,
     headers: HeaderMap,
     Device(caller): Device,
     JsonBody(request): JsonBody<ConfirmSession>,
 ) -> Result<NoContent, Error> {
-    state.auth.rate_limiter.attempt_from(client)?;
+    let attempt = AttemptedAccount::Known(caller.user.id);
+    state.auth.rate_limiter.attempt_on(attempt)?;
     let account = credentials_of(&state.auth, caller.user.id).await?;
     let proof = match (
         request.password,
@@ -65,7 +64,6 @@ async fn confirm(
         .replicas()
         .submit(caller.user.id, request.cid, body)
         .await?;
-    state.auth.rate_limiter.refund_attempt(client);
     Ok(NoContent)
 }
 
@@ -77,9 +75,6 @@ impl SignIn {
         password: Password,
     ) -> Result<FirstFactor, Error> {
         let user = UserId(account.user);
-        self.auth
-            .rate_limiter
-            .attempt_on(AttemptedAccount::Known(user))?;
         if self
             .passwords
             .verify(password.clone(), account.password.clone())
@@ -88,10 +83,11 @@ impl SignIn {
             return Ok(FirstFactor::Password(account.password_slot));
         }
         let setup = self.setup().await?;
+        let allowance = Allowance::Device(directory_entries(account));
         for identity in account.sign_in.iter().flat_map(|one| &one.identities) {
             if let Ok(provider) = setup.enabled_provider(identity.provider)
-                && self
-                    .is_password_of(provider, &identity.subject, &password)
+                && allowance
+                    .apply(self.is_password_of(provider, &identity.subject, &password))
                     .await?
             {
                 return Ok(FirstFactor::Provider(provider.id));

@@ -1,8 +1,11 @@
 //! Signing in with a name and a password, which is that of the chat or that of a directory.
 //!
-//! Must hold: a wrong name and a wrong password get the same answer after the same work. A right
+//! Must hold: a wrong name and a wrong password get the same answer after the same time. A right
 //! password of the chat never waits for a directory.
 
+use std::time::Duration;
+
+use axum::Extension;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
@@ -12,6 +15,8 @@ use proto::v1::get_credentials_request::Of;
 use proto::v1::{
     CreateSession, GetCredentialsRequest, GetCredentialsResponse, Proof, Role, SignInMethod,
 };
+use tokio::sync::Semaphore;
+use tokio::time::Instant;
 
 use super::directory::{Login, Verdict};
 use super::sessions::{FirstFactor, NewSession, Pending, SignedIn};
@@ -22,15 +27,25 @@ use frames::Password;
 use frames::ids::UserId;
 use gateway_core::auth::Auth;
 use gateway_core::auth::cookies::{WithCookies, with_cookies};
-use gateway_core::auth::rate_limiter::AttemptedAccount;
+use gateway_core::auth::rate_limiter::{Allowance, AttemptedAccount};
 use gateway_core::errors::Error;
+use gateway_core::limits::NotBefore;
 use gateway_core::proxies::ClientAddress;
 use gateway_core::telemetry::metrics::METRICS;
 use gateway_shared::api::extract::{JsonBody, TrustedOrigin};
 use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::credentials::known_devices;
 
 #[cfg(feature = "openapi")]
 use aide::OperationOutput;
+
+/// How long a failed sign-in with [`Allowance::Reserve`] takes. Its password is hashed only if the account
+/// exists, which the time must not reveal.
+const RESERVE_FAILURE_TIME: Duration = Duration::from_secs(1);
+/// The sign-ins with [`Allowance::Reserve`] that ask LDAP servers, where any name may exist.
+static RESERVE_LOOKUPS: Semaphore = Semaphore::const_new(2);
+
+type Verified = (GetCredentialsResponse, FirstFactor);
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
@@ -42,17 +57,17 @@ pub(crate) fn routes() -> Routes<SignIn> {
 }
 
 /// An error, which may come with the cookie of a pending sign-in.
-struct Refusal(WithCookies<Error>);
+struct Refusal(WithCookies<Error>, Option<NotBefore>);
 
 impl From<Error> for Refusal {
     fn from(error: Error) -> Self {
-        Self(with_cookies(error, None))
+        Self(with_cookies(error, None), None)
     }
 }
 
 impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
-        self.0.into_response()
+        (self.1.map(Extension), self.0).into_response()
     }
 }
 
@@ -69,9 +84,8 @@ async fn sign_in(
     JsonBody(request): JsonBody<frames::SignIn>,
 ) -> Result<SignedIn, Refusal> {
     let new = NewSession::new(request.cid, request.secret.as_deref(), &headers)?;
-    state.auth.rate_limiter.attempt_from(client)?;
     let (account, by) = state
-        .verify_password(&request.name, &request.password)
+        .verify_password(client, &headers, &request.name, &request.password)
         .await?;
     let user = UserId(account.user);
     let mut proof = Proof::from(by);
@@ -87,13 +101,12 @@ async fn sign_in(
                 provider_session: None,
             };
             let cookie = state.pending_cookie(pending, &headers).await?;
-            state.auth.rate_limiter.refund_attempt(client);
             let message = "this account uses two-factor authentication: send the 6-digit code \
                 as `code`, sign in with the web app, or use an access token";
-            return Err(Refusal(with_cookies(
-                Error::new(SecondFactorNeeded, message),
-                cookie,
-            )));
+            return Err(Refusal(
+                with_cookies(Error::new(SecondFactorNeeded, message), cookie),
+                None,
+            ));
         };
         if let Some(started) = state.started(&new).await? {
             return Ok(started);
@@ -106,30 +119,97 @@ async fn sign_in(
             password_slot,
             device: device_name(&headers),
         });
-        return Ok(state
-            .submit_session(&new, user, body)
-            .await
-            .inspect(|_| state.auth.rate_limiter.refund_attempt(client))?);
+        return Ok(state.submit_session(&new, user, body).await?);
     }
-    Ok(state
-        .start_session(&new, user, proof)
-        .await
-        .inspect(|_| state.auth.rate_limiter.refund_attempt(client))?)
+    Ok(state.start_session(&new, user, proof).await?)
 }
 
 impl SignIn {
+    /// Verifies a password within the limits of a known device, or else those of the client's address.
     async fn verify_password(
+        &self,
+        client: ClientAddress,
+        headers: &HeaderMap,
+        name: &str,
+        password: &Password,
+    ) -> Result<Verified, Refusal> {
+        let (limiter, began) = (&self.auth.rate_limiter, Instant::now());
+        let allowance = match self.device_allowance(headers, name).await? {
+            Some(allowance) => allowance,
+            None => limiter.sign_in_from(client)?,
+        };
+        let found = credentials(&self.auth, Of::Name(name.to_owned())).await?;
+        // A shared limit for a name and an address would tell that they belong to one account.
+        let account = match &found {
+            Some(found) if !name.contains('@') => AttemptedAccount::Known(UserId(found.user)),
+            _ => AttemptedAccount::Unknown(name),
+        };
+        let attempt = async {
+            let is_reserve = matches!(allowance, Allowance::Reserve(_));
+            if is_reserve && found.is_none() {
+                return self.verify_in_directories(name, password).await;
+            }
+            if !matches!(allowance, Allowance::Device(_)) {
+                limiter.attempt_on(account.clone())?;
+            }
+            self.verify_anywhere(found, name, password).await
+        };
+        match (allowance.apply(attempt).await, &allowance) {
+            (Ok(verified), _) => {
+                limiter.refund_sign_in(&allowance, account);
+                Ok(verified)
+            }
+            (Err(_), Allowance::Reserve(over_limit)) => Err(Refusal(
+                with_cookies(over_limit.clone(), None),
+                Some(NotBefore(began + RESERVE_FAILURE_TIME)),
+            )),
+            (Err(error), _) => Err(error.into()),
+        }
+    }
+
+    /// `None`: the device has not used the account with this name, or the account's devices are over their limit.
+    async fn device_allowance(
+        &self,
+        headers: &HeaderMap,
+        name: &str,
+    ) -> Result<Option<Allowance>, Error> {
+        let Some(own) = known_devices::account(&self.auth, headers).await else {
+            return Ok(None);
+        };
+        let entries = directory_entries(&own);
+        let is_own = match credentials(&self.auth, Of::Name(name.to_owned())).await? {
+            Some(named) => named.user == own.user,
+            // An LDAP login can differ from the account's name.
+            None => !entries.is_empty(),
+        };
+        let limiter = &self.auth.rate_limiter;
+        let is_allowed = is_own && limiter.sign_in_from_known_device(UserId(own.user)).is_ok();
+        Ok(is_allowed.then_some(Allowance::Device(entries)))
+    }
+
+    /// For a name without an account and with no limit left. So a failure costs no hash and no audit log entry.
+    async fn verify_in_directories(
         &self,
         name: &str,
         password: &Password,
-    ) -> Result<(GetCredentialsResponse, FirstFactor), Error> {
-        let found = credentials(&self.auth, Of::Name(name.to_owned())).await?;
+    ) -> Result<Verified, Error> {
+        let lookup = RESERVE_LOOKUPS.try_acquire();
+        let _lookup = lookup.map_err(|_| Error::wrong_credentials())?;
+        let setup = self.setup().await?;
+        let verified = self
+            .ask_directories(&setup, name, password, &mut None)
+            .await?;
+        verified.ok_or_else(Error::wrong_credentials)
+    }
+
+    /// Tries the account's own password, then the LDAP servers, and records a failure.
+    async fn verify_anywhere(
+        &self,
+        found: Option<GetCredentialsResponse>,
+        name: &str,
+        password: &Password,
+    ) -> Result<Verified, Error> {
         let user = found.as_ref().map_or(NO_USER, |found| UserId(found.user));
-        // A shared limit for a name and an address would tell that they belong to one account.
-        self.auth.rate_limiter.attempt_on(match &found {
-            Some(_) if !name.contains('@') => AttemptedAccount::Known(user),
-            _ => AttemptedAccount::Unknown(name),
-        })?;
         let phc = found.as_ref().map(|found| found.password.clone());
         let is_right = self
             .passwords
@@ -177,7 +257,7 @@ impl SignIn {
         name: &str,
         password: &Password,
         rejection: &mut Option<(u64, String)>,
-    ) -> Result<Option<(GetCredentialsResponse, FirstFactor)>, Error> {
+    ) -> Result<Option<Verified>, Error> {
         let directories = || setup.enabled().filter(|one| one.directory().is_some());
         let asked = directories().map(|one| self.try_password(one, Login::Name(name), password));
         let answers = futures_util::future::join_all(asked).await;
@@ -200,6 +280,14 @@ impl SignIn {
         }
         failure.map_or(Ok(None), Err)
     }
+}
+
+/// The names under which `bind_candidate` counts the attempts on the account's LDAP entries.
+pub(super) fn directory_entries(account: &GetCredentialsResponse) -> Vec<String> {
+    let identities = account.sign_in.iter().flat_map(|one| &one.identities);
+    identities
+        .map(|one| format!("\0{} {}", one.provider, one.subject))
+        .collect()
 }
 
 /// What a password is verified against. The leader answers, because a new password must count at

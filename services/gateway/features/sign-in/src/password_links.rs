@@ -7,6 +7,7 @@ use std::sync::LazyLock;
 
 use axum::Json;
 use axum::extract::State;
+use axum::http::HeaderMap;
 use axum::response::NoContent;
 use ops::clock::now_ms;
 use proto::v1::command::Body;
@@ -24,13 +25,14 @@ use frames::ErrorCode::NotFound;
 use frames::ids::Cid;
 use frames::ids::UserId;
 use frames::{CheckPasswordLink, ForgotPassword, Password, PasswordLinkAnswer, UsePasswordLink};
+use gateway_core::auth::cookies::{WithCookies, with_cookies};
 use gateway_core::auth::{Identity, Token};
 use gateway_core::errors::Error;
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::router::for_client;
 use gateway_shared::api::extract::{JsonBody, TrustedOrigin};
 use gateway_shared::api::routes::{Routes, api_routes};
-use gateway_shared::credentials::{passwords, secret_hash};
+use gateway_shared::credentials::{known_devices, passwords, secret_hash};
 use gateway_shared::i18n::Language;
 
 /// What the hash of a link's secret is for. `chatterbox user reset-password` computes the same.
@@ -59,12 +61,17 @@ async fn forgot(
     JsonBody(request): JsonBody<ForgotPassword>,
 ) -> Result<NoContent, Error> {
     state.require_mailer()?;
-    state.auth.rate_limiter.attempt_from(client)?;
+    let limiter = &state.auth.rate_limiter;
+    let is_over_limit = match limiter.attempt_from(client) {
+        Err(error) if !client.may_be_proxy() => return Err(error),
+        counted => counted.is_err(),
+    };
     let permit = MAILING.try_acquire();
     let permit = permit
         .map_err(|_| Error::overloaded("too many emails at once; try again shortly", 1000))?;
     // Before the answer, so that a cluster that cannot store a link says so, whatever the name.
     let found = credentials(&state.auth, Of::Name(request.name)).await?;
+    let found = found.filter(|one| !is_over_limit || limiter.take_reserved_email(UserId(one.user)));
     let mailing = async move {
         let _permit = permit;
         if let Some(account) = found
@@ -80,33 +87,39 @@ async fn forgot(
 async fn check(
     State(state): State<SignIn>,
     _: TrustedOrigin,
-    client: ClientAddress,
     JsonBody(request): JsonBody<CheckPasswordLink>,
 ) -> Result<Json<PasswordLinkAnswer>, Error> {
-    state.auth.rate_limiter.invitation_check_from(client)?;
+    let found = look_up(&state, hash_of(&request.link)?).await?;
+    found.map(Json).ok_or_else(invalid)
+}
+
+async fn look_up(
+    state: &SignIn,
+    secret_hash: Vec<u8>,
+) -> Result<Option<PasswordLinkAnswer>, Error> {
     let request = CheckPasswordLinkRequest {
-        secret_hash: hash_of(&request.link)?,
+        secret_hash,
         now_ms: now_ms(),
     };
-    let name = state
-        .replicas()
-        .reads
-        .query_leader(request)
-        .await?
-        .ok_or_else(invalid)?
-        .name;
-    Ok(Json(PasswordLinkAnswer { name }))
+    let found = state.replicas().reads.query_leader(request).await?;
+    Ok(found.map(|link| PasswordLinkAnswer { name: link.name }))
 }
 
 async fn set(
     State(state): State<SignIn>,
     _: TrustedOrigin,
     client: ClientAddress,
+    headers: HeaderMap,
     JsonBody(request): JsonBody<UsePasswordLink>,
-) -> Result<Json<PasswordLinkAnswer>, Error> {
+) -> Result<WithCookies<Json<PasswordLinkAnswer>>, Error> {
     passwords::require_strong(&request.password)?;
     let secret_hash = hash_of(&request.link)?;
-    state.auth.rate_limiter.attempt_from(client)?;
+    // Someone else behind the same proxy may have used up the limit, so a valid link passes it.
+    if let Err(over_limit) = state.auth.rate_limiter.attempt_from(client) {
+        look_up(&state, secret_hash.clone())
+            .await?
+            .ok_or(over_limit)?;
+    }
     // All visitors are one author, so the client's own cid could fetch the answer of another.
     let digest = Sha256::new()
         .chain_update(&secret_hash)
@@ -128,7 +141,10 @@ async fn set(
         .sessions
         .remove_all_of(frames::ids::UserId(account.user));
     state.auth.rate_limiter.refund_attempt(client);
-    Ok(Json(PasswordLinkAnswer { name: account.name }))
+    // The sign-in that follows must work even while someone guesses at this account.
+    let device = known_devices::issue(&state.auth, UserId(account.user), &headers).await;
+    let answer = PasswordLinkAnswer { name: account.name };
+    Ok(with_cookies(Json(answer), device))
 }
 
 /// A link that a mail program has cut off is unknown, like any other wrong one.

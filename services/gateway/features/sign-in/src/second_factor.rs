@@ -65,16 +65,15 @@ async fn pending(
 async fn complete(
     State(state): State<SignIn>,
     _: TrustedOrigin,
-    client: ClientAddress,
     headers: HeaderMap,
     JsonBody(request): JsonBody<CompleteSignIn>,
 ) -> Result<SignedIn, Error> {
     let new = NewSession::new(request.cid, request.secret.as_deref(), &headers)?;
-    state.auth.rate_limiter.attempt_from(client)?;
     if let Some(started) = state.started(&new).await? {
         return Ok(started);
     }
     let (pending, nonce) = state.pending(&headers).await?;
+    state.auth.rate_limiter.second_factor_of(pending.user)?;
     let account = credentials_of(&state.auth, pending.user).await?;
     let factor = (request.code.as_ref(), request.passkey.as_ref());
     let purpose = PasskeyPurpose::SecondFactor;
@@ -84,10 +83,7 @@ async fn complete(
     proof.first = Proof::from(pending.by).first;
     proof.provider_session = pending.provider_session.map(Vec::from).unwrap_or_default();
     proof.nonces.push(nonce);
-    state
-        .start_session(&new, pending.user, proof)
-        .await
-        .inspect(|_| state.auth.rate_limiter.refund_attempt(client))
+    state.start_session(&new, pending.user, proof).await
 }
 
 async fn challenge(
@@ -117,7 +113,6 @@ async fn with_passkey(
     JsonBody(request): JsonBody<SignInWithPasskey>,
 ) -> Result<SignedIn, Error> {
     let new = NewSession::new(request.cid, request.secret.as_deref(), &headers)?;
-    state.auth.rate_limiter.attempt_from(client)?;
     if let Some(started) = state.started(&new).await? {
         return Ok(started);
     }
@@ -126,14 +121,19 @@ async fn with_passkey(
     let account = credentials(&state.auth, Of::User(named.0))
         .await?
         .unwrap_or_default();
+    // A passkey cannot be guessed. The limit only keeps failures from flooding the audit log.
+    let (site, passkeys) = (state.site(&headers).await?, factors_of(&account).passkeys);
+    if site
+        .verify(PasskeyPurpose::SignIn, named, &passkeys, &request.passkey)
+        .is_err()
+    {
+        state.auth.rate_limiter.attempt_from(client)?;
+    }
     let factor = (None, Some(&request.passkey));
     let proof = state
         .verify_factor(&account, factor, PasskeyPurpose::SignIn, &headers)
         .await?;
-    state
-        .start_session(&new, named, proof)
-        .await
-        .inspect(|_| state.auth.rate_limiter.refund_attempt(client))
+    state.start_session(&new, named, proof).await
 }
 
 impl SignIn {
