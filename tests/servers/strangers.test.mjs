@@ -34,9 +34,9 @@ async function install(lab) {
   return { host, command };
 }
 
-/** Adds a setting, and returns the output of a repeated `up`. */
-async function restartWith(host, setting) {
-  await host.run("cat >>/etc/default/chatterbox && systemctl restart chatterbox", { input: `${setting}\n` });
+/** Adds settings, and returns the output of a repeated `up`. */
+async function restartWith(host, settings) {
+  await host.run("cat >>/etc/default/chatterbox && systemctl restart chatterbox", { input: `${settings}\n` });
   await host.run("timeout 120 sh -c 'until chatterbox status; do sleep 0.2; done'");
   return host.run("chatterbox up");
 }
@@ -103,7 +103,9 @@ labTest("a package behind the manual's nginx is closed to strangers", {}, async 
 
 labTest("a package behind a bare proxy_pass is closed to strangers", {}, async (lab) => {
   const { host } = await install(lab);
-  const printed = await restartWith(host, `CHATTERBOX_GATEWAY_PUBLIC_URL=${URL}/`);
+  // Without the Host header, the gateway must be told its origin.
+  const settings = `CHATTERBOX_GATEWAY_PUBLIC_URL=${URL}/\nCHATTERBOX_GATEWAY_PUBLIC_ORIGINS=${URL}`;
+  const printed = await restartWith(host, settings);
   await onlyTheLinkOpens(lab, host, printed, { client: await startNginx(lab, host, BARE_NGINX) });
 });
 
