@@ -210,6 +210,8 @@ pub const HELD_SYNC_USERS_MAX: usize = 20;
 pub const UNCONFIRMED_USERS_MAX: usize = 1000;
 /// A person gets emails for this long after a provider last confirmed them, or for two sync intervals.
 pub const CONFIRMATION_VALID_MINUTES: u32 = 24 * 60;
+/// A linked account has access for this long after a provider last confirmed it, or for two sync intervals.
+pub const UNCONFIRMED_ACCESS_MINUTES: u32 = 7 * 24 * 60;
 
 /// Scheduled messages of a user, with those that have failed. Their texts are read at once.
 pub const SCHEDULED_PER_PERSON_MAX: i64 = 100;

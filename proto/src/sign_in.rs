@@ -1,9 +1,11 @@
 //! The rules of sign-in that both the state machine and gateways apply.
 
+use std::collections::BTreeSet;
+
 use crate::v1::change_sign_in::Change;
 use crate::v1::provider::Kind;
 use crate::v1::{
-    AccountSignIn, ChangeSignIn, Factors, LdapDirectory, OpenIdProvider, Provider, Role,
+    AccountSignIn, ChangeSignIn, Factors, Grants, LdapDirectory, OpenIdProvider, Provider, Role,
     SecondFactorRule, SignInPolicy,
 };
 
@@ -52,7 +54,37 @@ impl SignInPolicy {
     }
 }
 
+impl Grants {
+    /// Whether a provider that last granted this may take `role` away. A higher role than its own, or
+    /// than member if it has granted none, comes from an admin.
+    pub const fn covers_role(&self, role: i32) -> bool {
+        // A lower number is a higher role.
+        match self.role {
+            0 => role >= Role::Member as i32,
+            granted => role >= granted,
+        }
+    }
+}
+
 impl Provider {
+    /// The ids of the Chatterbox groups that have a mapping.
+    pub fn mapped_groups(&self) -> BTreeSet<u64> {
+        self.groups.iter().map(|one| one.id).collect()
+    }
+
+    /// What a user gets whom no mapping matches.
+    pub const fn default_grants(&self) -> Grants {
+        Grants {
+            role: if self.roles.is_empty() {
+                0
+            } else {
+                self.default_role
+            },
+            groups: Vec::new(),
+            is_default_role: true,
+        }
+    }
+
     /// `None` for a directory.
     pub const fn openid(&self) -> Option<&OpenIdProvider> {
         match &self.kind {

@@ -168,7 +168,7 @@ test("admits only members of the allowed groups, at every sign-in", async (t) =>
   assert.deepEqual(results, ["signed_in", "signed_in", "not_admitted", "not_admitted", "not_admitted"]);
 });
 
-test("maps groups to roles and groups, and leaves them unchanged without the claim", async (t) => {
+test("maps groups to roles and groups, and suspends them without the claim", async (t) => {
   const { id } = await team.owner.ok("POST", "/groups", { name: "cockpit" });
   const provider = await addProvider(team, t, server, {
     openid: { groups_claim: "/realm_access/roles" },
@@ -183,13 +183,21 @@ test("maps groups to roles and groups, and leaves them unchanged without the cla
     return [me.role, await groupMembers(team, id)];
   };
   assert.deepEqual(await withGroups(["pilots", "it"]), ["admin", ["Lea"]]);
-  assert.deepEqual(await withGroups(undefined), ["admin", ["Lea"]]);
+  assert.deepEqual(await withGroups(undefined), ["member", []]);
+  assert.match((await team.lastAudit("role_changed")).reason, /did not send the user's groups/);
   assert.deepEqual(await withGroups(["pilots"]), ["moderator", ["Lea"]]);
   assert.deepEqual(await withGroups([]), ["member", []]);
 
   server.accounts.boss = { realm_access: { roles: [] } };
   assert.equal(await team.owner.visit(provider, "boss", "link"), "linked");
   assert.equal((await enter(provider, "boss")).me.role, "owner");
+});
+
+test("treats a group overage at a sign-in like a missing claim", async (t) => {
+  const provider = await addProvider(team, t, server, { roles: [{ group: "it", role: "admin" }] });
+  assert.equal((await enter(provider, "rex", { name: "Rex", groups: ["it"] })).me.role, "admin");
+  server.alterToken = ({ claims }) => Object.assign(claims, { _claim_names: { groups: "src1" } });
+  assert.equal((await enter(provider, "rex", { name: "Rex" })).me.role, "member");
 });
 
 test("does not let a deactivated account in at any provider, but admits a newcomer with its address", async (t) => {

@@ -5,7 +5,7 @@ import { after, afterEach, test } from "node:test";
 
 import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
 import { department, heldSync } from "./held-sync.mjs";
-import { KEPT, poll, signInWithToken, sync } from "./offboarding.mjs";
+import { KEPT, poll, REVOKED, signInWithToken, sync } from "./offboarding.mjs";
 import { addProvider, startTeam } from "./providers.mjs";
 
 const team = await startTeam();
@@ -43,7 +43,15 @@ async function company(t, others = 0, more = {}) {
     roles: [{ role: "admin", affected: 3, total: 3 }],
     groups: [{ id, affected: 6, total: 6 }],
   };
-  return { provider, settings, logins, clients, setGroups, everything, counts: () => counts(logins) };
+  return {
+    provider,
+    settings,
+    logins,
+    clients,
+    setGroups,
+    everything,
+    counts: (names = logins) => counts(names),
+  };
 }
 
 test("holds renamed groups of a small part of the team, and applies them once approved", async (t) => {
@@ -79,34 +87,59 @@ test("changes nothing if the provider has never sent groups after a refresh, and
   await poll(counts).toEqual({ admins: 2, group: 5, room: 5 });
 });
 
-test("sign-ins without the groups claim take nothing away, and the next sync is held", async (t) => {
-  const { provider, logins, setGroups, everything, counts } = await company(t);
-  await sync(team, provider);
+test("a sign-in without the claim suspends the role, the group and its room until one has it", async (t) => {
+  const { provider, logins, setGroups, counts } = await company(t);
   setGroups(undefined);
-  for (const login of logins.slice(0, 3)) await signInWithToken(team, provider, login);
+  await signInWithToken(team, provider, logins[0]);
+  assert.deepEqual(await counts(), { admins: 2, group: 5, room: 5 });
+  setGroups(["it", "crew"]);
+  await signInWithToken(team, provider, logins[0]);
   assert.deepEqual(await counts(), UNCHANGED);
-  await sync(team, provider);
-  assert.deepEqual([await heldSync(team, provider), await counts()], [everything, UNCHANGED]);
 });
 
-test("with allowed groups, a sign-in without the claim is rejected and revokes nothing", async (t) => {
-  const { provider, logins, clients, setGroups, counts } = await company(t, 0, { allowed_groups: ["crew"] });
-  setGroups(undefined);
-  assert.equal(await team.visitor().visit(provider, logins[0]), "not_admitted");
-  assert.deepEqual([await clients[0].access(), await counts()], [KEPT, UNCHANGED]);
+test("neither a sign-in nor a sync takes away a role or group that an admin has given", async (t) => {
+  const { provider, settings, counts } = await company(t);
+  server.accounts.Helper = { name: "Helper", groups: [] };
+  const { id } = await (await signInWithToken(team, provider, "Helper")).me();
+  await team.owner.ok("PATCH", `/people/${id}`, { role: "admin" });
+  await team.owner.ok("PATCH", `/groups/${settings.groups[0].id}`, { add: [id] });
+  await sync(team, provider);
+  server.accounts.Helper.groups = undefined;
+  await signInWithToken(team, provider, "Helper");
+  await sync(team, provider);
+  assert.deepEqual(await counts(["Helper"]), { admins: 1, group: 1, room: 1 });
 });
+
+for (const [when, groups] of [
+  ["without the claim", undefined],
+  ["outside them during a hold", ["renamed"]],
+]) {
+  test(`with allowed groups, a sign-in ${when} suspends the account until one confirms it`, async (t) => {
+    const { provider, logins, clients, setGroups, counts } = await company(t, 0, {
+      allowed_groups: ["crew"],
+    });
+    setGroups(groups);
+    await sync(team, provider);
+    assert.equal(await team.visitor().visit(provider, logins[0]), "not_admitted");
+    await sync(team, provider);
+    await poll(clients[0].access).toEqual(REVOKED);
+    assert.deepEqual(await counts(), { admins: 2, group: 5, room: 5 });
+    setGroups(["it", "crew"]);
+    await signInWithToken(team, provider, logins[0]);
+    assert.deepEqual([await clients[0].access(), await counts()], [{ session: 401, token: 200 }, UNCHANGED]);
+  });
+}
 
 test("saving the settings keeps the hold until the next sync has ended", async (t) => {
-  const { provider, settings, logins, setGroups, everything, counts } = await company(t);
+  const { provider, settings, setGroups, everything, counts } = await company(t);
   setGroups(["renamed"]);
   await sync(team, provider);
-  // The four parallel rechecks of the new sync hang, while sign-ins still work.
+  // The four parallel rechecks of the new sync hang.
   const hanging = [];
   server.intercept = (request, response) =>
     request.url === "/token" && hanging.length < 4 && hanging.push(response);
   await provider.save(settings);
   await poll(() => hanging.length).toBe(4);
-  for (const login of logins.slice(0, 2)) await signInWithToken(team, provider, login);
   assert.deepEqual([await heldSync(team, provider), await counts()], [everything, UNCHANGED]);
   for (const response of hanging) response.writeHead(503).end();
 
@@ -181,14 +214,17 @@ test("removes one person from their last group in the first sync, because the ot
   await poll(counts).toEqual({ admins: 2, group: 5, room: 5 });
 });
 
-test("a sign-in does not apply a held sync, which ends when the groups are back", async (t) => {
+test("a hold does not protect a user who signs in, and ends when the groups are back", async (t) => {
   const { provider, logins, setGroups, everything, counts } = await company(t);
   setGroups(["renamed"]);
   await sync(team, provider);
   await signInWithToken(team, provider, logins[0]);
   setGroups(undefined, [logins[1]]);
   await signInWithToken(team, provider, logins[1]);
-  assert.deepEqual([await heldSync(team, provider), await counts()], [everything, UNCHANGED]);
+  assert.deepEqual(
+    [await heldSync(team, provider), await counts()],
+    [everything, { admins: 1, group: 4, room: 4 }],
+  );
 
   setGroups(["crew"]);
   setGroups(["it", "crew"], logins.slice(0, 2));

@@ -188,6 +188,42 @@ test("asks for public_url unless the page is at localhost", async () => {
   assert.equal((await diagnose(bare, server.settings())).steps.redirect, "no_public_url");
 });
 
+// No request reaches these providers, because nobody signs in and syncs are off.
+test("rejects settings that let anyone with an account at a public provider in", async (t) => {
+  const at = (/** @type {string} */ issuer, /** @type {object} */ changes = {}) => ({
+    ...changes,
+    openid: { issuer, recheck_minutes: 0 },
+  });
+  const [google, gitlab] = ["https://accounts.google.com", "https://gitlab.com"];
+  const provider = await addProvider(team, t, server, at(google, { enabled: false }));
+  const isFlagged = async () =>
+    (await team.settings()).providers.find(({ id }) => id === provider.id).needs_restriction;
+  assert.equal(await isFlagged(), true);
+  for (const changes of [
+    at(google),
+    at("https://appleid.apple.com"),
+    at("https://login.microsoftonline.com/consumers/v2.0"),
+    at(gitlab, { allowed_domains: ["example.org", "Gmail.com"] }),
+    at(gitlab, { allowed_domains: ["example.org"], trusts_addresses: true }),
+    at(gitlab, { creates_accounts: false, links_by_address: true, trusts_addresses: true }),
+  ]) {
+    const rejected = /public identity provider: enter your organisation's own domain/;
+    await assert.rejects(provider.save(changes), rejected);
+    await assert.rejects(
+      team.owner.ok("POST", "/providers", { provider: server.settings(changes) }),
+      rejected,
+    );
+  }
+  for (const changes of [
+    at(google, { allowed_domains: ["example.org"] }),
+    at(google, { creates_accounts: false }),
+    at(gitlab, { allowed_groups: ["example/staff"] }),
+  ]) {
+    await provider.save(changes);
+    assert.equal(await isFlagged(), false);
+  }
+});
+
 test("has shown no secret", async () => {
   await checkHidden(team, [server.clientSecret, "a mistyped secret"]);
 });

@@ -41,7 +41,7 @@ async function signInAtProvider(login) {
   return visitor;
 }
 
-test("offers presets and the redirect address, and warns that Google alone admits everyone", async () => {
+test("offers presets and the redirect address, and rejects Google without a domain", async () => {
   await api(olga, "POST", "/groups", { name: "crew" });
   await olga.id("open-providers").click();
   await olga.id("provider-add-openid").click();
@@ -50,9 +50,10 @@ test("offers presets and the redirect address, and warns that Google alone admit
   assert.equal(await olga.page.evaluate(() => navigator.clipboard.readText()), redirect);
   await form.field("preset").selectOption("google");
   await expect(form.field("issuer")).toHaveValue("https://accounts.google.com");
-  await expect(form.field("world")).toContainText("anyone in the world");
-  await form.fill({ allowed_domains: "@Example.org" });
-  await expect(form.field("world")).toHaveCount(0);
+  await form.fill({ client_id: "chat" });
+  await form.field("save").click();
+  await expect(form.field("allowed_domains")).toHaveAccessibleDescription(/Anyone can register/);
+  await form.fill({ client_id: "", allowed_domains: "@Example.org" });
   await form.field("preset").selectOption("authentik");
   await expect(form.field("issuer")).toHaveValue("");
   await expect(form.field("allowed_domains")).toHaveValue("@Example.org");
@@ -168,12 +169,8 @@ test("asks for the secret and for a promise before linked accounts follow anothe
   await expect(form.row("Company")).toContainText("/moved");
 });
 
-test("warns that the new issuer has issued no refresh token, and offers a session limit", async () => {
+test("warns that the new issuer has issued no refresh token", async () => {
   await expect(olga.id("provider-unchecked")).toContainText("no refresh token for 1 account");
-  await olga.id("provider-limit-sessions").click();
-  await olga.id("confirm").click();
-  await expect(olga.id("provider-limit-sessions")).toHaveCount(0);
-  assert.equal((await api(olga, "GET", "/sign-in/settings")).policy.session_minutes, 24 * 60);
 });
 
 test("turns passwords off, and then keeps the last provider", async () => {

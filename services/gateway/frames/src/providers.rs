@@ -83,6 +83,10 @@ pub struct ProviderEntry {
     /// set.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub logout_url: Option<String>,
+    /// Anyone can register at this provider, and the settings do not restrict who may join. The
+    /// provider creates no accounts until they do.
+    #[serde(default)]
+    pub needs_restriction: bool,
 }
 
 /// A sync that changed nothing, because it would have removed access, roles or groups from too
@@ -153,7 +157,7 @@ pub struct ProviderSettings {
     #[serde(default)]
     pub trusts_addresses: bool,
     /// Allows only users with a verified email address in one of these domains. An empty list
-    /// allows everyone.
+    /// allows everyone. A public provider such as Google needs a domain or a group to create accounts.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schemars(length(max = limits::PROVIDER_LIST_MAX)))]
     pub allowed_domains: Vec<String>,

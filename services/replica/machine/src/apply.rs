@@ -69,7 +69,7 @@ pub(crate) fn apply_entry(
 ) -> Result<AppliedEntry, StorageError> {
     let (slot, timestamp) = (entry.slot, entry.timestamp);
     let (mut commands, mut registration) = (Vec::new(), None);
-    let mut team_changes = TeamChanges::default();
+    let (mut team_changes, mut jobs_changed) = (TeamChanges::default(), false);
     let mut rules = cache.rules(connection)?;
     // Starts the `Part::Entry` step and returns `false` if it is to be skipped. The rules (the
     // version of the state machine's behaviour) advance outside this step, because they must
@@ -86,6 +86,7 @@ pub(crate) fn apply_entry(
                 Rule::SIGN_IN,
                 Rule::RECORDED_REVOCATION,
                 Rule::DEPENDENT_GRANTS,
+                Rule::CONFIRMED_GRANTS,
             ];
             if converting.into_iter().any(starts) && does_its_part()? {
                 if starts(Rule::UNICODE_FOLDING) {
@@ -101,6 +102,10 @@ pub(crate) fn apply_entry(
                     grant_sources::adopt_earlier_state(connection, rules)?;
                     // A bot whose admin has already left is suspended now.
                     team_changes.sessions = true;
+                }
+                if starts(Rule::CONFIRMED_GRANTS) {
+                    sign_in::confirmations::adopt_earlier_state(connection, timestamp.0)?;
+                    jobs_changed = true;
                 }
             }
             cache.set_rules(rules);
@@ -131,7 +136,7 @@ pub(crate) fn apply_entry(
         hourly_limits: proto::v1::HourlyLimits::default(),
         effects: Vec::new(),
         file_changes: Vec::new(),
-        jobs_changed: false,
+        jobs_changed,
         team_changes,
     };
     if let (EntryKind::Seal, Some(next)) = (entry.kind, active)

@@ -94,6 +94,7 @@ impl Coverage {
             Occasion::Link,
             Occasion::Present,
             Occasion::Absent,
+            Occasion::Unconfirmed,
         ];
         goals.extend(occasions.map(Goal::Identity));
         goals.extend(Kind::ALL.iter().copied().map(Goal::Accepted));

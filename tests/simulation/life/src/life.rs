@@ -134,7 +134,7 @@ impl Life {
         require(asked == answered, "no-error", || {
             format!("{asked} commands have {answered} answers")
         })?;
-        self.team.version = self.team.version.max(batch.version);
+        self.team.advance_version(batch.version);
         self.coverage.reach(Goal::Version(self.team.version));
         let now_ms = applied.timestamp.0;
         history::check_keys(&self.team, &applied.effects)?;

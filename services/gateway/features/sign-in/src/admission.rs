@@ -1,6 +1,6 @@
 //! From what a provider says about a person to an account: who may enter, with which role and groups.
 //!
-//! Must hold: unknown groups, as after an incomplete answer, take no access away and let no one in.
+//! Must hold: unknown groups, as after an incomplete answer, let no one in and deactivate no one.
 
 use data_encoding::HEXLOWER;
 use proto::v1::apply_identity::Occasion;
@@ -8,6 +8,7 @@ use proto::v1::command::Body;
 use proto::v1::{ApplyIdentity, Grants, Provider, SignInMethod, outcome};
 
 use super::{NO_USER, SignIn};
+use crate::openid::public_issuers::admits_strangers;
 use frames::ErrorCode;
 use frames::ids::UserId;
 use frames::limits::{MAIL_ADDRESS_BYTES_MAX, PERSON_NAME_CHARS_MAX};
@@ -129,9 +130,10 @@ impl Person {
             grants: self.grants(provider),
             session: Vec::new(),
             refresh_token: match occasion {
-                Occasion::SignIn | Occasion::Link => self.refresh_token.clone(),
-                _ => String::new(),
+                Occasion::Present | Occasion::Absent => String::new(),
+                _ => self.refresh_token.clone(),
             },
+            rejects_strangers: admits_strangers(provider),
         }
     }
 }
@@ -187,14 +189,16 @@ impl SignIn {
         let author = owner.map_or(NO_USER, |(user, _)| user);
         let (error, reason) = match person.check_allowed(provider) {
             Err(reason) => {
-                if person.is_excluded(provider) && provider.held_sync.is_none() {
-                    // Deactivates a linked account, as the next sync would. A stranger has none.
-                    let absent = Body::ApplyIdentity(person.command(provider, Occasion::Absent));
-                    if let Err(error) = self.replicas().submit_once(NO_USER, absent).await
-                        && error.is_temporary()
-                    {
-                        return Err(error);
-                    }
+                // Only a clear answer deactivates a linked account, as the next sync would. A stranger has none.
+                let occasion = match person.is_excluded(provider) && provider.held_sync.is_none() {
+                    true => Occasion::Absent,
+                    false => Occasion::Unconfirmed,
+                };
+                let body = Body::ApplyIdentity(person.command(provider, occasion));
+                if let Err(error) = self.replicas().submit_once(NO_USER, body).await
+                    && error.is_temporary()
+                {
+                    return Err(error);
                 }
                 let message =
                     "your account is not allowed to sign in to this server: ask an administrator";

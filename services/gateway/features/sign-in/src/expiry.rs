@@ -1,5 +1,6 @@
 //! Ends the sessions that are past their lifetime or idle limit. Gateways refuse those at once; this job
 //! closes their sockets, ends their push notifications, and keeps a looser policy from reviving them.
+//! It also suspends the accounts that their identity provider has not confirmed in time.
 
 use ops::clock::now_ms;
 use proto::v1::command::Body;

@@ -10,6 +10,7 @@ mod exchange;
 mod id_token;
 mod jwt;
 mod logout;
+pub(super) mod public_issuers;
 pub(super) mod refresh;
 mod token_endpoint;
 mod userinfo;

@@ -220,7 +220,10 @@ impl SignIn {
                 .sign_in
                 .as_ref()
                 .and_then(|one| Role::try_from(one.role).ok());
-            if setup.policy.allows_password(role.unwrap_or_default()) {
+            // An LDAP server may have the same password, and only it can end a suspension.
+            let mut identities = found.sign_in.iter().flat_map(|one| &one.identities);
+            let is_blocked = identities.any(|one| one.state.iter().any(|state| state.is_rejected));
+            if !is_blocked && setup.policy.allows_password(role.unwrap_or_default()) {
                 let by = FirstFactor::Password(found.password_slot);
                 return Ok((found, by));
             }
@@ -233,7 +236,7 @@ impl SignIn {
             Ok(Some(verified)) => return Ok(verified),
             Ok(None) if is_right => Error::new(
                 PasswordsOff,
-                "password sign-in is turned off: sign in through your team's identity provider",
+                "password sign-in is turned off for this account: sign in through your team's identity provider",
             ),
             Ok(None) => Error::wrong_credentials(),
             Err(error) if error.code == ProviderFailed => error,

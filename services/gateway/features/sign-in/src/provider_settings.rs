@@ -7,6 +7,7 @@ use proto::v1::{self, LdapDirectory, OpenIdProvider, Provider};
 use reqwest::Url;
 
 use super::clients::certificates::certificates;
+use crate::openid::public_issuers::admits_strangers;
 use frames::ids::UserId;
 use frames::{
     AccountRole, DirectorySettings, GroupLoss, GroupMapping, HeldSync, OpenIdSettings,
@@ -248,6 +249,7 @@ fn attribute(field: &str, text: &str, default: &str) -> Result<String, Error> {
 pub(super) fn to_json(provider: Provider) -> ProviderEntry {
     let role = |number: i32| AccountRole::from_wire(v1::Role::try_from(number).unwrap_or_default());
     let has_secret = !secret_of(&provider).is_empty();
+    let needs_restriction = admits_strangers(&provider);
     let openid = provider.openid().cloned().map(|one| OpenIdSettings {
         issuer: one.issuer,
         client_id: one.client_id,
@@ -300,6 +302,7 @@ pub(super) fn to_json(provider: Provider) -> ProviderEntry {
         }),
         unchecked_accounts: 0,
         logout_url: None,
+        needs_restriction,
         provider: ProviderSettings {
             name: provider.name,
             enabled: provider.enabled,

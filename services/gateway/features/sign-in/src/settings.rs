@@ -14,6 +14,7 @@ use uuid::Uuid;
 use super::trouble::{Checks, Trouble};
 use super::{Setup, SignIn, directory, openid, passkeys, provider_settings};
 use crate::limits::PROVIDER_TEST_TIMEOUT;
+use crate::openid::public_issuers::{NEEDS_RESTRICTION, admits_strangers};
 use frames::ids::Cid;
 use frames::{
     AccountRole, ProviderName, ProviderStep, ProviderTest, SaveProvider, SecondFactorRule,
@@ -274,6 +275,11 @@ async fn save(
         return Err(Error::bad_request(
             "filter: must be an LDAP filter such as (objectClass=inetOrgPerson)",
         ));
+    }
+    if provider.enabled && admits_strangers(&provider) {
+        return Err(Error::bad_request(format!(
+            "allowed_domains: {NEEDS_RESTRICTION}"
+        )));
     }
     let source = provider_settings::source_of_ids;
     if !request.same_people && stored.is_some_and(|stored| source(stored) != source(&provider)) {

@@ -82,10 +82,14 @@ impl Kind for SyncJob {
             }
         };
         let held = plan.held(provider);
+        let mut unconfirmed_grants = plan.unconfirmed_grants(held.is_some());
         let mut unconfirmed = std::mem::take(&mut plan.unconfirmed);
-        // One more than the state machine stores tells it that the list is incomplete.
-        unconfirmed.sort_unstable();
-        unconfirmed.truncate(UNCONFIRMED_USERS_MAX + 1);
+        for users in [&mut unconfirmed, &mut unconfirmed_grants] {
+            users.sort_unstable();
+            users.dedup();
+            // One more than the state machine accepts tells it that the list is incomplete.
+            users.truncate(UNCONFIRMED_USERS_MAX + 1);
+        }
         let refresh_groups = plan.refresh_groups;
         let mut problem = plan.problem(provider);
         match &held {
@@ -104,6 +108,7 @@ impl Kind for SyncJob {
             request: provider.sync_request,
             refresh_groups,
             unconfirmed,
+            unconfirmed_grants,
         };
         self.0.submit_change(Body::FinishComparison(finish)).await?;
         if let (Some(held), None) = (&held, &provider.held_sync) {

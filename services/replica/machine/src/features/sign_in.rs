@@ -5,7 +5,9 @@
 //! docs/adr/0027 has the reasons.
 //! Tests: tests/suite/features/sign_in.
 
+pub(crate) mod confirmations;
 mod factors;
+mod grants;
 mod identities;
 mod identity_profiles;
 mod offboarding;

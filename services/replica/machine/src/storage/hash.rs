@@ -62,6 +62,7 @@ const LATER_TABLES: &[&str] = &[
     "streams",
     "views",
     "identity_states",
+    "confirmations",
     "provider_sessions",
     "sidebar_sections",
     "discarded_texts",

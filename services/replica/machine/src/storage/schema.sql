@@ -211,6 +211,18 @@ CREATE TABLE identity_states (
 
 CREATE INDEX identity_states_by_user ON identity_states (user, rejected);
 
+-- What the provider last confirmed about a row in `identities` (sign_in/confirmations.rs). Filled from
+-- batch version 15 on.
+CREATE TABLE confirmations (
+    user     INTEGER NOT NULL,
+    provider INTEGER NOT NULL,
+    until_ms INTEGER NOT NULL, -- when the expiry job is due, in Unix milliseconds
+    granted  BLOB    NOT NULL, -- `Grants`, encoded: the role and groups that the provider may take away
+    PRIMARY KEY (user, provider)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX confirmations_by_expiry ON confirmations (until_ms);
+
 -- The OpenID Connect provider session from which each of our sessions was started.
 CREATE TABLE provider_sessions (
     token_hash BLOB    PRIMARY KEY CHECK (length(token_hash) = 32), -- as in `sessions`

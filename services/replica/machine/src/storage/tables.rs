@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 92] = [
+pub(crate) const TABLES: [Table; 93] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -142,6 +142,11 @@ pub(crate) const TABLES: [Table; 92] = [
         name: "identity_states",
         columns: "provider, user, rejected, reported_name, assigned_name, refresh_token",
         key: &["provider", "user"],
+    },
+    Table {
+        name: "confirmations",
+        columns: "user, provider, until_ms, granted",
+        key: &["user", "provider"],
     },
     Table {
         name: "provider_sessions",

@@ -68,7 +68,9 @@ mod features {
     }
 
     mod sign_in {
+        mod confirmations;
         mod factors;
+        mod grants;
         mod identities;
         mod offboarding;
         mod password_links;

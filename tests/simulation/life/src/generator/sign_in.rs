@@ -151,7 +151,7 @@ impl Draw<'_> {
         // The occasions of a sync need a linked account, and few runs get that far.
         let occasion = match team.sign_in.identities.is_empty() {
             true => self.variant(&[0, 0, 0, 0, 1, 1, 2, 3]),
-            false => self.variant(&[0, 1, 2, 2, 3, 3]),
+            false => self.variant(&[0, 1, 2, 2, 3, 3, 4, 4]),
         };
         let (provider, subject) = match self.one_of(&team.sign_in.identities) {
             Some((provider, subject, _)) if occasion > 1 || self.chance(300) => {
@@ -184,6 +184,7 @@ impl Draw<'_> {
             },
             grants,
             refresh_token: self.word(&["", "token"]),
+            rejects_strangers: self.chance(50),
             session: self.session(author),
         };
         (author, Body::ApplyIdentity(apply))
@@ -230,6 +231,7 @@ impl Draw<'_> {
                 userinfo: true,
             }),
             unconfirmed: vec![3, 2],
+            unconfirmed_grants: vec![4],
             request: self.random.pick(&[0, u64::MAX]),
         };
         (self.or_anybody(GATEWAY), Body::FinishComparison(finish))

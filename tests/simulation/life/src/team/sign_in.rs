@@ -1,6 +1,6 @@
 //! Follows second factors, password links and providers, and what providers and operators change.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
@@ -14,8 +14,11 @@ use proto::v1::{
 use crate::marks::Place;
 use crate::team::{Account, Purpose, Team};
 
-/// From this batch version on, a sign-in demotes nobody while a sync awaits approval.
+/// In this batch version, a sign-in demotes nobody while a sync awaits approval.
 const SAFE_SYNCS_VERSION: u32 = 14;
+/// From this batch version on, a sign-in takes away the provider's role unless it confirms it, and a
+/// provider takes away no other.
+const CONFIRMED_GRANTS_VERSION: u32 = 15;
 
 #[derive(Default, Debug)]
 pub(crate) struct SignIn {
@@ -32,8 +35,8 @@ pub(crate) struct SignIn {
     pub(crate) providers: Vec<Provider>,
     /// The provider, the subject and the account of each link, including removed links.
     pub(crate) identities: Vec<(u64, String, u64)>,
-    /// The provider and the account of each current link.
-    linked: BTreeSet<(u64, u64)>,
+    /// The provider and the account of each current link, and the role that the provider last granted.
+    linked: BTreeMap<(u64, u64), Option<Role>>,
 }
 
 #[derive(Clone, Default, Debug)]
@@ -52,6 +55,25 @@ impl Factors {
 }
 
 impl Team {
+    pub(crate) fn advance_version(&mut self, version: u32) {
+        if self.version < CONFIRMED_GRANTS_VERSION && version >= CONFIRMED_GRANTS_VERSION {
+            let SignIn {
+                linked, providers, ..
+            } = &mut self.sign_in;
+            for ((provider, user), granted) in linked {
+                let maps_roles = providers
+                    .iter()
+                    .any(|one| one.id == *provider && !one.roles.is_empty());
+                *granted = self
+                    .accounts
+                    .get(user)
+                    .map(|one| one.role)
+                    .filter(|_| maps_roles);
+            }
+        }
+        self.version = self.version.max(version);
+    }
+
     /// For an accepted command.
     pub(super) fn learn_sign_in(&mut self, author: u64, body: &Body, answer: &Answer, slot: u64) {
         let known = &mut self.sign_in;
@@ -133,13 +155,27 @@ impl Team {
         known
             .identities
             .push((apply.provider, apply.subject.clone(), found.user));
-        let is_new_link = known.linked.insert((apply.provider, found.user));
+        let is_new_link = !known.linked.contains_key(&(apply.provider, found.user));
+        let earlier = known
+            .linked
+            .entry((apply.provider, found.user))
+            .or_default();
         let provider = known.providers.iter().find(|one| one.id == apply.provider);
         let default_role = provider.and_then(|one| Role::try_from(one.default_role).ok());
+        let confirms = self.version >= CONFIRMED_GRANTS_VERSION;
+        let grants = match (apply.occasion(), &apply.grants) {
+            (Occasion::Absent, _) => None,
+            (Occasion::Unconfirmed, _) | (Occasion::SignIn | Occasion::Link, None) if confirms => {
+                provider.map(Provider::default_grants)
+            }
+            (_, grants) => grants.clone(),
+        };
         let before = self.accounts.get(&found.user).map(|one| one.role);
         let stays_guest =
-            before == Some(Role::Guest) && apply.grants.iter().any(|one| one.is_default_role);
-        let only_promotes = self.version >= SAFE_SYNCS_VERSION
+            before == Some(Role::Guest) && grants.iter().any(|one| one.is_default_role);
+        let is_manual =
+            confirms && before.is_some_and(|role| role < earlier.unwrap_or(Role::Member));
+        let only_promotes = self.version == SAFE_SYNCS_VERSION
             && provider.is_some_and(|one| one.held_sync.is_some())
             && apply.occasion() != Occasion::Present
             && !is_new_link
@@ -152,14 +188,16 @@ impl Team {
             password_slot: 0,
         });
         account.name.clone_from(&found.name);
-        account.active = apply.occasion() != Occasion::Absent;
-        let granted = apply.grants.as_ref().map(|grants| grants.role);
+        if apply.occasion() != Occasion::Unconfirmed {
+            account.active = apply.occasion() != Occasion::Absent;
+        }
         let mut roles = [Role::Admin, Role::Moderator, Role::Member, Role::Guest].into_iter();
-        if let Some(role) = roles.find(|role| granted == Some(*role as i32))
-            && account.active
+        let granted = roles.find(|role| grants.iter().any(|one| one.role == *role as i32));
+        *earlier = granted.or(*earlier);
+        if let Some(role) = granted
             && !account.is_owner()
             && !stays_guest
-            && !(only_promotes && role > account.role)
+            && !((only_promotes || is_manual) && role > account.role)
         {
             account.role = role;
         }

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { RoleMapping } from "../../../generated/api.ts";
 import { allWords } from "../../../core/i18n/on-demand/words.ts";
 import { providerWords } from "./texts/words.ts";
-import { admitsTheWorld, type Draft } from "./draft.ts";
+import type { Draft } from "./draft.ts";
 import { groups } from "../../../core/store/names.ts";
 import { IconButton } from "../../../ui/buttons.tsx";
 import { CloseIcon } from "../../../ui/icons.tsx";
@@ -25,11 +25,6 @@ export function Admission({ editor }: { editor: Editor }) {
       <DraftCheck editor={editor} name="links_by_address" />
       <DraftCheck editor={editor} name="trusts_addresses" texts={text.trust[editor.draft.kind]} />
       <DraftText editor={editor} name="allowed_domains" />
-      {admitsTheWorld(editor.draft) && (
-        <p class="warning" data-testid="provider-world">
-          {text.world}
-        </p>
-      )}
       <DraftLines editor={editor} name="allowed_groups" />
     </>
   );

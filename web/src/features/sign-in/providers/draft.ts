@@ -165,9 +165,3 @@ export function firstMistake(draft: Draft): [field: keyof Draft, mistake: Mistak
     return ["certificate", "noCertificate"];
   return undefined;
 }
-
-/** Google vouches for everyone who has a Google account, not only for a company's people. */
-export function admitsTheWorld(draft: Draft): boolean {
-  const isGoogle = /^https:\/\/accounts\.google\.com\b/.test(draft.issuer.trim());
-  return isGoogle && draft.creates_accounts && settingsOf(draft).allowed_domains?.length === 0;
-}

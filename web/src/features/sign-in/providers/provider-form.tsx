@@ -69,7 +69,8 @@ export function ProviderForm({ opened, settings, isOwner, reload, close }: Provi
     if (message.includes("same_people")) {
       samePeople.value = false;
       refuse(text.samePeopleNeeded);
-    } else if (field === "secret")
+    } else if (message.includes("public identity provider")) refuseAt("allowed_domains", text.world);
+    else if (field === "secret")
       refuseAt(
         field,
         stored?.has_secret && !draft.value.removes_secret ? text.secretAgain : text.secretNeeded,

@@ -78,7 +78,7 @@ export function ProviderList({ settings, isOwner, reload, open }: ProviderListPr
       </ul>
       {providers.length === 0 && <p class="hint">{text.none}</p>}
       {providers.map((entry) => (
-        <SyncNotices key={entry.id} entry={entry} settings={settings} isOwner={isOwner} reload={reload} />
+        <SyncNotices key={entry.id} entry={entry} isOwner={isOwner} reload={reload} />
       ))}
       {comparisonError !== undefined && !providers.some((entry) => entry.held_sync) && (
         <p class="warning" data-testid="comparison-error">

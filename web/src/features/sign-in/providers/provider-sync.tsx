@@ -1,7 +1,8 @@
-// Starts a provider's sync, and shows what an owner must decide: a held sync, or accounts that cannot be rechecked.
+// Starts a provider's sync, and shows what an owner must decide: a held sync, a public provider without
+// a restriction, or accounts that cannot be rechecked.
 
 import type { HeldSync, ProviderEntry } from "../../../generated/api.ts";
-import { setPolicy, syncProvider } from "./http.ts";
+import { syncProvider } from "./http.ts";
 import { providerWords } from "./texts/words.ts";
 import { allWords } from "../../../core/i18n/on-demand/words.ts";
 import { groups } from "../../../core/store/names.ts";
@@ -11,10 +12,9 @@ import { useWorkspace } from "../../../ui/use-workspace.ts";
 import { ConfirmButton } from "../../../ui/confirm.tsx";
 import { Failure } from "../../../ui/failure.tsx";
 import { useRequest } from "../../../ui/use-request.ts";
-import { DAY } from "./minutes.ts";
 import type { SettingsProps } from "./use-sign-in-settings.ts";
 
-interface SyncProps extends SettingsProps {
+interface SyncProps extends Omit<SettingsProps, "settings"> {
   entry: ProviderEntry;
 }
 
@@ -59,13 +59,12 @@ function Losses({ held }: { held: HeldSync }) {
   );
 }
 
-export function SyncNotices({ entry, settings, isOwner, reload }: SyncProps) {
+export function SyncNotices({ entry, isOwner, reload }: SyncProps) {
   const text = providerWords.value.sync;
   const { userCache } = useWorkspace();
   const { busy, failure, send } = useRequest({ bad_request: text.changed });
   const { id, provider, held_sync: held, unchecked_accounts: unchecked = 0 } = entry;
   const names = held?.users.flatMap((user) => userCache.get(user)?.name ?? []) ?? [];
-  const policy = { ...settings.policy, session_minutes: DAY };
   return (
     <>
       {held !== undefined && (
@@ -91,21 +90,15 @@ export function SyncNotices({ entry, settings, isOwner, reload }: SyncProps) {
           )}
         </div>
       )}
+      {provider.enabled && entry.needs_restriction && (
+        <p class="warning" data-testid="provider-unrestricted">
+          {text.unrestricted(provider.name)}
+        </p>
+      )}
       {provider.enabled && unchecked > 0 && (
-        <div class="warning" data-testid="provider-unchecked">
-          <p>{text.unchecked({ name: provider.name, count: unchecked })}</p>
-          {isOwner && settings.policy.session_minutes === 0 && (
-            <ConfirmButton
-              action={text.limit}
-              label={text.limit}
-              testid="provider-limit-sessions"
-              title={`${text.limit}?`}
-              warning={text.limitWarning}
-              isBusy={busy.value}
-              run={() => void send(() => setPolicy({ cid: newCid(), policy }).then(reload))}
-            />
-          )}
-        </div>
+        <p class="warning" data-testid="provider-unchecked">
+          {text.unchecked({ name: provider.name, count: unchecked })}
+        </p>
       )}
       <Failure of={failure} />
     </>

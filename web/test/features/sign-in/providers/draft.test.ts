@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import {
-  admitsTheWorld,
   type Draft,
   draftOf,
   firstMistake,
@@ -80,12 +79,4 @@ test("replaces the values of a preset by those of another, but not what was type
     ["Office", directory.url, "objectGUID"],
   );
   assert.deepEqual(withPreset(presetDraft("google"), "google", "other"), presetDraft("other"));
-});
-
-test("notices that Google would let everyone in", () => {
-  const google = presetDraft("google");
-  assert.equal(admitsTheWorld(google), true);
-  assert.equal(admitsTheWorld({ ...google, allowed_domains: "example.org" }), false);
-  assert.equal(admitsTheWorld({ ...google, creates_accounts: false }), false);
-  assert.equal(admitsTheWorld(openId), false);
 });

@@ -77,6 +77,11 @@ pub(super) fn person(
         text(sources, "hd")
             .unwrap_or_default()
             .clone_into(&mut person.domain);
+        // That address must not link the account of its new holder either.
+        let is_hosted = !person.domain.is_empty() || person.address.ends_with("@gmail.com");
+        if provider.links_by_address && !is_hosted {
+            person.address.clear();
+        }
     }
     person
 }
@@ -186,5 +191,12 @@ mod tests {
             read(&google, &private, &json!({"hd": "example.org"})).domain,
             "example.org"
         );
+        let linking = Provider {
+            links_by_address: true,
+            ..Provider::default()
+        };
+        let address = |more: Value| person(&linking, &google, [&private, &more]).address;
+        assert_eq!(address(json!({})), "");
+        assert_eq!(address(json!({"hd": "example.org"})), "ann@example.org");
     }
 }

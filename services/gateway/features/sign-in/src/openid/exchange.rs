@@ -157,8 +157,6 @@ pub(super) async fn redeem(
     let subject = token.claims["sub"].as_str().unwrap_or_default();
     let userinfo = userinfo::read(client, &endpoints, settings, access, subject).await?;
     let sources = [&token.claims, &userinfo];
-    // A missing groups claim leaves the groups unknown. Only a sync can tell one person without groups
-    // from a provider that has stopped sending them.
     let mut person = claims::person(provider, settings, sources);
     if person.name.is_empty() {
         claims::username(sources).clone_into(&mut person.name);

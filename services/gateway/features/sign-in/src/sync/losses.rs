@@ -34,7 +34,7 @@ impl Share {
 pub(super) struct Losses {
     checked: u32,
     /// The accounts that lose anything.
-    users: Vec<u64>,
+    pub(super) users: Vec<u64>,
     /// How many lose all access.
     removed: u32,
     /// How many of the removed still exist at the provider, but are in no allowed group.

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
-use proto::v1::{ApplyIdentity, GroupSources, HeldSync, LinkedAccount, Provider, Role};
+use proto::v1::{ApplyIdentity, Grants, GroupSources, HeldSync, LinkedAccount, Provider, Role};
 
 use super::losses::{Losses, is_loss};
 use crate::admission::Person;
@@ -64,18 +64,14 @@ impl Plan {
                 let command = person.command(provider, Occasion::Present);
                 match &command.grants {
                     _ if !account.active => {}
-                    Some(gets) => self.losses.count_change(identity.user, has, gets),
+                    Some(reported) => {
+                        let gets = with_manual_grants(account, reported.clone());
+                        self.losses.count_change(identity.user, has, &gets);
+                    }
                     None => {
                         self.losses.count_unknown();
-                        let without_groups = Person {
-                            groups: Some(Vec::new()),
-                            ..Person::default()
-                        };
                         // Admins need to check only those who have something to lose.
-                        if without_groups
-                            .grants(provider)
-                            .is_some_and(|gets| is_loss(has, &gets))
-                        {
+                        if is_loss(has, &with_manual_grants(account, provider.default_grants())) {
                             self.add_unanswered(account);
                         }
                     }
@@ -132,6 +128,13 @@ impl Plan {
         self.unanswered.len()
     }
 
+    /// The people whose role and groups this sync does not confirm.
+    pub(super) fn unconfirmed_grants(&self, is_held: bool) -> Vec<u64> {
+        let waiting = self.losses.users.iter().filter(|_| is_held);
+        let unanswered = self.unanswered.iter().map(|(id, _)| id);
+        unanswered.chain(waiting).copied().collect()
+    }
+
     /// What an owner must approve. An earlier hold stays if this sync learnt nothing about its people.
     pub(super) fn held(&self, provider: &Provider) -> Option<HeldSync> {
         let is_unanswered = |user: &u64| self.unanswered.iter().any(|(id, _)| id == user);
@@ -163,6 +166,20 @@ impl Plan {
     }
 }
 
+/// Adds the role and groups that an admin has given the account, which the provider cannot take away.
+fn with_manual_grants(account: &LinkedAccount, mut grants: Grants) -> Grants {
+    if let (Some(has), Some(granted)) = (&account.grants, &account.granted) {
+        if !granted.covers_role(has.role) {
+            grants.role = grants.role.min(has.role);
+        }
+        let manual = has.groups.iter().filter(|id| !granted.groups.contains(id));
+        grants.groups.extend(manual);
+        grants.groups.sort_unstable();
+        grants.groups.dedup();
+    }
+    grants
+}
+
 fn differs(account: &LinkedAccount, wanted: &ApplyIdentity) -> bool {
     let Some(identity) = &account.identity else {
         return false;
@@ -174,12 +191,17 @@ fn differs(account: &LinkedAccount, wanted: &ApplyIdentity) -> bool {
         .grants
         .as_ref()
         .zip(wanted.grants.as_ref())
-        .is_some_and(|(has, grants)| {
+        .is_some_and(|(has, reported)| {
+            let is_news = account.granted.as_ref().is_some_and(|granted| {
+                reported.role != 0 && reported.role != granted.role
+                    || reported.groups != granted.groups
+            });
+            let grants = with_manual_grants(account, reported.clone());
             let keeps_role = grants.role == 0
                 || grants.role == has.role
                 || has.role == i32::from(Role::Owner)
                 || grants.is_default_role && has.role == i32::from(Role::Guest);
-            !keeps_role || grants.groups != has.groups
+            is_news || !keeps_role || grants.groups != has.groups
         });
     has_other_grants
         || !wanted.address.is_empty() && wanted.address != identity.address
@@ -192,7 +214,7 @@ fn differs(account: &LinkedAccount, wanted: &ApplyIdentity) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use proto::v1::{Grants, GroupMapping, Identity, RoleMapping, SyncLoss};
+    use proto::v1::{GroupMapping, Identity, RoleMapping, SyncLoss};
 
     use super::*;
 
@@ -236,7 +258,7 @@ mod tests {
                 identity: Some(Identity::default()),
                 active: true,
                 grants: person(before).grants(provider),
-                has_refresh_token: false,
+                ..LinkedAccount::default()
             };
             for _ in 0..*count {
                 plan.compare(provider, &account, now.map(person).as_ref());
@@ -333,6 +355,29 @@ mod tests {
         };
         assert_eq!(found.roles, loss(Role::Admin as u64, 3, 3));
         assert_eq!(found.groups, loss(CREW, 3, 4));
+    }
+
+    #[test]
+    fn neither_counts_nor_changes_what_an_admin_has_given() {
+        let provider = provider();
+        let person = |groups: &str| Person {
+            groups: Some(groups.split(' ').map(str::to_owned).collect()),
+            ..Person::default()
+        };
+        let account = LinkedAccount {
+            identity: Some(Identity::default()),
+            active: true,
+            grants: person("staff it crew").grants(&provider),
+            granted: person("staff").grants(&provider),
+            has_refresh_token: false,
+        };
+        // Once the provider confirms them, the replicas must record that they are the provider's.
+        for (groups, commands) in [("staff", 0), ("staff it crew", 1)] {
+            let mut plan = Plan::new(&provider);
+            plan.compare(&provider, &account, Some(&person(groups)));
+            assert!(plan.unconfirmed_grants(true).is_empty());
+            assert_eq!(plan.into_commands().len(), commands, "{groups}");
+        }
     }
 
     #[test]

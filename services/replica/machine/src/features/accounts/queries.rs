@@ -101,7 +101,8 @@ impl Reader {
                 "SELECT s.user, a.name, {PROFILE_COLUMNS}, ifnull(t.scope, 0), ifnull(t.until_ms, 0)
                  FROM sessions s CROSS JOIN accounts a ON a.id = s.user
                  LEFT JOIN tokens t ON t.token_hash = s.token_hash
-                 WHERE s.token_hash = ?1 AND a.deactivated_slot = 0"
+                 WHERE s.token_hash = ?1 AND a.deactivated_slot = 0
+                   AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = a.id AND rejected = 1)"
             ))?;
             let mut found = statement.query([token_hash])?;
             let Some(row) = found.next()? else {

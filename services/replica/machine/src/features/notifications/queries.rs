@@ -428,6 +428,7 @@ fn subscriptions(
          FROM push_subscriptions p CROSS JOIN sessions s ON s.token_hash = p.token_hash
          LEFT JOIN tokens t ON t.token_hash = p.token_hash
          WHERE p.user = ?1 AND s.user = ?1
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = ?1 AND rejected = 1)
            AND ifnull(t.until_ms, 0) NOT BETWEEN 1 AND (SELECT timestamp FROM applied WHERE id = 1)",
         [user],
         |row| {

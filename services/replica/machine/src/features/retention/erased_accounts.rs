@@ -33,6 +33,7 @@ const PERSONAL_ROWS: &[&str] = &[
     "DELETE FROM mail_addresses WHERE user = ?1",
     "DELETE FROM identities WHERE user = ?1",
     "DELETE FROM identity_states WHERE user = ?1",
+    "DELETE FROM confirmations WHERE user = ?1",
     "DELETE FROM second_factors WHERE user = ?1",
     "DELETE FROM tickets WHERE user = ?1",
     "DELETE FROM last_activity WHERE user = ?1",

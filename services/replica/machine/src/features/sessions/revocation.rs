@@ -118,6 +118,24 @@ impl Context<'_> {
         self.emit_user_event(user, user_event::Kind::SessionsEnded(kept.to_vec()))
     }
 
+    /// Signs a suspended account out on all devices, and keeps its access tokens for its return. The
+    /// event also closes the connections of those tokens.
+    pub(crate) fn end_device_sessions(&mut self, user: UserId) -> Result<(), StorageError> {
+        let devices: Vec<Vec<u8>> = self.connection.rows(
+            "SELECT s.token_hash FROM sessions s WHERE s.user = ?1
+               AND NOT EXISTS (SELECT 1 FROM tokens t WHERE t.token_hash = s.token_hash)",
+            [user],
+            |row| row.get(0),
+        )?;
+        for hash in devices {
+            delete_session(self.connection, self.rules, &hash)?;
+        }
+        self.revoke_tickets(user)?;
+        self.recheck_bots_of(user)?;
+        self.revoke_disallowed(Some(user))?;
+        self.emit_user_event(user, user_event::Kind::SessionsEnded(Vec::new()))
+    }
+
     /// Cancels the user's pending sign-ins ("tickets"). A sign-in that is waiting for its second
     /// factor could otherwise start a new session.
     pub(crate) fn revoke_tickets(&self, user: UserId) -> rusqlite::Result<()> {

@@ -13,13 +13,11 @@ use crate::features::credentials::{factors, identities};
 use crate::features::sessions::revocation::Accounts;
 use crate::features::settings::rows::policy;
 use crate::limits;
-use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
-use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
@@ -136,7 +134,12 @@ pub(crate) fn next_end_ms(connection: &Connection) -> Result<u64, StorageError> 
         [],
         |row| Ok((from_sql(row.get(0)?), from_sql(row.get(1)?))),
     )?;
-    Ok(end(&policy(connection)?, created_ms, active_ms))
+    let by_policy =
+        Some(end(&policy(connection)?, created_ms, active_ms)).filter(|at_ms| *at_ms > 0);
+    let by_provider: Option<i64> =
+        connection.value("SELECT min(until_ms) FROM confirmations", [])?;
+    let ends = by_policy.into_iter().chain(by_provider.map(from_sql));
+    Ok(ends.min().unwrap_or(0))
 }
 
 impl Context<'_> {
@@ -253,8 +256,8 @@ impl Context<'_> {
             .rows(query, [before_ms, count], |row| row.get(0))?)
     }
 
-    pub(crate) fn end_expired_sessions(&mut self, author: UserId) -> Result<Answer, CommandError> {
-        require_gateway(author)?;
+    /// Revokes as many expired sessions as one command can have events.
+    pub(crate) fn end_timed_out_sessions(&mut self) -> Result<(), StorageError> {
         for limit in Limit::ALL {
             for hash in self.expired_sessions(limit, limits::COMMAND_EFFECTS_MAX as i64 / 2)? {
                 let user = self.session_owner(&hash)?.ok_or_else(|| {
@@ -263,6 +266,6 @@ impl Context<'_> {
                 self.end_session(user, &hash)?;
             }
         }
-        Ok(Answer::done())
+        Ok(())
     }
 }

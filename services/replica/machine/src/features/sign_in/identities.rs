@@ -5,12 +5,9 @@
 //! owner. A provider never changes an owner's role or deactivates the last owner, and it
 //! reactivates only the accounts that it deactivated.
 
-use std::collections::BTreeSet;
-
 use proto::v1::apply_identity::Occasion;
 use proto::v1::{
-    AccountCreated, ApplyIdentity, AuditAction, AuditRecord, Grants, Identity, Provider,
-    TeamChanges, outcome,
+    AccountCreated, ApplyIdentity, AuditAction, AuditRecord, Identity, Provider, outcome,
 };
 use rusqlite::params;
 
@@ -19,7 +16,7 @@ use crate::features::sign_in::providers::mappable_role;
 use crate::features::sign_in::{at_provider, offboarding, providers};
 use crate::limits;
 use crate::model::applied::Answer;
-use crate::model::error::{CommandError, StorageError};
+use crate::model::error::CommandError;
 use crate::model::ids::{NO_ONE, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
@@ -30,6 +27,8 @@ use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
+const GROUPS_UNKNOWN: &str = "the identity provider did not send the user's groups";
+
 impl Context<'_> {
     pub(crate) fn apply_identity(
         &mut self,
@@ -37,7 +36,8 @@ impl Context<'_> {
         command: &ApplyIdentity,
     ) -> Result<Answer, CommandError> {
         let occasion = Occasion::try_from(command.occasion).ok();
-        let is_valid = (1..=limits::SUBJECT_BYTES_MAX).contains(&command.subject.len());
+        let is_valid = (1..=limits::SUBJECT_BYTES_MAX).contains(&command.subject.len())
+            && (occasion != Some(Occasion::Unconfirmed) || self.rules.has(Rule::CONFIRMED_GRANTS));
         let occasion = occasion
             .filter(|_| is_valid)
             .ok_or(CommandRefusal::ProofInvalid)?;
@@ -65,6 +65,9 @@ impl Context<'_> {
         let user = UserId(identity.user);
         if occasion == Occasion::Absent {
             self.deactivate_absent(user, &provider)?;
+        } else if occasion == Occasion::Unconfirmed {
+            self.suspend_unconfirmed(user, &provider, command)?;
+            self.sync_group_rooms(first_effect)?;
         } else {
             self.follow_provider(&identity, &provider, command, is_new)?;
             self.sync_group_rooms(first_effect)?;
@@ -79,6 +82,9 @@ impl Context<'_> {
         provider: &Provider,
         command: &ApplyIdentity,
     ) -> Result<Identity, CommandError> {
+        let rejects_strangers = command.rejects_strangers && self.rules.has(Rule::CONFIRMED_GRANTS);
+        let links_by_address =
+            provider.links_by_address && !(rejects_strangers && provider.trusts_addresses);
         // Include deactivated accounts, or their users could come back under a new name.
         let mut holders = Vec::new();
         for holder in addresses::holders(self.connection, &command.address, false)? {
@@ -99,7 +105,7 @@ impl Context<'_> {
                     identities::find_for(self.connection, provider.id, holder)?.is_some();
                 // An earlier release let integrations have an email address.
                 let is_linkable = !is_owner && !is_linked && !is_program(self.connection, holder)?;
-                return match (is_active, provider.links_by_address && is_linkable) {
+                return match (is_active, links_by_address && is_linkable) {
                     (false, _) => Err(CommandRefusal::AccountDeactivated.into()),
                     (true, false) => Err(CommandRefusal::LinkNeeded.into()),
                     (true, true) => self.link(NO_ONE, holder, provider, command),
@@ -107,7 +113,7 @@ impl Context<'_> {
             }
             _ => return Err(CommandRefusal::LinkNeeded.into()),
         }
-        if !provider.creates_accounts {
+        if !provider.creates_accounts || rejects_strangers {
             return Err(CommandRefusal::NoAccountForPerson.into());
         }
         let granted = command
@@ -162,27 +168,35 @@ impl Context<'_> {
         user: UserId,
         provider: u64,
         about: AuditRecord,
-    ) -> Result<(), StorageError> {
+    ) -> Result<(), CommandError> {
         if identities::find_for(self.connection, provider, user)?.is_none() {
             return Ok(());
+        }
+        let stored = providers::find(self.connection, provider)?.unwrap_or_default();
+        // Otherwise a user could keep a mapped group for good by unlinking the provider.
+        if author == user && self.rules.has(Rule::CONFIRMED_GRANTS) {
+            let first_effect = self.effects.len();
+            self.withdraw_grants(user, &stored, "the user unlinked the identity provider")?;
+            self.sync_group_rooms(first_effect)?;
         }
         self.connection.run(
             "DELETE FROM identities WHERE user = ?1 AND provider = ?2",
             params![user, to_sql(provider)],
         )?;
         self.clear_rejection(provider, user)?;
-        self.connection.run(
+        for statement in [
             "DELETE FROM identity_states WHERE user = ?1 AND provider = ?2",
-            params![user, to_sql(provider)],
-        )?;
-        let provider = providers::find(self.connection, provider)?
-            .unwrap_or_default()
-            .name;
-        self.record(
+            "DELETE FROM confirmations WHERE user = ?1 AND provider = ?2",
+        ] {
+            self.connection
+                .run(statement, params![user, to_sql(provider)])?;
+        }
+        let provider = stored.name;
+        Ok(self.record(
             author,
             AuditAction::ProviderUnlinked,
             AuditRecord { provider, ..about },
-        )
+        )?)
     }
 
     fn deactivate_absent(&mut self, user: UserId, provider: &Provider) -> Result<(), CommandError> {
@@ -214,9 +228,11 @@ impl Context<'_> {
     ) -> Result<(), CommandError> {
         let user = UserId(identity.user);
         let about = at_provider(user, &provider.name);
-        // While a sync waits for approval, a sign-in removes no access. Otherwise sign-ins would
-        // apply the unapproved sync one user at a time.
+        let confirms =
+            self.rules.has(Rule::CONFIRMED_GRANTS) && command.occasion() != Occasion::Present;
+        // In batch version 14, a sign-in removes nothing while a sync waits for approval.
         let only_adds = self.rules.has(Rule::SAFE_SYNCS)
+            && !confirms
             && provider.held_sync.is_some()
             && command.occasion() != Occasion::Present
             && !is_new
@@ -229,7 +245,11 @@ impl Context<'_> {
             self.record_numbered(1, NO_ONE, AuditAction::Activated, about.clone())?;
         }
         if self.rules.has(Rule::MANAGED_IDENTITIES) {
-            if command.occasion() != Occasion::Present {
+            if confirms {
+                self.confirm_link(provider, user)?;
+                // The expiry job may have had nothing to wait for.
+                self.jobs_changed |= is_new;
+            } else if command.occasion() != Occasion::Present {
                 self.clear_rejection(provider.id, user)?;
             }
             let mut state = offboarding::state_of(self.connection, provider.id, user)?;
@@ -243,53 +263,31 @@ impl Context<'_> {
         self.follow_address(identity, &command.address, about.clone())?;
         match &command.grants {
             Some(grants) => self.grant(user, provider, grants, only_adds, about),
+            None if confirms => self.withdraw_grants(user, provider, GROUPS_UNKNOWN),
             None => Ok(()),
         }
     }
 
-    /// Applies the provider's role and groups. With `only_adds`, the account is not demoted or removed from
-    /// groups.
-    fn grant(
+    /// Handles a sign-in that did not show an allowed group or domain. The provider may be
+    /// misconfigured, so the account is only suspended.
+    fn suspend_unconfirmed(
         &mut self,
         user: UserId,
         provider: &Provider,
-        grants: &Grants,
-        only_adds: bool,
-        about: AuditRecord,
+        command: &ApplyIdentity,
     ) -> Result<(), CommandError> {
-        let before = self.known_account(user)?.role;
-        if let Some(role) = mappable_role(grants.role)
-            && role != before
-            && before != Role::Owner
-            && !(only_adds && role > before)
-            && !(before == Role::Guest && grants.is_default_role)
-        {
-            self.store_role(user, role)?;
-            let granted = AuditRecord {
-                role: role.to_wire().into(),
-                ..about.clone()
-            };
-            self.record_numbered(3, NO_ONE, AuditAction::RoleChanged, granted)?;
+        let reason = "a sign-in did not confirm an allowed group or domain";
+        let mut state = offboarding::state_of(self.connection, provider.id, user)?;
+        // Some providers answer a refresh with the claims of its sign-in. With the old token, the next
+        // sync would then restore the old groups.
+        if !state.refresh_token.is_empty() {
+            state.refresh_token = offboarding::storable(&command.refresh_token);
+            self.store_identity_state(provider.id, user, &state)?;
         }
-        let mut has_changed = false;
-        for group in provider
-            .groups
-            .iter()
-            .map(|one| one.id)
-            .collect::<BTreeSet<u64>>()
-        {
-            let is_member = grants.groups.contains(&group);
-            if is_member || !only_adds {
-                has_changed |= self.set_group_member(group, user, is_member)?;
-            }
+        self.withdraw_grants(user, provider, reason)?;
+        match self.known_account(user)?.role {
+            Role::Owner => Ok(()),
+            _ => self.suspend_account(0, provider, user, reason),
         }
-        if has_changed {
-            self.team_changes.include(&TeamChanges {
-                groups: true,
-                ..TeamChanges::default()
-            });
-            self.record_numbered(4, NO_ONE, AuditAction::GroupsMapped, about)?;
-        }
-        Ok(())
     }
 }

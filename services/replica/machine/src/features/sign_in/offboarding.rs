@@ -4,7 +4,7 @@
 //! merely expired. So a rejection revokes the account's access but does not deactivate it.
 //!
 //! Must hold: a rejected account starts no session until its rejection is cleared, normally by a
-//! sign-in at that provider.
+//! sign-in at that provider. A suspended account (confirmations.rs) also counts as rejected.
 //! Tests: tests/suite/features/sign_in/offboarding.rs.
 
 use proto::v1::report_identity::Report;
@@ -184,8 +184,8 @@ impl Context<'_> {
         if !self.rules.has(Rule::MANAGED_IDENTITIES) {
             return Ok(());
         }
-        // If a provider cannot recheck its users, session expiry is what offboards them. That works only if
-        // the next sign-in has to go through the provider.
+        // If a provider cannot recheck its users, the team's session lifetime offboards them sooner than
+        // a suspension. That works only if the next sign-in has to go through the provider.
         let needs_token = policy(self.connection)?.session_minutes > 0
             && self.known_account(user)?.role != Role::Owner;
         let mut unchecked = Vec::new();
@@ -285,6 +285,10 @@ impl Context<'_> {
         for user in rejected {
             self.mark_active(UserId(user), false)?;
         }
+        self.connection.run(
+            "DELETE FROM confirmations WHERE provider = ?1",
+            [to_sql(provider)],
+        )?;
         Ok(self.connection.run(
             "DELETE FROM identity_states WHERE provider = ?1",
             [to_sql(provider)],

@@ -148,7 +148,7 @@ impl Context<'_> {
             }
             if self.rules.has(Rule::SAFE_SYNCS) && new.enabled {
                 // Keep a sync that awaits approval. Otherwise, until the next sync ends, sign-ins
-                // would remove the access that the owner has not agreed to remove.
+                // would deactivate accounts without the owner's approval.
                 if new.is_synced() || !stored.is_synced() {
                     held.clone_from(&stored.held_sync);
                 }

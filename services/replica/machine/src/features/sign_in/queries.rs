@@ -1,8 +1,6 @@
 //! Queries for accounts' credentials and sign-in methods, for gateways, admins and operators.
 //! Tests: tests/suite/features/sign_in.
 
-use std::collections::BTreeSet;
-
 use proto::v1 as pb;
 use proto::v1::get_credentials_request::Of;
 use proto::v1::{
@@ -12,7 +10,7 @@ use rusqlite::{Connection, Row, params};
 
 use crate::features::credentials::{addresses, factors, identities, password_links};
 use crate::features::groups;
-use crate::features::sign_in::{offboarding, providers, tickets};
+use crate::features::sign_in::{grants, offboarding, providers, tickets};
 use crate::model::error::{Error, QueryError, StorageError};
 use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::programs::is_program;
@@ -88,12 +86,12 @@ impl Reader {
         after: &str,
     ) -> Result<View<Vec<LinkedAccount>>, Error> {
         self.read(|connection| {
-            let mappings = providers::find(connection, provider)?.unwrap_or_default().groups;
+            let mapped = providers::find(connection, provider)?.unwrap_or_default().mapped_groups();
             let mut members = Vec::new();
-            for group in mappings.iter().map(|one| one.id).collect::<BTreeSet<u64>>() {
+            for &group in &mapped {
                 members.push((group, groups::rows::members_of(connection, group)?));
             }
-            Ok(connection.rows(
+            let mut accounts = connection.rows(
                 "SELECT i.provider, i.subject, i.user, i.address, i.absent, a.deactivated_slot = 0, a.role
                  FROM identities i CROSS JOIN accounts a ON a.id = i.user
                  WHERE i.provider = ?1 AND i.subject > ?2 ORDER BY i.subject LIMIT ?3",
@@ -115,9 +113,18 @@ impl Reader {
                         active: row.get(5)?,
                         grants: Some(grants),
                         has_refresh_token,
+                        granted: None,
                     })
                 },
-            )?)
+            )?;
+            for account in &mut accounts {
+                let user = UserId(account.identity.as_ref().map_or(0, |one| one.user));
+                account.granted = grants::granted(connection, provider, user)?;
+                if let Some(granted) = &mut account.granted {
+                    granted.groups.retain(|group| mapped.contains(group));
+                }
+            }
+            Ok(accounts)
         })
     }
 

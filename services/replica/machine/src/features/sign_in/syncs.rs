@@ -44,7 +44,7 @@ impl Context<'_> {
     }
 
     pub(crate) fn finish_comparison(
-        &self,
+        &mut self,
         author: UserId,
         mut command: FinishComparison,
     ) -> Result<Answer, CommandError> {
@@ -53,6 +53,13 @@ impl Context<'_> {
         // This sync began before the owner's request, so leave the request to the next sync.
         if provider.sync_request > command.request {
             return Ok(Answer::done());
+        }
+        if self.rules.has(Rule::CONFIRMED_GRANTS) {
+            let unconfirmed = command
+                .unconfirmed
+                .iter()
+                .chain(&command.unconfirmed_grants);
+            self.confirm_synced(&provider, &unconfirmed.copied().collect())?;
         }
         if self.rules.has(Rule::SAFE_SYNCS) {
             provider.refresh_groups = command.refresh_groups.or(provider.refresh_groups);

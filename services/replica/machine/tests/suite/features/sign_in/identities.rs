@@ -8,7 +8,7 @@ use proto::v1::{
 };
 
 use crate::support::sign_in::{ADMIN, ANN, Answer, BEN, NO_ONE, OWNER, Team, identity, staff};
-use crate::support::token;
+use crate::support::{Fixture, token};
 
 fn arrive(team: &mut Team, provider: &Provider, subject: &str, address: &str) -> Answer<u64> {
     let person = ApplyIdentity {
@@ -87,6 +87,56 @@ fn links_by_address_only_if_allowed_and_never_an_owner() {
             "{address}"
         );
     }
+}
+
+#[test]
+fn admits_no_stranger_from_an_unrestricted_public_provider() {
+    let mut team = Team::new();
+    team.set_address(BEN, "ben@x");
+    let mut provider = team.add_provider();
+    team.link(ANN, &provider, "ann").unwrap();
+    for (subject, address, trusts_addresses, expected) in [
+        ("ann", "", false, Ok(ANN)),
+        (
+            "stranger",
+            "stranger@x",
+            false,
+            Err(RefusalCode::NotAdmitted),
+        ),
+        ("stranger", "ben@x", true, Err(RefusalCode::LinkNeeded)),
+        ("ben", "ben@x", false, Ok(BEN)),
+    ] {
+        let change = |one: &mut Provider| {
+            (one.links_by_address, one.trusts_addresses) = (true, trusts_addresses)
+        };
+        provider = team.save(&provider, change).unwrap();
+        let person = ApplyIdentity {
+            address: address.to_owned(),
+            rejects_strangers: true,
+            ..identity(Occasion::SignIn, &provider, subject)
+        };
+        assert_eq!(team.apply(NO_ONE, person), expected, "{subject} {address}");
+    }
+}
+
+#[test]
+fn creates_no_owner() {
+    let mut team = Team {
+        fixture: Fixture::new(),
+    };
+    let unsaved = identity(Occasion::SignIn, &staff(), "first");
+    assert!(team.apply(NO_ONE, unsaved).is_err());
+
+    let mut team = Team::new();
+    let person = ApplyIdentity {
+        grants: Some(Grants {
+            role: Role::Owner.to_wire().into(),
+            ..Grants::default()
+        }),
+        ..identity(Occasion::SignIn, &team.add_provider(), "first")
+    };
+    let user = team.apply(NO_ONE, person).unwrap();
+    assert_eq!(team.summary(user).role, Role::Member.to_wire() as i32);
 }
 
 #[test]
@@ -169,6 +219,12 @@ fn grants_roles_and_mapped_groups_but_leaves_owners_their_role() {
     };
     for (subject, grants, role, groups) in [
         ("ann", None, Role::Member, "a b unmapped"),
+        (
+            "ann",
+            Some((Role::Member, vec![1, 2])),
+            Role::Member,
+            "a b unmapped",
+        ),
         (
             "ann",
             Some((Role::Admin, vec![2])),

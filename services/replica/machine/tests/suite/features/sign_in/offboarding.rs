@@ -18,7 +18,7 @@ use crate::support::workspace::set_role;
 use crate::support::{Fixture, command, token};
 
 /// A team in which the user is linked to a provider and has this refresh token.
-fn linked(user: u64, refresh_token: &str) -> (Team, Provider) {
+pub(super) fn linked(user: u64, refresh_token: &str) -> (Team, Provider) {
     let mut team = Team::new();
     let provider = team.add_provider();
     team.link(user, &provider, "subject").unwrap();
@@ -26,7 +26,7 @@ fn linked(user: u64, refresh_token: &str) -> (Team, Provider) {
     (team, provider)
 }
 
-fn arrive(team: &mut Team, provider: &Provider, refresh_token: &str) {
+pub(super) fn arrive(team: &mut Team, provider: &Provider, refresh_token: &str) {
     let person = ApplyIdentity {
         refresh_token: refresh_token.to_owned(),
         address: "me@x".to_owned(),
@@ -45,7 +45,7 @@ fn report(team: &mut Team, subject: &str, used: &str, report: Report) -> Answer 
     team.send(NO_ONE, Body::ReportIdentity(report))
 }
 
-fn reject(team: &mut Team, used: &str) {
+pub(super) fn reject(team: &mut Team, used: &str) {
     report(team, "subject", used, Report::Rejected(true)).unwrap();
 }
 
@@ -56,7 +56,7 @@ fn logout(team: &mut Team, provider_session: Vec<u8>) -> Report {
     })
 }
 
-fn works(team: &Team, session: &[u8]) -> bool {
+pub(super) fn works(team: &Team, session: &[u8]) -> bool {
     team.reader().session(session).unwrap().value.is_some()
 }
 
@@ -382,6 +382,7 @@ fn stores_a_sync_as_release_1_0_does_until_all_voters_are_upgraded() {
         request: 0,
         refresh_groups: Some(GroupSources::default()),
         unconfirmed: vec![OWNER],
+        unconfirmed_grants: vec![OWNER],
     };
     let held = send(&mut team, NO_ONE, Body::FinishComparison(finish));
     assert_eq!((held.confirmed_ms, held.unconfirmed.len()), (0, 0));
@@ -397,65 +398,6 @@ fn stores_a_sync_as_release_1_0_does_until_all_voters_are_upgraded() {
     assert_eq!(
         (approved.approved_removals, approved.approved_sync),
         (3, None)
-    );
-}
-
-#[test]
-fn a_sign_in_takes_no_role_or_group_away_while_a_sync_is_held() {
-    let mut team = Team::new();
-    for name in ["a", "b"] {
-        let group = CreateGroup {
-            name: name.to_owned(),
-            ..CreateGroup::default()
-        };
-        team.send(OWNER, Body::CreateGroup(group)).unwrap();
-    }
-    let mappings = [1, 2].map(|id| GroupMapping {
-        group: "crew".to_owned(),
-        id,
-    });
-    let provider = team
-        .save(&staff(), |one| one.groups = mappings.into())
-        .unwrap();
-    team.link(ANN, &provider, "subject").unwrap();
-    finish_sync(&mut team, Some(HeldSync::default()), None);
-    let mut grant = |occasion, role: Role, groups: &[u64]| {
-        let person = ApplyIdentity {
-            grants: Some(Grants {
-                role: role.into(),
-                groups: groups.to_vec(),
-                is_default_role: false,
-            }),
-            ..identity(occasion, &provider, "subject")
-        };
-        team.apply(NO_ONE, person).unwrap();
-        let account = team
-            .reader()
-            .linked_accounts(1, "")
-            .unwrap()
-            .value
-            .remove(0);
-        let grants = account.grants.unwrap();
-        (Role::try_from(grants.role).unwrap(), grants.groups)
-    };
-    assert_eq!(
-        grant(Occasion::SignIn, Role::Admin, &[1]),
-        (Role::Admin, vec![1])
-    );
-    assert_eq!(
-        grant(Occasion::SignIn, Role::Guest, &[2]),
-        (Role::Admin, vec![1, 2])
-    );
-    // The next sync applies its changes before it lifts the hold.
-    assert_eq!(
-        grant(Occasion::Present, Role::Moderator, &[2]),
-        (Role::Moderator, vec![2])
-    );
-    // A former user who returns gets only what the provider grants now.
-    grant(Occasion::Absent, Role::Member, &[]);
-    assert_eq!(
-        grant(Occasion::SignIn, Role::Member, &[]),
-        (Role::Member, vec![])
     );
 }
 
