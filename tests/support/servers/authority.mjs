@@ -16,7 +16,7 @@ export async function issueCertificate(names = "IP:127.0.0.1,DNS:localhost") {
   const folder = await mkdtemp(path.join(tmpdir(), "chatterbox-authority-"));
   /** @type {(name: string, ...args: string[]) => Promise<unknown>} */
   const create = (name, ...args) => {
-    const request = `req -x509 -days 2 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=${name}`;
+    const request = `req -x509 -days 90 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=${name}`;
     const files = ["-keyout", `${name}.key`, "-out", `${name}.pem`];
     return promisify(execFile)("openssl", [...request.split(" "), ...files, ...args], { cwd: folder });
   };
