@@ -79,7 +79,7 @@ test("a new cluster at the same address spares the old timeline, and a restored 
   const size = ["--replicas", "1", "--port", String(cluster.port)];
   const destroy = async () => {
     await cluster.ctl("down");
-    for (const name of ["r1", "membership", "cluster.json"])
+    for (const name of ["r1", "membership", "logs", "cluster.json"])
       await rm(path.join(cluster.data, name), { recursive: true });
   };
   archive.start(...WINDOW);
