@@ -52,7 +52,14 @@ async fn closes_a_socket_whose_session_ended_before_start() {
             }
             Some(false) => {
                 let active = false;
-                cluster.apply(1, command::Body::SetActive(SetActive { user, active }));
+                cluster.apply(
+                    1,
+                    command::Body::SetActive(SetActive {
+                        user,
+                        active,
+                        by_token: false,
+                    }),
+                );
             }
         }
         wait_until_rejected(&gateway, &client.token).await;

@@ -132,6 +132,16 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "once, when Rule::RECORDED_REVOCATION takes effect",
     ),
     (
+        "SELECT at_ms, author, record FROM audit ORDER BY id",
+        "SCAN audit",
+        "once, when Rule::DEPENDENT_GRANTS takes effect",
+    ),
+    (
+        "SELECT id FROM invitations WHERE uses_left > 0 AND room = ?1",
+        "SCAN invitations",
+        "the open invitations, when a room becomes private",
+    ),
+    (
         "SELECT record FROM audit ORDER BY id",
         "SCAN audit",
         "once per import, for the decisions of admins",

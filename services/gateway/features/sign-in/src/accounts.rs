@@ -256,7 +256,7 @@ pub(super) async fn deactivate_self(
     auth.require_session(caller).await?;
     let body = command::Body::SetActive(SetActive {
         user: caller.user.id.0,
-        active: false,
+        ..SetActive::default()
     });
     submit(auth, caller, request.cid, body).await
 }

@@ -183,7 +183,12 @@ async fn change(
             {
                 caller.require_device()?;
             }
-            Body::SetActive(SetActive { user, active })
+            let by_token = caller.user.scope.is_some();
+            Body::SetActive(SetActive {
+                user,
+                active,
+                by_token,
+            })
         }
         _ => return Err(Error::bad_request("send either role or active")),
     };

@@ -19,7 +19,7 @@ pub(crate) fn adopt_earlier_state(
     rules: Rules,
 ) -> Result<(), StorageError> {
     let mut has_owner_saved_settings = false;
-    let query = "SELECT at_ms, author, record FROM audit WHERE id > 0 ORDER BY id";
+    let query = "SELECT at_ms, author, record FROM audit ORDER BY id";
     let mut statement = connection.prepare_cached(query)?;
     let mut entries = statement.query([])?;
     while let Some(entry) = entries.next()? {

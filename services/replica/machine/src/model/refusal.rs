@@ -404,6 +404,9 @@ command_refusals! {
     PasswordNeedsOwner = 197, Forbidden,
         "only an owner can set another user's password or see their reset link: have the link \
          emailed to the user, or ask an owner";
+    ReactivationNeedsOwner = 199, Forbidden,
+        "through a group, this account would join a private room that you are not in: ask an owner \
+         to reactivate it";
     GroupNeedsOwner = 198, Forbidden,
         "a private room that you are not in follows this group, so only a signed-in owner or an \
          admin in that room can change the group's members";
@@ -476,7 +479,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=194).collect();
+        let expected: Vec<u64> = (1..=199).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -485,7 +488,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 195] {
+        for unknown in [0, 200] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

@@ -9,6 +9,7 @@ use rusqlite::Connection;
 
 use crate::model::error::StorageError;
 use crate::model::ids::{UserId, to_sql};
+use crate::model::roles::Role;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
@@ -19,18 +20,19 @@ fn admins_of(state: &BotState) -> impl Iterator<Item = u64> {
         .filter(|admin| *admin != 0)
 }
 
-/// Whether the account is an active owner or admin whom no identity provider has rejected.
-pub(crate) fn is_entitled(connection: &Connection, admin: u64) -> rusqlite::Result<bool> {
-    connection.exists(
-        "SELECT 1 FROM accounts WHERE id = ?1 AND deactivated_slot = 0 AND role <= 2
-           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = ?1 AND rejected = 1)",
-        [to_sql(admin)],
-    )
-}
-
+/// Whether one of the bot's admins is deactivated, demoted or rejected by an identity provider.
 pub(crate) fn lacks_admin(connection: &Connection, state: &BotState) -> rusqlite::Result<bool> {
     for admin in admins_of(state) {
-        if !is_entitled(connection, admin)? {
+        let lowest = match state.owners.contains(&admin) {
+            true => Role::Owner,
+            false => Role::Admin,
+        };
+        let is_entitled = connection.exists(
+            "SELECT 1 FROM accounts WHERE id = ?1 AND deactivated_slot = 0 AND role <= ?2
+               AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = ?1 AND rejected = 1)",
+            [to_sql(admin), lowest.number()],
+        )?;
+        if !is_entitled {
             return Ok(true);
         }
     }
@@ -49,10 +51,10 @@ pub(crate) fn has_dependent_bot(
     connection: &Connection,
     user: UserId,
 ) -> Result<bool, StorageError> {
-    let mut statement = connection.prepare_cached("SELECT state FROM bots WHERE user > 0")?;
+    let mut statement = connection.prepare_cached("SELECT user, state FROM bots ORDER BY user")?;
     let mut rows = statement.query([])?;
     while let Some(row) = rows.next()? {
-        if admins_of(&encoded::decode(row.get_ref(0)?)?).any(|admin| admin == user.0) {
+        if admins_of(&encoded::decode(row.get_ref(1)?)?).any(|admin| admin == user.0) {
             return Ok(true);
         }
     }

@@ -66,6 +66,7 @@ impl Draw<'_> {
                 ..BotUrls::default()
             }),
             new_secrets: self.chance(300),
+            by_token: self.chance(200),
         });
         (self.account(Account::is_admin), body)
     }

@@ -98,6 +98,15 @@ impl Draw<'_> {
                 self.target(author),
                 Change::UnlinkProvider(self.id(&[1, 2])),
             ),
+            _ if self.chance(500) => {
+                let (user, address) = self.known_address();
+                let link = v1::RequestPasswordLink {
+                    user: 0,
+                    secret_hash: self.hash(),
+                    address,
+                };
+                (user, Change::MailedLink(link))
+            }
             _ => (self.target(author), Change::MakeOwner(true)),
         };
         let restore = v1::RestoreAccess {

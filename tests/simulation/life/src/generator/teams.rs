@@ -46,12 +46,12 @@ impl Draw<'_> {
 
     pub(super) fn change_group(&mut self) -> (u64, Body) {
         let change = v1::ChangeGroup {
+            by_token: self.chance(200),
             group: self.id(&[1, 1, 2, 3]),
             name: self.chance(300).then(|| self.group_name()),
             description: self.chance(300).then(|| self.word(&["", "On call"])),
             add: self.some_accounts(),
             remove: self.some_accounts(),
-            ..Default::default()
         };
         (self.account(Account::is_admin), Body::ChangeGroup(change))
     }

@@ -34,6 +34,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
     let is_insider = team.is(author, Account::is_insider);
     let manages_rooms = is_insider || team.is_granted(author, BotPermission::ManageRooms);
     let is_owner = team.is(author, Account::is_owner);
+    let may_know_passwords = is_owner || is_admin && team.version < 15;
     let manages = |user: u64| {
         is_owner || is_admin && team.accounts.get(&user).is_some_and(|one| !one.is_admin())
     };
@@ -63,7 +64,9 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         // An operator sends it without an account.
         Body::RestoreAccess(restore) => {
             let makes_owner = matches!(restore.change, Some(Change::MakeOwner(_)));
-            author == GATEWAY || manages(restore.user) && restore.user != author && !makes_owner
+            let sees_link = matches!(restore.change, Some(Change::PasswordLink(_)));
+            let is_allowed = !makes_owner && (may_know_passwords || !sees_link);
+            author == GATEWAY || manages(restore.user) && restore.user != author && is_allowed
         }
         Body::EraseAccount(erase) => match erase.user == author {
             true => team.is_active(author) && !erase.rooms,
@@ -73,17 +76,17 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::RecordTransfer(record) => {
             author == GATEWAY
                 || match record.kind() {
-                    Transfer::Import | Transfer::ExportAll => is_owner,
-                    Transfer::ExportPublic => is_admin,
-                    Transfer::ExportOwn => team.is_active(author),
+                    Transfer::ExportPublic | Transfer::ExportAudit => is_admin,
+                    Transfer::ExportOwn | Transfer::ExportRoom => team.is_active(author),
+                    _ => is_owner,
                 }
         }
         Body::SetRetention(rule) => {
             is_owner && (rule.room == 0 || rule.days == 0 || team.may_see_room(author, rule.room))
         }
         Body::ApplyIdentity(apply) if apply.occasion() != Occasion::Link => author == GATEWAY,
+        Body::ResetPassword(_) => may_know_passwords,
         Body::SetRole(_)
-        | Body::ResetPassword(_)
         | Body::RevokeInvitation(_)
         | Body::CreateGroup(_)
         | Body::ChangeGroup(_)

@@ -251,6 +251,7 @@ impl Team {
             Body::StartSession(new) => (&new.token_hash, None),
             Body::InstallBot(new) => (&new.token_hash, None),
             Body::CreateToken(new) => (&new.token_hash, Some(&new.parent_hash)),
+            Body::CreateBot(new) if new.adopt => (&new.token_hash, None),
             Body::CreateBot(new) => (&new.token_hash, Some(&new.parent_hash)),
             _ => return,
         };

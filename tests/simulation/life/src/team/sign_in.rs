@@ -136,6 +136,9 @@ impl Team {
             Some(Change::PasswordLink(hash)) => {
                 self.sign_in.links.insert(hash.clone(), false);
             }
+            Some(Change::MailedLink(link)) => {
+                self.sign_in.links.insert(link.secret_hash.clone(), false);
+            }
             Some(Change::ClearSecondFactor(_)) => {
                 self.sign_in.factors.remove(&restore.user);
             }

@@ -119,6 +119,11 @@ impl Context<'_> {
         }
         if !command.active {
             self.require_other_owner(user)?;
+        } else if self.rules.has(Rule::NO_ESCALATION)
+            && !self.may_read_everything(author, command.by_token)?
+            && would_join_room_hidden_from(self.connection, user, author)?
+        {
+            return Err(CommandRefusal::ReactivationNeedsOwner.into());
         }
         self.store_active(author, user, command.active)?;
         let action = match command.active {
@@ -348,5 +353,21 @@ pub(crate) fn has_other_owner(connection: &Connection, user: UserId) -> rusqlite
         "SELECT 1 FROM accounts a WHERE a.role = 1 AND a.deactivated_slot = 0 AND a.id <> ?1
            AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = a.id AND rejected = 1)",
         [user],
+    )
+}
+
+/// Whether a reactivation would add the user, through a group, to a private room without `admin`. The room's
+/// members did not see that account when they chose the group.
+fn would_join_room_hidden_from(
+    connection: &Connection,
+    user: UserId,
+    admin: UserId,
+) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM user_groups g CROSS JOIN group_members m ON m.user_group = g.id AND m.user = ?1
+         CROSS JOIN followed_groups f ON f.user_group = g.id CROSS JOIN rooms r ON r.id = f.room
+         WHERE g.name_folded > '' AND r.kind <> 1 AND r.name_folded NOT LIKE '+!%'
+           AND NOT EXISTS (SELECT 1 FROM members WHERE room = f.room AND user IN (?1, ?2))",
+        [user, admin],
     )
 }

@@ -6,7 +6,7 @@
 use proto::v1::{AuditAction, BotState, CreateBot, CreateToken, TokenScope};
 
 use crate::features::audit;
-use crate::features::bots::imported::has_room_hidden_from;
+use crate::features::bots::imported::{has_room_hidden_from, note_access};
 use crate::features::bots::rows;
 use crate::features::sessions::commands::require_token_hash;
 use crate::model::applied::Answer;
@@ -26,7 +26,7 @@ impl Context<'_> {
         require_token_hash(&command.token_hash)?;
         self.require_role(author, None)?;
         let bot = UserId(command.account);
-        let before = rows::state(self.connection, bot)?;
+        let mut before = rows::state(self.connection, bot)?;
         // A person can be given the bot role, and a webhook's account never has a token or an admin.
         let is_bot = is_program(self.connection, bot)?
             && self.known_account(bot)?.active
@@ -35,8 +35,9 @@ impl Context<'_> {
             return Err(CommandRefusal::NoSuchBot.into());
         }
         let is_owner = self.may_read_everything(author, false)?;
-        let holds_token =
-            before.admin == author.0 && is_bot_with_token(self.connection, bot, self.timestamp.0)?;
+        let holds_token = before.admin == author.0
+            && !before.owners.contains(&author.0)
+            && is_bot_with_token(self.connection, bot, self.timestamp.0)?;
         if !is_owner && !holds_token && has_room_hidden_from(self.connection, bot, author)? {
             return Err(CommandRefusal::BotTokenNeedsOwner.into());
         }
@@ -50,6 +51,10 @@ impl Context<'_> {
             ..CreateToken::default()
         };
         self.insert_token(bot, &token, None)?;
+        if !holds_token {
+            (before.admin, before.owners) = (0, Vec::new());
+            note_access(self.connection, &mut before, bot, author)?;
+        }
         let follows_imports = !is_owner && is_imported_bot(self.connection, bot)?;
         let state = BotState {
             admin: author.0,

@@ -3,7 +3,7 @@
 //! Must hold: such a token shows an admin no imported history of a room that the admin cannot read. Owners are
 //! exempt, because they can export every room. Tests: tests/suite/features/transfer/bot_tokens.rs.
 
-use proto::v1::{AuditAction, CreateBot, CreateToken, ImportedBot, TokenScope};
+use proto::v1::{AuditAction, BotState, CreateBot, CreateToken, ImportedBot, TokenScope};
 use rusqlite::{Connection, params};
 
 use crate::features::audit;
@@ -59,7 +59,9 @@ impl Context<'_> {
         state.tickets.clear();
         state.urls = None;
         if self.rules.has(Rule::DEPENDENT_GRANTS) {
-            (state.admin, state.installed_by) = (author.0, 0);
+            (state.admin, state.installed_by, state.owners) = (0, 0, Vec::new());
+            note_access(self.connection, &mut state, bot, author)?;
+            state.admin = author.0;
         }
         self.store_bot(bot, &state)?;
         self.record(author, AuditAction::BotTokenCreated, audit::about(bot))?;
@@ -126,4 +128,19 @@ pub(super) fn has_room_hidden_from(
            AND NOT EXISTS (SELECT 1 FROM members WHERE room = m.room AND user = ?2)",
         params![bot, admin],
     )
+}
+
+/// Notes that an admin gets access to the bot. If that reveals private rooms, they must be an owner, and the bot
+/// is suspended when they stop being one. Call this before `state.admin` changes.
+pub(super) fn note_access(
+    connection: &Connection,
+    state: &mut BotState,
+    bot: UserId,
+    admin: UserId,
+) -> rusqlite::Result<()> {
+    let had_access = state.admin == admin.0 || state.owners.contains(&admin.0);
+    if !had_access && has_room_hidden_from(connection, bot, admin)? {
+        state.owners.push(admin.0);
+    }
+    Ok(())
 }

@@ -10,6 +10,7 @@ use proto::v1::{
 
 use crate::features::audit;
 use crate::features::bots::commands::keep_newest;
+use crate::features::bots::imported::note_access;
 use crate::features::bots::rows;
 use crate::features::sessions::commands::require_token_hash;
 use crate::features::sessions::token_parents::Parent;
@@ -96,6 +97,7 @@ impl Context<'_> {
         state.tickets.clear();
         state.installed_token_hash = token.token_hash;
         if self.rules.has(Rule::DEPENDENT_GRANTS) {
+            note_access(self.connection, &mut state, bot, UserId(consent.admin))?;
             state.installed_by = consent.admin;
         }
         self.store_bot(bot, &state)?;

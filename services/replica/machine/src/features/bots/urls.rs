@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use proto::v1::{AuditAction, AuditRecord, BotUrls, SetBotUrls};
 
 use crate::features::audit;
-use crate::features::bots::imported::has_room_hidden_from;
+use crate::features::bots::imported::{has_room_hidden_from, note_access};
 use crate::features::bots::rows;
 use crate::features::bots::slash_commands::{is_plain, require_slash_command};
 use crate::limits;
@@ -47,6 +47,9 @@ impl Context<'_> {
             admin: author.0,
             ..urls
         });
+        if state.urls.is_some() && self.rules.has(Rule::DEPENDENT_GRANTS) {
+            note_access(self.connection, &mut state, bot, author)?;
+        }
         if state.has_request_url() {
             state.holder = 0;
             state.tickets.clear();
@@ -85,6 +88,7 @@ impl Context<'_> {
             let is_imported = is_imported_bot(self.connection, bot)?;
             // A later import can add conversations, and then revokes only the access of `token_issuer`.
             state.admin == admin.0
+                && !state.owners.contains(&admin.0)
                 && (!is_imported || state.token_issuer == admin.0)
                 && !(by_token && has_room_hidden_from(self.connection, bot, admin)?)
         } else if is_imported_bot(self.connection, bot)? {

@@ -243,7 +243,7 @@ pub(crate) fn revoke_invitations_to(
     until_ms: u64,
 ) -> rusqlite::Result<()> {
     let invitations: Vec<i64> = connection.rows(
-        "SELECT id FROM invitations WHERE created_by > 0 AND uses_left > 0 AND room = ?1 AND created_ms <= ?2",
+        "SELECT id FROM invitations WHERE uses_left > 0 AND room = ?1 AND created_ms <= ?2",
         params![room, to_sql(until_ms)],
         |row| row.get(0),
     )?;

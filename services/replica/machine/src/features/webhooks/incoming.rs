@@ -87,8 +87,13 @@ impl Context<'_> {
         // Deactivation can be rejected if older rules let the bot become an admin or an owner. It comes
         // first, because a rejected command must not have deleted anything.
         let deactivates_first = self.rules.has(Rule::ATOMIC_HOOK_DELETION);
+        let deactivation = SetActive {
+            user,
+            active,
+            by_token: false,
+        };
         if deactivates_first {
-            self.set_active(author, &SetActive { user, active })?;
+            self.set_active(author, &deactivation)?;
         }
         for query in [
             "DELETE FROM hooks WHERE user = ?1",
@@ -97,7 +102,7 @@ impl Context<'_> {
             self.connection.run(query, [to_sql(user)])?;
         }
         if !deactivates_first {
-            self.set_active(author, &SetActive { user, active })?;
+            self.set_active(author, &deactivation)?;
         }
         self.record(author, AuditAction::HookDeleted, audit::about(UserId(user)))?;
         Ok(Answer::done())

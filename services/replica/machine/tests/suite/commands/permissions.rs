@@ -111,9 +111,9 @@ set_active:member       OA
 set_active:admin        O
 set_role:member         OA
 set_role:admin          O
-reset_password:member   OA
+reset_password:member   O
 reset_password:admin    O
-restore_access:member   OA
+restore_access:member   O
 restore_access:admin    O
 start_session           all
 confirm_session         all
@@ -132,7 +132,7 @@ delete_hook             OA
 create_bot              OA
 set_bot_permissions     OA
 set_bot_urls            OA
-authorize_bot           OA
+authorize_bot           O
 install_bot             -
 configure_bot           OA
 record_bot              b
@@ -330,6 +330,7 @@ fn enforces_permissions_in_the_workspace() {
                     let active = SetActive {
                         user: other,
                         active: true,
+                        by_token: false,
                     };
                     workspace.must(FIRST, Body::SetActive(active));
                     workspace.must(FIRST, set_role(other, role));
@@ -354,6 +355,10 @@ fn enforces_permissions_in_the_workspace() {
                 tested.insert(row);
                 let expected = match cell(WORKSPACE, row, 0) {
                     "" => Err(RefusalCode::BadRequest),
+                    // The account is looked up before the check for an owner.
+                    "O" if user == 4711 && letter == 'A' && row.ends_with(":member") => {
+                        Err(RefusalCode::NotFound)
+                    }
                     letters if !letters.contains(letter) => Err(RefusalCode::Forbidden),
                     _ if user == 4711 && row.ends_with(":member") => Err(RefusalCode::NotFound),
                     _ => Ok(()),
@@ -438,6 +443,7 @@ fn denies_everything_to_deactivated_accounts() {
                 Body::SetActive(SetActive {
                     user: SUBJECT,
                     active,
+                    by_token: false,
                 }),
             );
             let mut reader = workspace.fixture.machine.reader().unwrap();

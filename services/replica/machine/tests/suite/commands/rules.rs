@@ -24,11 +24,11 @@ fn never_returns_to_older_rules() {
     assert_eq!(version(&fixture), None);
     let second = fixture.log.batch(vec![post(2, 1, 1, "new")]);
     fixture.machine.apply(&[second]).unwrap();
-    assert_eq!(version(&fixture), Some(14));
+    assert_eq!(version(&fixture), Some(15));
     fixture.machine = Machine::open(fixture.path()).unwrap();
     let third = fixture.log.released_batch(vec![post(3, 1, 1, "old")]);
     fixture.machine.apply(&[third]).unwrap();
-    assert_eq!(version(&fixture), Some(14));
+    assert_eq!(version(&fixture), Some(15));
 }
 
 /// Property: a replica stops if its state has rules that it does not know, even when the next batch
@@ -110,6 +110,7 @@ fn changed_rights() -> Vec<(u64, Body, &'static str, &'static str)> {
             Body::SetActive(SetActive {
                 user,
                 active: false,
+                by_token: false,
             }),
             DONE,
             DONE,

@@ -69,7 +69,15 @@ fn set_role(number: u64, author: u64, user: u64, role: Role) -> Command {
 }
 
 fn set_active(number: u64, author: u64, user: u64, active: bool) -> Command {
-    command(number, author, Body::SetActive(SetActive { user, active }))
+    command(
+        number,
+        author,
+        Body::SetActive(SetActive {
+            user,
+            active,
+            by_token: false,
+        }),
+    )
 }
 
 fn is_session(f: &mut Fixture, number: u64) -> bool {
@@ -175,7 +183,14 @@ fn resets_a_forgotten_password() {
             Body::ResetPassword(ResetPassword { user, password }),
         )
     };
-    for (number, author, user) in [(20, 3, 1), (21, 3, 3), (22, 2, 1), (23, 2, 2), (24, 1, 1)] {
+    for (number, author, user) in [
+        (20, 3, 1),
+        (21, 3, 3),
+        (22, 2, 1),
+        (23, 2, 2),
+        (24, 1, 1),
+        (25, 2, 3),
+    ] {
         assert_eq!(
             code(&f.refused(reset(number, author, user, OTHER_PHC))),
             RefusalCode::Forbidden,
@@ -190,7 +205,7 @@ fn resets_a_forgotten_password() {
     assert_eq!(code(&unknown), RefusalCode::NotFound);
     let before = password_slot(&mut f, 3);
     assert!(is_session(&mut f, 10));
-    let (_, effects) = f.one_applied(reset(40, 2, 3, OTHER_PHC));
+    let (_, effects) = f.one_applied(reset(40, 1, 3, OTHER_PHC));
     let kinds: Vec<_> = user_effects(&effects)
         .into_iter()
         .map(|event| (event.user, event.kind.clone().unwrap()))

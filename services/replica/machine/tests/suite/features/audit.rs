@@ -69,11 +69,13 @@ fn records_neither_refusals_nor_changes_without_effect() {
     let foreign = SetActive {
         user: ANN,
         active: false,
+        by_token: false,
     };
     fixture.refused(command(900, BEN, Body::SetActive(foreign)));
     let same = SetActive {
         user: BEN,
         active: true,
+        by_token: false,
     };
     fixture.fresh(|cid| command(cid, ANN, Body::SetActive(same)));
     assert_eq!(entries(&fixture, ANN).unwrap().len(), before);

@@ -71,6 +71,13 @@ fn unknown_method(name: &str) -> Body {
     record(Step::UnknownMethod(name.to_owned()))
 }
 
+fn new_state() -> BotState {
+    BotState {
+        admin: ADMIN,
+        ..BotState::default()
+    }
+}
+
 fn erasure(user: u64) -> Body {
     Body::EraseAccount(EraseAccount {
         user,
@@ -84,7 +91,6 @@ fn erasure(user: u64) -> Body {
 fn replaces_the_settings_and_keeps_the_rest() {
     let mut team = Team::new();
     let bot = team.new_bot("Robot", &[]);
-    assert_eq!(team.bots(), []);
     team.open_socket(bot, 7);
     team.applied(bot, unknown_method("views.open"));
     team.applied(bot, trouble(1));
@@ -156,7 +162,8 @@ fn refuses_bad_settings_and_other_accounts() {
     for other in [0, ANN, hook, 4711, u64::MAX] {
         assert_eq!(configure(&mut team, other, &[]), Err(RefusalCode::NotFound));
     }
-    assert_eq!(team.rows_in("bots"), 0);
+    assert_eq!(team.rows_in("bots"), 1);
+    assert_eq!(team.bot_state(bot), new_state());
     assert_eq!(configure(&mut team, bot, &names[1..]), Ok(()));
 }
 
@@ -197,7 +204,7 @@ fn frees_the_names_of_a_bot_that_cannot_connect() {
         let [old, new] = ["Old", "New"].map(|name| team.new_bot(name, &[]));
         configure(&mut team, old, &["ask", "poll"]).unwrap();
         end(&mut team, old);
-        assert_eq!(team.bots(), []);
+        assert!(team.bots().iter().map(|one| one.bot).eq([new]));
         assert_eq!(configure(&mut team, old, &[]), Err(RefusalCode::NotFound));
         assert_eq!(configure(&mut team, new, &["ask"]), Ok(()));
         assert!(slash_command(&mut team, "poll").is_ok());
@@ -248,8 +255,8 @@ fn opens_one_socket_with_a_ticket_of_the_same_bot_within_a_minute() {
     for number in (0..=newest).chain([newest]) {
         team.applied(bot, ticket(number));
     }
-    assert_eq!(team.bot_state(bot), BotState::default());
-    assert_eq!(team.bots()[0].state, Some(BotState::default()));
+    assert_eq!(team.bot_state(bot), new_state());
+    assert_eq!(team.bots()[0].state, Some(new_state()));
     assert_eq!(team.send(bot, open(0, 7)), UNKNOWN, "displaced");
     assert_eq!(team.send(other, open(1, 7)), UNKNOWN, "foreign");
     for number in [1, newest] {

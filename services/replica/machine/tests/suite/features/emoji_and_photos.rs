@@ -155,7 +155,14 @@ fn shows_a_picture_to_those_who_see_its_owner_and_emoji_to_all() {
     assert_eq!(emoji(&w, ELSEWHERE), [("ship".to_owned(), OTHER)]);
 
     let (user, active) = (ELSEWHERE, false);
-    w.must(FIRST, Body::SetActive(SetActive { user, active }));
+    w.must(
+        FIRST,
+        Body::SetActive(SetActive {
+            user,
+            active,
+            by_token: false,
+        }),
+    );
     assert!(!can_read(&w, user, picture) && !can_read(&w, user, drawing));
     assert_eq!(emoji(&w, user), []);
 }

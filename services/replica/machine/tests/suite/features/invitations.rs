@@ -191,7 +191,13 @@ fn ends_invitations_with_the_rights_of_their_author() {
         let role = role.to_wire().into();
         Body::SetRole(SetRole { user: 2, role })
     };
-    let set_active = |active| Body::SetActive(SetActive { user: 2, active });
+    let set_active = |active| {
+        Body::SetActive(SetActive {
+            user: 2,
+            active,
+            by_token: false,
+        })
+    };
     let (room, user) = (2, 2);
     let removed = Body::RemoveMember(RemoveMember { room, user });
     let added = Body::AddMember(AddMember { room, user });

@@ -402,6 +402,7 @@ fn announces_new_work_and_a_freed_lease_but_no_renewal() {
             Body::SetActive(SetActive {
                 user,
                 active: false,
+                by_token: false,
             }),
             true,
         ),

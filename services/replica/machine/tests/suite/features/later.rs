@@ -166,7 +166,11 @@ fn change(id: &[u8]) -> ChangeScheduled {
 }
 
 fn set_active(active: bool) -> Body {
-    Body::SetActive(SetActive { user: BEN, active })
+    Body::SetActive(SetActive {
+        user: BEN,
+        active,
+        by_token: false,
+    })
 }
 
 #[test]

@@ -63,6 +63,7 @@ fn remove_cy_and_dee(f: &mut Fixture) {
         Body::SetActive(SetActive {
             user: DEE,
             active: false,
+            by_token: false,
         }),
     );
 }

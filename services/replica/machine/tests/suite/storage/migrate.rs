@@ -68,6 +68,7 @@ fn released_log() -> Log {
         Body::SetActive(SetActive {
             user,
             active: false,
+            by_token: false,
         }),
     ];
     let mut commands = vec![create_room(20, 1, "lab"), join(21, 2, room)];
@@ -135,7 +136,10 @@ const TABLES_14: &str = "
     removed_messages texts_to_forget user_events latest_user_events dedupe recent_answers files
     file_chunks file_usage";
 
-/// Turns a file of the current format into one of format 23.
+/// Turns a file of the current format into one of format 26.
+const FORMAT_26: &str = "DROP TABLE invitation_parents; PRAGMA user_version = 26;";
+
+/// Turns a file of format 26 into one of format 23.
 const FORMAT_23: &str = "
     DROP TABLE mention_blocks; DROP TABLE hidden_rooms; DROP TABLE blocked_accounts;
     DROP TABLE hourly_counts; DROP TABLE held_accounts; DROP TABLE room_purges;
@@ -212,6 +216,10 @@ const FORMAT_7: &str = "
 /// Converts the file to `format`, which must be the format of a release.
 pub(super) fn downgrade(path: &Path, format: i32) {
     let connection = Connection::open(path).unwrap();
+    connection.execute_batch(FORMAT_26).unwrap();
+    if format == 26 {
+        return;
+    }
     connection.execute_batch(FORMAT_23).unwrap();
     if format == 23 {
         return;
@@ -294,7 +302,8 @@ fn log_of(format: i32) -> Log {
         let version = match format {
             14 => 11,
             20 => 12,
-            _ => 13,
+            23 => 13,
+            _ => 14,
         };
         let payload = Batch { version, commands }.encode_to_vec();
         log.push(EntryKind::Batch, payload.into()).timestamp.0

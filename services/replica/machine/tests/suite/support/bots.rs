@@ -81,14 +81,15 @@ pub fn message_of(linked: &LinkedEvent) -> &MessageEvent {
 }
 
 impl Team {
-    /// Creates a bot with a token, which the owner adds to these rooms.
+    /// Creates a bot whose token the admin holds, and which the owner adds to these rooms.
     pub fn new_bot(&mut self, name: &str, rooms: &[u64]) -> u64 {
         let bot = CreateBot {
             name: name.to_owned(),
             token_hash: bot_token(name),
             ..CreateBot::default()
         };
-        let Ok(outcome::Result::AccountCreated(bot)) = self.answer(OWNER, Body::CreateBot(bot))
+        let Ok(outcome::Result::AccountCreated(bot)) =
+            self.answer(crate::support::sign_in::ADMIN, Body::CreateBot(bot))
         else {
             panic!("{name} was not created");
         };

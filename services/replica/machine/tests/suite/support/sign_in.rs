@@ -260,8 +260,15 @@ impl Team {
     }
 
     pub fn set_active(&mut self, user: u64, active: bool) {
-        self.send(OWNER, Body::SetActive(SetActive { user, active }))
-            .unwrap();
+        self.send(
+            OWNER,
+            Body::SetActive(SetActive {
+                user,
+                active,
+                by_token: false,
+            }),
+        )
+        .unwrap();
     }
 }
 
@@ -314,4 +321,13 @@ pub fn identity(occasion: Occasion, provider: &Provider, subject: &str) -> Apply
         name: "Cleo".to_owned(),
         ..ApplyIdentity::default()
     }
+}
+
+/// A reset link that an admin has emailed to this address.
+pub fn mailed_link(secret_hash: Vec<u8>, address: &str) -> restore_access::Change {
+    restore_access::Change::MailedLink(proto::v1::RequestPasswordLink {
+        user: 0,
+        secret_hash,
+        address: address.to_owned(),
+    })
 }

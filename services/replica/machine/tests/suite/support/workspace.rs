@@ -476,6 +476,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         Body::SetActive(SetActive {
             user,
             active: false,
+            by_token: false,
         })
     };
     let reset = |user| {

@@ -136,6 +136,20 @@ fn keeps_the_private_conversations_of_a_bot_from_other_admins_and_from_tokens() 
 }
 
 #[test]
+fn suspends_a_bot_whose_private_conversations_needed_an_owner_when_that_owner_is_demoted() {
+    let mut team = Team::new();
+    let (bot, _) = bot_of(&mut team, ADMIN);
+    message_privately(&mut team, bot);
+    team.applied(OWNER, set_role(BEN, Role::Owner));
+    let token = adopt(&mut team, BEN, bot).unwrap();
+    assert!(works(&team, &token));
+    team.applied(OWNER, set_role(BEN, Role::Admin));
+    assert!(!works(&team, &token));
+    assert_eq!(adopt(&mut team, BEN, bot).map(drop), FORBIDDEN);
+    assert_eq!(team.send(BEN, set_urls(bot, false)), FORBIDDEN);
+}
+
+#[test]
 fn does_not_treat_a_person_with_the_bot_role_as_a_bot() {
     let mut team = Team::new();
     let token = CreateToken {

@@ -127,8 +127,13 @@ fn a_code_is_worthless_once_its_admin_could_not_give_consent() {
         |team, _| team.send(OWNER, set_role(ADMIN, Role::Member)).unwrap(),
         |team, bot| team.set_active(bot, false),
         |team, bot| {
-            let hidden = team.new_room(OWNER, "hidden", true);
-            team.invite(hidden, bot);
+            let adoption = CreateBot {
+                account: bot,
+                adopt: true,
+                token_hash: team.fresh_hash(),
+                ..CreateBot::default()
+            };
+            team.applied(OWNER, Body::CreateBot(adoption));
         },
     ];
     for change in changes {

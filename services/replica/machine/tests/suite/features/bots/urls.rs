@@ -70,8 +70,8 @@ fn changes_the_secrets_only_on_request() {
 }
 
 #[test]
-fn hides_private_conversations_from_other_admins() {
-    let mut team = Team::new();
+fn replays_the_rule_of_version_14_for_other_admins() {
+    let mut team = Team::of_version(14);
     let bot = team.new_bot("Robot", &[GENERAL]);
     team.applied(ADMIN, set(bot, URL, false));
     let people = vec![bot];

@@ -139,7 +139,11 @@ fn drops_a_reminder_of_the_bot_itself() {
 fn sends_although_an_owner_has_deactivated_the_bot() {
     let mut fixture = with_bot();
     let (user, active) = (BOT, false);
-    let deactivate = Body::SetActive(SetActive { user, active });
+    let deactivate = Body::SetActive(SetActive {
+        user,
+        active,
+        by_token: false,
+    });
     let answer = fixture.fresh(|cid| command(cid, ANN, deactivate));
     assert!(matches!(answer, outcome::Result::Done(_)), "{answer:?}");
     fixture.fresh(add(BEN, 0, "@Ann @Ben @here"));
@@ -210,7 +214,17 @@ fn limits_reminders_and_skips_deactivated_accounts() {
     let blank = fixture.refused(add(ANN, 0, " ")(902));
     assert_eq!(blank.code(), RefusalCode::BadRequest);
     let (user, active) = (BEN, false);
-    fixture.fresh(|cid| command(cid, ANN, Body::SetActive(SetActive { user, active })));
+    fixture.fresh(|cid| {
+        command(
+            cid,
+            ANN,
+            Body::SetActive(SetActive {
+                user,
+                active,
+                by_token: false,
+            }),
+        )
+    });
     let first = due(&fixture)[0];
     assert_eq!(send(&mut fixture, first), None);
     let mut reader = fixture.machine.reader().unwrap();

@@ -88,7 +88,7 @@ fn leaves_no_way_back() {
     let provider = team.add_provider();
     team.link(ANN, &provider, "subject").unwrap();
     team.set_address(ANN, "ann@example.org");
-    team.restore(ADMIN, ANN, Change::PasswordLink(token(50)))
+    team.restore(OWNER, ANN, Change::PasswordLink(token(50)))
         .unwrap();
     let password = team.password(ANN);
     // The provider deactivates the account, so a later sync could reactivate it.
@@ -100,6 +100,7 @@ fn leaves_no_way_back() {
         Body::SetActive(SetActive {
             user: ANN,
             active: true,
+            by_token: false,
         }),
         Body::ResetPassword(ResetPassword {
             user: ANN,

@@ -68,23 +68,26 @@ fn deletes_what_the_account_created_and_nothing_else() {
 
 #[test]
 fn invitations_hide_a_deleted_room_before_its_members_are_removed() {
-    let mut team = Team::new();
-    let room = team.new_room(ANN, "private", true);
-    team.applied(ANN, Body::AddMember(AddMember { room, user: OWNER }));
-    let to_room = CreateInvitation {
-        room,
-        ..invitation(90, 1, Role::Member)
-    };
-    team.applied(OWNER, Body::CreateInvitation(to_room));
-    team.applied(ADMIN, erasure(ADMIN, ANN, true));
-    for _ in 0..10 {
-        if remaining(&team).contains(&room) {
-            team.applied(NO_ONE, expire(0));
+    // From version 15 on, the invitation is revoked.
+    for (version, expected) in [(14, &[0][..]), (15, &[])] {
+        let mut team = Team::of_version(version);
+        let room = team.new_room(ANN, "private", true);
+        team.applied(ANN, Body::AddMember(AddMember { room, user: OWNER }));
+        let to_room = CreateInvitation {
+            room,
+            ..invitation(90, 1, Role::Member)
+        };
+        team.applied(OWNER, Body::CreateInvitation(to_room));
+        team.applied(ADMIN, erasure(ADMIN, ANN, true));
+        for _ in 0..10 {
+            if remaining(&team).contains(&room) {
+                team.applied(NO_ONE, expire(0));
+            }
         }
+        let listed = team.reader().invitations(UserId(OWNER)).unwrap().value;
+        let rooms: Vec<u64> = listed.iter().flatten().map(|one| one.room).collect();
+        assert_eq!(rooms, expected);
     }
-    let listed = team.reader().invitations(UserId(OWNER)).unwrap().value;
-    let rooms: Vec<u64> = listed.iter().flatten().map(|one| one.room).collect();
-    assert_eq!(rooms, [0]);
 }
 
 #[test]

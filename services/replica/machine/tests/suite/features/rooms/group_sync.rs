@@ -69,7 +69,13 @@ fn only_admins_choose_a_group() {
 fn adds_a_deactivated_member_after_reactivation() {
     let mut team = Team::new();
     let group = team.fixture.group("crew", &[ANN]);
-    let set_active = |active| Body::SetActive(SetActive { user: ANN, active });
+    let set_active = |active| {
+        Body::SetActive(SetActive {
+            user: ANN,
+            active,
+            by_token: false,
+        })
+    };
     team.applied(OWNER, set_active(false));
     let room = room_of_group(&mut team, group);
     assert_eq!(members(&team, room), [OWNER]);
@@ -114,6 +120,28 @@ fn applies_a_large_change_in_steps() {
     change(&mut team, group, &[], &crowd);
     team.run_retention();
     assert_eq!(rooms.map(|room| members(&team, room).len()), [1, 1]);
+}
+
+#[test]
+fn lets_no_outsider_reactivate_an_account_into_a_private_room() {
+    let mut team = Team::new();
+    let group = team.fixture.group("crew", &[ANN, BEN]);
+    team.set_active(ANN, false);
+    room_of_group(&mut team, group);
+    team.set_active(BEN, false);
+    let reactivate = |user| {
+        Body::SetActive(SetActive {
+            user,
+            active: true,
+            by_token: false,
+        })
+    };
+    assert_eq!(
+        team.send(ADMIN, reactivate(ANN)),
+        Err(RefusalCode::Forbidden)
+    );
+    assert_eq!(team.send(ADMIN, reactivate(BEN)), Ok(()));
+    assert_eq!(team.send(OWNER, reactivate(ANN)), Ok(()));
 }
 
 #[test]

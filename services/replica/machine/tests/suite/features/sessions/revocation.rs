@@ -5,7 +5,9 @@ use prost::Message as _;
 use proto::v1::command::Body;
 use proto::v1::*;
 
-use crate::support::sign_in::{ADMIN, ANN, BEN, MINUTE_MS, NO_ONE, OWNER, Team, new_app, sign_up};
+use crate::support::sign_in::{
+    ADMIN, ANN, BEN, MINUTE_MS, NO_ONE, OWNER, Team, mailed_link, new_app, sign_up,
+};
 use crate::support::team::invitation;
 use crate::support::workspace::set_role;
 use crate::support::{Fixture, command, leave, token};
@@ -94,7 +96,8 @@ fn keeps_the_links_of_an_admin_revoked_when_the_rights_return() {
             ..invitation(70, 1, Role::Member)
         };
         team.send(ADMIN, Body::CreateInvitation(new)).unwrap();
-        team.restore(ADMIN, BEN, restore_access::Change::PasswordLink(token(71)))
+        team.set_address(BEN, "ben@example.org");
+        team.restore(ADMIN, BEN, mailed_link(token(71), "ben@example.org"))
             .unwrap();
         match loss {
             "role" => team.send(OWNER, set_role(ADMIN, Role::Member)).unwrap(),

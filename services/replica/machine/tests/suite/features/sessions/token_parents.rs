@@ -124,6 +124,7 @@ fn ends_the_descendants_of_a_token_on_every_path() {
     let deactivate = Body::SetActive(SetActive {
         user: ADMIN,
         active: false,
+        by_token: false,
     });
     let all = vec![PARENT, CHILD, GRANDCHILD, OF_BOT, OF_FREE_BOT, UNRELATED];
     for (author, body, left) in [
@@ -134,7 +135,8 @@ fn ends_the_descendants_of_a_token_on_every_path() {
         (ADMIN, set_password(PARENT), vec![PARENT, OF_FREE_BOT]),
         (ADMIN, set_password(CHILD), vec![OF_FREE_BOT]),
         (OWNER, reset, vec![OF_FREE_BOT]),
-        (OWNER, deactivate, vec![OF_FREE_BOT]),
+        // The bot that the admin created in a session is suspended.
+        (OWNER, deactivate, vec![]),
     ] {
         let path = format!("{body:?}");
         let mut fixture = admin_with_a_chain();

@@ -112,7 +112,14 @@ fn guests_bots_and_deactivated_users_gain_no_access() {
         let mut f = fixture();
         f.accept(OWNER, readable(true));
         f.give_role(ANN, role);
-        f.accept(OWNER, Body::SetActive(SetActive { user: ANN, active }));
+        f.accept(
+            OWNER,
+            Body::SetActive(SetActive {
+                user: ANN,
+                active,
+                by_token: false,
+            }),
+        );
         assert_eq!(refusal(&f, PUBLIC), Some(ReadRefusal::NoSuchRoom));
         assert!(found(&f, true).is_empty() && !is_readable(&f, ANN));
     }

@@ -157,6 +157,7 @@ fn reports_what_a_command_has_changed_for_the_team() {
             Body::SetActive(SetActive {
                 user: 3,
                 active: false,
+                by_token: false,
             }),
             TeamChanges::of_person(3),
         ),

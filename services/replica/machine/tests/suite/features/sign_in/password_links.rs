@@ -8,7 +8,9 @@ use proto::v1::{
     UsePasswordLink, apply_identity::Occasion, outcome,
 };
 
-use crate::support::sign_in::{ADMIN, ANN, Answer, BEN, NO_ONE, OWNER, Team, identity, new_app};
+use crate::support::sign_in::{
+    ADMIN, ANN, Answer, BEN, NO_ONE, OWNER, Team, identity, mailed_link, new_app,
+};
 use crate::support::workspace::{PHC, set_role};
 use crate::support::{command, token};
 
@@ -59,7 +61,7 @@ fn counts_once_ends_the_rest_and_leaves_the_second_factor() {
         let old = team.password(ANN);
         let links = [
             mail(&mut team, ANN, ADDRESS).unwrap(),
-            hand_over(&mut team, ADMIN),
+            hand_over(&mut team, OWNER),
         ];
         set_password(&mut team, &links[used]).unwrap();
         for link in &links {
@@ -92,7 +94,7 @@ fn returns_the_same_name_to_a_retry_of_a_renamed_user() {
     let mut team = Team::new();
     team.send(ANN, rename("Anna")).unwrap();
     let used = Body::UsePasswordLink(UsePasswordLink {
-        secret_hash: hand_over(&mut team, ADMIN),
+        secret_hash: hand_over(&mut team, OWNER),
         password: PHC.to_owned(),
     });
     let used = command(team.fixture.fresh_cid(), NO_ONE, used);
@@ -143,7 +145,10 @@ fn counts_only_while_its_author_could_make_it() {
     ];
     for (index, change) in changes.into_iter().enumerate() {
         let mut team = Team::new();
-        let link = hand_over(&mut team, ADMIN);
+        let link = team.fresh_hash();
+        team.set_address(ANN, ADDRESS);
+        team.restore(ADMIN, ANN, mailed_link(link.clone(), ADDRESS))
+            .unwrap();
         assert!(is_valid_at(&team, &link, 0));
         change(&mut team);
         assert_eq!(
@@ -158,7 +163,7 @@ fn counts_only_while_its_author_could_make_it() {
 fn lets_no_visitor_end_a_link() {
     let mut team = Team::new();
     team.set_address(ANN, ADDRESS);
-    let replaced = hand_over(&mut team, ADMIN);
+    let replaced = hand_over(&mut team, OWNER);
     let mut links = vec![
         mail(&mut team, ANN, ADDRESS).unwrap(),
         hand_over(&mut team, OWNER),

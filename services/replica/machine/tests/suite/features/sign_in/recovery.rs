@@ -5,12 +5,11 @@ use proto::v1::change_own_sign_in::Change as Own;
 use proto::v1::command::Body;
 use proto::v1::proof::First;
 use proto::v1::restore_access::Change;
-use proto::v1::{
-    AuditAction, CreateBot, RefusalCode, RequestPasswordLink, ResetPassword,
-    apply_identity::Occasion,
-};
+use proto::v1::{AuditAction, CreateBot, RefusalCode, ResetPassword, apply_identity::Occasion};
 
-use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, OWNER, Team, identity, new_app, passkey};
+use crate::support::sign_in::{
+    ADMIN, ANN, BEN, NO_ONE, OWNER, Team, identity, mailed_link, new_app, passkey,
+};
 use crate::support::token;
 use crate::support::workspace::{PHC, set_role};
 
@@ -59,13 +58,7 @@ fn shows_a_link_only_to_owners_and_lets_admins_have_it_emailed() {
         let found = team.reader().check_password_link(&token(secret), 0);
         found.unwrap().value.is_some()
     };
-    let mailed = |address: &str| {
-        Change::MailedLink(RequestPasswordLink {
-            user: 0,
-            secret_hash: token(8),
-            address: address.to_owned(),
-        })
-    };
+    let mailed = |address| mailed_link(token(8), address);
     let (user, password) = (ANN, PHC.to_owned());
     let reset = Body::ResetPassword(ResetPassword { user, password });
     assert_eq!(team.send(ADMIN, reset), forbidden);

@@ -103,7 +103,7 @@ fn refuses_malformed_people_rooms_and_pictures() {
     ];
     steps.extend(people.map(|one| import(0, Step::Person(one))));
     steps.extend(rooms.map(|one| import(0, Step::Room(one))));
-    for (kind, detail) in [(9, "slack"), (0, "a\nb"), (0, &"a".repeat(65))] {
+    for (kind, detail) in [(99, "slack"), (0, "a\nb"), (0, &"a".repeat(65))] {
         steps.push(Body::RecordTransfer(RecordTransfer {
             kind,
             detail: detail.to_owned(),

@@ -213,7 +213,7 @@ fn keeps_the_address_of_an_account_that_is_claimed_by_a_link() {
     // The second link replaces a password that an intruder may have known, so it also removes the
     // email address.
     for (link, found) in [(50, Some(cleo)), (51, None)] {
-        team.restore(ADMIN, cleo, Change::PasswordLink(token(link)))
+        team.restore(OWNER, cleo, Change::PasswordLink(token(link)))
             .unwrap();
         let used = UsePasswordLink {
             secret_hash: token(link),

@@ -106,7 +106,7 @@ impl Team {
 
     /// Resets the password of an account as the admin, and signs in with it.
     fn take_over(&mut self, user: u64, session: u64) -> u64 {
-        self.must(ADMIN, reset(user));
+        self.must(OWNER, reset(user));
         let password_slot = self.fixture.machine.applied().slot.0;
         self.must(user, sign_in(session, password_slot));
         password_slot
@@ -162,7 +162,11 @@ fn remove(user: u64) -> Body {
 }
 
 fn set_active(user: u64, active: bool) -> Body {
-    Body::SetActive(SetActive { user, active })
+    Body::SetActive(SetActive {
+        user,
+        active,
+        by_token: false,
+    })
 }
 
 fn reset(user: u64) -> Body {
@@ -355,10 +359,10 @@ fn locks_out_no_guest_whom_older_rules_made_a_bot() {
     team.must(ADMIN, set_role(guest, Role::Bot));
     team.version = CURRENT;
     team.forbids(guest, Body::SetPassword(change));
-    team.forbids(ADMIN, reset(guest));
+    team.forbids(OWNER, reset(guest));
     assert!(team.has_credentials(guest) && team.has_session(guest));
     team.must(ADMIN, set_role(guest, Role::Guest));
-    team.must(ADMIN, reset(guest));
+    team.must(OWNER, reset(guest));
     assert!(team.has_credentials(guest));
 }
 
