@@ -198,12 +198,7 @@ impl SignIn {
         let (subject, text) = email.language.email(email.template, &arguments);
         let sent = mailer.send_text(email.address, &subject, text).await;
         // The SMTP server's error can quote the email.
-        sent.map_err(|why| {
-            Error::internal(format!(
-                "cannot send the email: {}",
-                why.replace(&secret, "…")
-            ))
-        })
+        sent.map_err(|why| Error::internal(why.replace(&secret, "…")))
     }
 
     /// The state machine decides whether the account gets one.
