@@ -11,10 +11,10 @@ use cluster_client::args::ClusterArgs;
 use cluster_client::leader;
 use data_encoding::BASE64URL_NOPAD;
 use local_cluster::plan::PORT;
-use local_cluster::state::State;
 use proto::v1::restore_user_access_request::Change;
 use proto::v1::{RestoreUserAccessRequest, Role, SignInSummary};
 use sha2::{Digest as _, Sha256};
+use supervisor::first_owner::page_url;
 use terminal::{Output, shell_word};
 
 use self::errors::explain;
@@ -156,9 +156,9 @@ async fn restore(args: &PersonArgs, change: Change) -> anyhow::Result<SignInSumm
 /// The address of the local cluster, unless flags name another cluster.
 fn local_url(cluster: &ClusterArgs) -> String {
     let is_local = cluster.membership.is_none() && cluster.replica.is_empty();
-    let state = State::load(&cluster.data.data).ok().flatten();
-    let state = state.filter(|_| is_local);
-    state.map_or_else(|| format!("http://localhost:{PORT}"), |state| state.url)
+    let url = is_local.then(|| page_url(&cluster.data.data).ok());
+    url.flatten()
+        .unwrap_or_else(|| format!("http://localhost:{PORT}"))
 }
 
 /// The address with a slash at its end.

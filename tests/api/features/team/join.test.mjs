@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { GENERAL } from "../../../support/client.mjs";
 import { LoopbackServer } from "../../../support/loopback-server.mjs";
+import { eventually } from "../../../support/waiting.mjs";
 
 test("a second server joins a running local cluster, and gets a voter", async () => {
   const first = await LoopbackServer.local("first");
@@ -23,4 +24,9 @@ test("a second server joins a running local cluster, and gets a voter", async ()
   assert.equal(await gateway(), before, "a restart would disconnect the users");
   await second.client(ann).post({ id: GENERAL }, "from after");
   assert.deepEqual(await second.client(ann).texts("general"), ["from before", "from after"]);
+  await eventually(async () => {
+    const { entries } = await first.client(ann).ok("GET", "/audit?action=server_joined");
+    assert.deepEqual(entries.map(({ detail }) => detail), ["second"]);
+  });
+  assert.equal((await first.client(ann).ok("GET", "/audit?action=replica_joined")).entries.length, 1);
 });
