@@ -100,6 +100,8 @@ x-replica-environment: &replica-environment
   # Reachable inside the cluster's network only.
   CHATTERBOX_REPLICA_METRICS: 0.0.0.0:1090
   CHATTERBOX_REPLICA_TLS: *certificate
+  # Takes effect only if the operator turns TLS off with an empty CHATTERBOX_CERTIFICATES.
+  CHATTERBOX_REPLICA_ALLOW_PLAINTEXT: &plaintext "true"
   CHATTERBOX_REPLICA_DEMO: "${CHATTERBOX_DEMO:-false}"
 
 x-replica: &replica
@@ -212,6 +214,7 @@ services:
       CHATTERBOX_MEMBERSHIP_REPLICAS: "3"
       CHATTERBOX_MEMBERSHIP_METRICS: 0.0.0.0:1090
       CHATTERBOX_MEMBERSHIP_TLS: *certificate
+      CHATTERBOX_MEMBERSHIP_ALLOW_PLAINTEXT: *plaintext
     volumes: ["membership:/data", "tls-membership:/tls/own:ro", "started:/started:ro"]
     healthcheck:
       <<: *probe

@@ -68,6 +68,8 @@ spec:
             capabilities: {drop: [ALL]}
           envFrom:
             - configMapRef: {name: membership}
+          env:
+            - {name: CHATTERBOX_MEMBERSHIP_ALLOW_PLAINTEXT, value: "true"}
           ports:
             - {name: grpc, containerPort: 1051}
             - {name: metrics, containerPort: 1090}

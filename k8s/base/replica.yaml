@@ -88,6 +88,7 @@ spec:
             # Kubernetes 1.35 and later copy this label from the node. Without it the value is empty.
             - name: CHATTERBOX_REPLICA_ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            - {name: CHATTERBOX_REPLICA_ALLOW_PLAINTEXT, value: "true"}
           ports:
             - {name: grpc, containerPort: 1061}
             - {name: metrics, containerPort: 1090}

@@ -121,7 +121,7 @@ tls:
   # chart: a Job creates a certificate authority (CA) and the certificates, and a CronJob renews them.
   # cert-manager: cert-manager issues and renews the certificates. Install it first.
   # existing: you provide the Secrets below, each with ca.crt, tls.crt and tls.key.
-  # none: plain text.
+  # none: plain text. The chart sets `allow_plaintext` for the replicas and the membership service.
   source: chart
   existingSecrets:
     replica: replica-tls

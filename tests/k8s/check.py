@@ -105,6 +105,8 @@ def encryption(overlay, objects):
         container = workloads(objects)[name]["spec"]["template"]["spec"]["containers"][0]
         given = environment(objects, container, f"{name}-0")
         is_encrypted = f"CHATTERBOX_{name.upper()}_TLS" in given
+        allowed = given.get(f"CHATTERBOX_{name.upper()}_ALLOW_PLAINTEXT")
+        assert allowed == (None if is_encrypted else "true"), f"{overlay}: {name}"
         for (kind, service), found in objects.items():
             if kind == "Service" and service.startswith(name):
                 (port,) = found["spec"]["ports"]

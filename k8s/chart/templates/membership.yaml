@@ -37,15 +37,15 @@ spec:
           command: [/usr/local/bin/membership]
           {{- include "chatterbox.container" (list . $own) | nindent 10 }}
           {{- include "chatterbox.envFrom" (list . "membership") | nindent 10 }}
-          {{- if or $hasTls $own.env }}
           env:
             {{- if $hasTls }}
             - {name: CHATTERBOX_MEMBERSHIP_TLS, value: /tls/own}
             # For the readiness probe, and for operators who call chatterbox in this pod.
             - {name: CHATTERBOX_TLS, value: /tls/operator}
+            {{- else }}
+            - {name: CHATTERBOX_MEMBERSHIP_ALLOW_PLAINTEXT, value: "true"}
             {{- end }}
             {{- with $own.env }}{{ toYaml . | nindent 12 }}{{ end }}
-          {{- end }}
           ports:
             - {name: grpc, containerPort: 1051}
             - {name: metrics, containerPort: 1090}

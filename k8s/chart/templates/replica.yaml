@@ -72,6 +72,8 @@ spec:
             - {name: CHATTERBOX_REPLICA_TLS, value: /tls/own}
             # For the readiness probe.
             - {name: CHATTERBOX_TLS, value: /tls/own}
+            {{- else }}
+            - {name: CHATTERBOX_REPLICA_ALLOW_PLAINTEXT, value: "true"}
             {{- end }}
             {{- with $own.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:

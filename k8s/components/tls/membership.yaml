@@ -9,6 +9,7 @@ spec:
         - name: membership
           env:
             - {name: CHATTERBOX_MEMBERSHIP_TLS, value: /tls/own}
+            - {name: CHATTERBOX_MEMBERSHIP_ALLOW_PLAINTEXT, $patch: delete}
             # For the readiness probe, and for operators who call chatterbox in this pod (`kubectl
             # exec`): an operator's certificate permits more than that of the service.
             - {name: CHATTERBOX_TLS, value: /tls/operator}

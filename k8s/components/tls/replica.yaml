@@ -9,6 +9,7 @@ spec:
         - name: replica
           env:
             - {name: CHATTERBOX_REPLICA_TLS, value: /tls/own}
+            - {name: CHATTERBOX_REPLICA_ALLOW_PLAINTEXT, $patch: delete}
             # For the readiness probe.
             - {name: CHATTERBOX_TLS, value: /tls/own}
           volumeMounts:

@@ -211,6 +211,8 @@ impl Engine {
             "-e",
             "CHATTERBOX_REPLICA_MEMBERSHIP=http://membership:1051",
             "-e",
+            "CHATTERBOX_REPLICA_ALLOW_PLAINTEXT=true",
+            "-e",
             &advertise,
             &self.image,
             "/usr/local/bin/replica",
