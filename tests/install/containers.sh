@@ -29,7 +29,7 @@ work=$(mktemp -d)
 cleanup() {
     [ -n "${KEEP:-}" ] || {
         for each in "$PROJECT" "$RESTORED" "$PUBLIC"; do
-            compose "$each" --profile operator down --volumes >/dev/null 2>&1 || true
+            compose "$each" --profile operator --profile archive down --volumes >/dev/null 2>&1 || true
         done
     }
     docker network rm "$LAN" >/dev/null 2>&1 || true
@@ -213,7 +213,7 @@ archive_and_restore() {
     head -c 1500000 /dev/urandom >"$work/upload"
     file=$(api files/upload -T "$work/upload" | sed -n 's/.*"id":"\([0-9]*\)".*/\1/p')
     holds "$(chat "$PROJECT" Gus 'after the base backup')" 'Gus: after the base backup'
-    compose "$PROJECT" --profile operator down --volumes
+    compose "$PROJECT" --profile operator --profile archive down --volumes
     compose "$RESTORED" up --no-start
     # The new project has no certificates yet.
     compose "$RESTORED" run --rm --no-deps -T archiver /usr/local/bin/chatterbox \
@@ -285,7 +285,7 @@ strangers_get_no_account() {
 }
 
 publish() {
-    compose "$RESTORED" --profile operator down --volumes
+    compose "$RESTORED" --profile operator --profile archive down --volumes
     copy_tracked "$work/copy" .
     mkdir "$work/certificate"
     openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=chat.example.org -days 1 \
