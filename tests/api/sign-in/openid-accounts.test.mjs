@@ -193,13 +193,6 @@ test("maps groups to roles and groups, and suspends them without the claim", asy
   assert.equal((await enter(provider, "boss")).me.role, "owner");
 });
 
-test("treats a group overage at a sign-in like a missing claim", async (t) => {
-  const provider = await addProvider(team, t, server, { roles: [{ group: "it", role: "admin" }] });
-  assert.equal((await enter(provider, "rex", { name: "Rex", groups: ["it"] })).me.role, "admin");
-  server.alterToken = ({ claims }) => Object.assign(claims, { _claim_names: { groups: "src1" } });
-  assert.equal((await enter(provider, "rex", { name: "Rex" })).me.role, "member");
-});
-
 test("does not let a deactivated account in at any provider, but admits a newcomer with its address", async (t) => {
   const provider = await addProvider(team, t, server, { links_by_address: true });
   const claims = { name: "Max", ...verified("max@example.org") };

@@ -44,7 +44,7 @@ test("understands each spelling of a verified address", async (t) => {
   }
 });
 
-test("at a sign-in, only an empty groups claim means no groups", async (t) => {
+test("a sign-in confirms no role with an empty, missing or overflowing groups claim", async (t) => {
   const provider = await add(t, {}, { roles: [{ group: "it", role: "admin" }] });
   const roleWith = async (/** @type {object} */ more) => {
     provider.server.alterToken = ({ claims }) => Object.assign(claims, more);
@@ -52,15 +52,15 @@ test("at a sign-in, only an empty groups claim means no groups", async (t) => {
     await ann.visit(provider, "ann");
     return (await ann.me()).role;
   };
-  for (const [claims, role] of [
-    [{ groups: [] }, "member"],
-    [{}, "admin"],
-    [{ groups: null }, "admin"],
-    [{ _claim_names: { groups: "src1" } }, "admin"],
-    [{ hasgroups: true }, "admin"],
+  for (const claims of [
+    { groups: [] },
+    {},
+    { groups: null },
+    { _claim_names: { groups: "src1" } },
+    { hasgroups: true },
   ]) {
     assert.equal(await roleWith({ groups: ["it"] }), "admin");
-    assert.equal(await roleWith(claims), role, JSON.stringify(claims));
+    assert.equal(await roleWith(claims), "member", JSON.stringify(claims));
   }
 });
 

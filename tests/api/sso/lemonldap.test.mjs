@@ -140,7 +140,7 @@ test("holds the sync if groups are renamed or the portal omits them, until an ow
   await rename("", "-new");
   await expectSync(everything);
   await signInWithToken(team, provider, logins[0]);
-  assert.deepEqual(await counts(logins), unchanged);
+  assert.deepEqual(await counts(logins), { admins: 2, group: 5, room: 5 });
   await rename("-new", "");
   await expectSync(undefined);
 

@@ -178,7 +178,7 @@ test("turns passwords off, and then keeps the last provider", async () => {
   await expect(olga.id("policy-passwords-warning")).toContainText("invitations will stop working");
   await olga.id("policy-save").click();
   await expect(olga.id("policy-passwords-warning")).toHaveCount(0);
-  assert.equal((await api(olga, "GET", "/sign-in/settings")).policy.session_minutes, 24 * 60);
+  assert.equal((await api(olga, "GET", "/sign-in/settings")).policy.passwords, false);
   await form.field("delete").click();
   await olga.id("confirm").click();
   await olga.page
