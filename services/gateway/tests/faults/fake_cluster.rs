@@ -200,6 +200,7 @@ impl FakeCluster {
             sends_burst: 10_000,
             argon2_memory_kib: 8,
             argon2_passes: 1,
+            trial: true,
             ..Options::default()
         }
     }

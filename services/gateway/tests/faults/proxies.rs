@@ -87,17 +87,18 @@ async fn limits_a_proxy_that_names_no_client() {
 
 /// Two proxies in a row affect neither the check of the origin nor the `Secure` flag of the cookie.
 #[tokio::test(flavor = "multi_thread")]
-async fn signs_up_behind_two_proxies() {
+async fn signs_in_behind_two_proxies() {
     let cluster = FakeCluster::start().await;
     let gateway = behind_a_proxy(&cluster).await;
-    let body = json!({"cid": cid(), "name": "alice"});
+    let body = || json!({"cid": cid(), "name": "alice", "password": "correct horse"});
+    assert_eq!(post(&gateway, "/api/v1/sign-up", &[], &body()).await.0, 201);
     let headers = [
         ("host", "chat.example.org:443"),
         ("origin", "https://chat.example.org"),
         ("x-forwarded-proto", "https, http"),
     ];
-    let (status, answer) = post(&gateway, "/api/v1/sign-up", &headers, &body).await;
-    assert_eq!(status, 201);
+    let (status, answer) = post(&gateway, "/api/v1/sign-in", &headers, &body()).await;
+    assert_eq!(status, 200);
     let cookie = answer["set-cookie"].to_str().unwrap();
     assert!(cookie.ends_with("; Secure"), "{cookie}");
 }
