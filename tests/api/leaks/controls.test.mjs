@@ -113,6 +113,8 @@ test("with access", async (t) => {
   await scene.plant();
   await scene.subscribe();
   await scene.queue();
+  // A reset link can be emailed only to an account with an address.
+  await scene.confirmEmail(team.bystander, {});
 
   /** The operations that failed for every reader. @type {{name: string, reads: boolean, errors: string[]}[]} */
   const failures = [];

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { PASSWORD } from "../../support/credentials.mjs";
+import { newSecret, PASSWORD } from "../../support/credentials.mjs";
 import { MattermostExport } from "../../support/exports/mattermost.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
 import { until } from "../../support/waiting.mjs";
@@ -85,6 +85,47 @@ async function install(team, bot) {
   const code = new URL(url).searchParams.get("code");
   const { body } = await bot.http("POST", "/slack/api/oauth.v2.access", { client_id, client_secret, code });
   return team.withToken(body.access_token);
+}
+
+/** @param {Scene} scene */
+async function signUpAsAdmin(scene) {
+  scene.person = await signUp(scene.team);
+  await scene.changePerson({ role: "admin" });
+}
+
+/** The reader is a bot whose token an admin holds. @param {Scene} scene */
+async function createBotAsAdmin(scene) {
+  await signUpAsAdmin(scene);
+  scene.clients.bot = await newBot(scene.team, scene.person);
+}
+
+/** The reader signs up with an invitation to the room, which an owner's token has created. @param {Scene} scene */
+async function signUpByInvitation(scene) {
+  const { team, markers, loss } = scene;
+  scene.room = (
+    await team.socket.request({ t: "create", name: markers.of("name"), private: !loss.isPublic })
+  ).room;
+  scene.inviter = await newToken(team, team.owner);
+  scene.invitation = newSecret();
+  await scene.inviter.ok("POST", "/invitations", {
+    secret: scene.invitation,
+    role: "member",
+    room: scene.room,
+    uses: 2,
+  });
+  scene.person = await sessionOf(
+    team,
+    await team.visitor().signUp(team.newName("invited"), scene.invitation),
+  );
+}
+
+/** The reader is removed from the room, and tries the invitation again under another name. @param {Scene} scene */
+async function reuseInvitation(scene) {
+  const { team, invitation } = scene;
+  await scene.request({ t: "remove", user: scene.person.id });
+  const browser = team.visitor();
+  await browser.send("POST", "/sign-up", { name: team.newName("invited"), password: PASSWORD, invitation });
+  if (await browser.me()) scene.clients.session = await sessionOf(team, browser);
 }
 
 /** @param {Scene} scene */
@@ -338,12 +379,68 @@ export const ROUNDS = [
         readers: ["token", "bot"],
         hidden: EVERYTHING,
         async prepare(scene) {
-          scene.person = await signUp(scene.team);
-          await scene.changePerson({ role: "admin" });
+          await signUpAsAdmin(scene);
           scene.clients.token = await newToken(scene.team, scene.person);
           scene.clients.bot = await newBot(scene.team, scene.clients.token);
         },
         lose: (scene) => revoke(scene, scene.clients.token),
+      },
+      {
+        name: "demotion of the admin who holds a bot's token",
+        readers: ["bot"],
+        hidden: EVERYTHING,
+        prepare: createBotAsAdmin,
+        lose: (scene) => scene.changePerson({ role: "member" }),
+      },
+      {
+        name: "deactivation of the admin who holds a bot's token",
+        readers: ["bot"],
+        hidden: EVERYTHING,
+        prepare: createBotAsAdmin,
+        lose: (scene) => scene.changePerson({ active: false }),
+      },
+      {
+        name: "a bot's old token, after its adoption",
+        readers: ["bot"],
+        hidden: EVERYTHING,
+        prepare: createBotAsAdmin,
+        lose: ({ team, clients }) =>
+          team.owner.ok("POST", `/bots/${clients.bot.id}/token`, { secret: newSecret() }),
+      },
+      {
+        name: "demotion to admin of an owner who adopted a bot from outside the room",
+        role: "owner",
+        isOutsider: true,
+        readers: ["bot"],
+        hidden: ROOM,
+        shownBy: "GET /rooms/{room}/events",
+        async lose(scene) {
+          const { team, person, clients } = scene;
+          const { token } = await person.ok("POST", `/bots/${clients.bot.id}/token`, { secret: newSecret() });
+          clients.bot = await team.withToken(token);
+          await scene.changePerson({ role: "admin" });
+        },
+      },
+      {
+        name: "an invitation whose token is revoked",
+        readers: ["session"],
+        hidden: ROOM,
+        prepare: signUpByInvitation,
+        async lose(scene) {
+          await revoke({ team: scene.team, person: scene.team.owner }, scene.inviter);
+          await reuseInvitation(scene);
+        },
+      },
+      {
+        name: "an invitation whose room becomes private",
+        isPublic: true,
+        readers: ["session"],
+        hidden: ROOM,
+        prepare: signUpByInvitation,
+        async lose(scene) {
+          await scene.team.owner.ok("POST", `/rooms/${scene.room}/make-private`, {});
+          await reuseInvitation(scene);
+        },
       },
       {
         name: "an OAuth token, after the next installation",

@@ -16,7 +16,7 @@ import { imageKind } from "./receivers.mjs";
 
 /** These would hide a leak from the probes after them. */
 const DESTRUCTIVE =
-  /^DELETE |\b(delete|remove|take_away|leave|erase|deactivate|password|sign-out|kick|conversations\.(un)?archive)$/;
+  /^DELETE |^POST \/bots\/\{id\}\/token$|\b(delete|remove|take_away|leave|erase|deactivate|password|sign-out|kick|conversations\.(un)?archive)$/;
 const JOINS = ["frame join", "POST /rooms/{room}/join", "slack conversations.join"];
 const BOT_JOINS = [...JOINS, "slack chat.postMessage", "slack chat.scheduleMessage"];
 const LAST = [
@@ -25,11 +25,12 @@ const LAST = [
   "POST /rooms/{room}/members/{user}/remove",
   "frame leave",
   "POST /rooms/{room}/leave",
+  "POST /people/{id}/erase",
   "POST /sign-out",
 ];
 
 /** @type {(client: Client, operation: Operation, values: Json) => Promise<Reply>} */
-function call(client, { name, parameters, prefix, mediaType }, values) {
+export function call(client, { name, parameters, prefix, mediaType }, values) {
   const [method, target] = name.split(" ");
   if (method === "slack") return client.http("POST", `/slack/api/${target}`, values);
   if (method === "mcp") return client.mcp("tools/call", { name: target, arguments: values });
@@ -44,7 +45,7 @@ function call(client, { name, parameters, prefix, mediaType }, values) {
 }
 
 /** The headers and the unpacked body. @type {(reply: Reply, scene: Scene) => Promise<string>} */
-async function textOf({ headers, bytes }, { markers }) {
+export async function textOf({ headers, bytes }, { markers }) {
   const files = headers["content-type"] === "application/zip" ? [...(await readZip(bytes))].flat() : [bytes];
   const image = imageKind(bytes);
   return [...Object.values(headers), ...files, image && markers.of(image)].join("\n");

@@ -96,6 +96,7 @@ export class Receivers {
     const body = await buffer(request).catch(() => undefined);
     if (body === undefined) return;
     this.#listeners[id]?.(String(kind === "push" ? this.browser.decrypt(body) : body));
-    response.writeHead(this.#isDown ? 503 : 200).end();
+    // A bot's events URL must return the challenge.
+    response.writeHead(this.#isDown ? 503 : 200).end(/"challenge":"(\w+)"/.exec(body)?.[1]);
   }
 }

@@ -40,7 +40,7 @@ export class Scene {
     if (loss.role) await this.changePerson({ role: loss.role });
     this.author = await signUp(team, markers.of("author"));
     if (loss.hidden.includes("address"))
-      await this.#confirmEmail(this.author, { domain: `${markers.of("address")}.example.org` });
+      await this.confirmEmail(this.author, { domain: `${markers.of("address")}.example.org` });
     // Unlike the session, a token outlives the sign-in policies.
     this.author = await newToken(team, this.author);
     this.authorSocket = await connectIdle(this.author);
@@ -79,7 +79,7 @@ export class Scene {
   }
 
   /** @type {(account: Account, options: {scan?: (text: string) => void, domain?: string}) => Promise<void>} */
-  async #confirmEmail(account, { scan, domain }) {
+  async confirmEmail(account, { scan, domain }) {
     let link;
     const email = this.team.receivers.emailAddress((text) => {
       scan?.(text);
@@ -191,7 +191,7 @@ export class Scene {
     // Otherwise a push for an older message could still be ahead of the one that `queue` causes.
     await this.post(this.text("subscribed"));
     await this.waitForDeliveries("subscribed");
-    if (this.has("email")) await this.#confirmEmail(person, { scan: listen("email", "notification") });
+    if (this.has("email")) await this.confirmEmail(person, { scan: listen("email", "notification") });
     if (this.has("webhook")) {
       const [name, url] = [team.newName("hook"), team.receivers.webhookUrl(listen("webhook", "request"))];
       const creator = this.loss.role === "admin" ? person : team.owner;
