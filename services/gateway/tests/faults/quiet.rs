@@ -84,6 +84,7 @@ async fn receives_slots_while_a_socket_shows_them() {
 #[tokio::test(flavor = "multi_thread")]
 async fn polls_the_services_of_a_release() {
     let cluster = FakeCluster::start().await;
+    cluster.create_owner();
     *cluster.membership_is_release.lock().unwrap() = true;
     for node in 1..=3 {
         cluster.fault(node, |faults| faults.is_release = true);

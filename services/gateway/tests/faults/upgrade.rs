@@ -61,13 +61,16 @@ async fn refuses_new_commands_until_all_voters_know_them_and_delays_no_other() {
                 cluster.fault(node, |faults| faults.is_release = is_release);
             }
         };
-        set_released(true);
         let mut options = cluster.options();
         options.smtp_url = "smtp://127.0.0.1:1".to_owned();
         options.mail_from = "chat@example.org".to_owned();
         options.public_url = "https://chat.example.org/".to_owned();
+        let (_, token) = Gateway::start(cluster.options())
+            .await
+            .sign_up("alice")
+            .await;
+        set_released(true);
         let gateway = Gateway::start(options).await;
-        let (_, token) = gateway.sign_up("alice").await;
         let post = async |path: &str, mut body: Value| {
             body["cid"] = json!(cid());
             gateway

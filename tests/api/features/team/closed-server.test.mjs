@@ -14,7 +14,7 @@ async function signUp(team, { invitation, headers } = {}) {
 }
 
 test("needs the setup link for the owner, and an invitation for everyone else", async (t) => {
-  const team = await startTeam({ t, trial: false, owner: null });
+  const team = await startTeam({ t, trial: false, owner: null, env: { CHATTERBOX_GATEWAY_SIGN_UPS_PER_SECOND: "3" } });
   const { cluster } = team;
   assertFields(await team.visitor().ok("GET", "/settings"), { has_accounts: false, sign_up: "invitation" });
   assert.equal(await signUp(team), "sign_up_closed");
@@ -29,6 +29,8 @@ test("needs the setup link for the owner, and an invitation for everyone else", 
 
   const invitation = newSecret();
   await owner.ok("POST", "/invitations", { secret: invitation, uses: 1, role: "member" });
+  // Strangers do not use up the limit for sign-ups.
+  await Promise.all(Array.from({ length: 20 }, () => signUp(team)));
   assert.equal(await signUp(team, { invitation }), "ok");
   await owner.ok("PATCH", "/settings", { sign_up: "open" });
   assert.equal(await signUp(team), "ok");

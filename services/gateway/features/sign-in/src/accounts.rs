@@ -11,8 +11,8 @@ use axum::response::NoContent;
 use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{
-    CreateAccount, GetSettingsRequest, ListSessionsRequest, Outcome, RevokeSession, SetActive,
-    SetPassword, command,
+    CheckInvitationRequest, CreateAccount, GetSettingsRequest, InvitationState,
+    ListSessionsRequest, Outcome, RevokeSession, SetActive, SetPassword, command,
 };
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
@@ -24,13 +24,15 @@ use crate::password::credentials_of;
 use frames::ids::{Cid, Slot, UserId};
 use frames::{
     ChangeMe, ChangePassword, Deactivate, ErrorCode, Me, MeAnswer, Password, SessionEntry,
-    SessionsAnswer, SignUp, TokenScope,
+    SessionsAnswer, SignUp, SignUpMode, TokenScope,
 };
 use gateway_core::auth::cookies::{WithCookies, with_cookies};
 use gateway_core::auth::rate_limiter::AttemptedAccount;
 use gateway_core::auth::trial::Trial;
 use gateway_core::auth::{Auth, Identity, Token};
 use gateway_core::errors::Error;
+use gateway_core::proxies::ClientAddress;
+use gateway_shared::api::answers;
 use gateway_shared::api::extract::{
     ALL, Caller, ENROLLING, JsonBody, READ, TrustedOrigin, Uncounted,
 };
@@ -64,7 +66,8 @@ async fn sign_up(
     State(auth): State<Auth>,
     State(sign_in): State<SignIn>,
     _: TrustedOrigin,
-    Trial(trial): Trial,
+    trial: Trial,
+    client: ClientAddress,
     headers: HeaderMap,
     JsonBody(request): JsonBody<SignUp>,
 ) -> Result<WithCookies<Created<MeAnswer>>, Error> {
@@ -79,17 +82,20 @@ async fn sign_up(
     if let Some(password) = &request.password {
         passwords::require_strong(password)?;
     }
-    auth.user_limiter.count_sign_up()?;
+    let reads = &auth.replicas.reads;
+    let team = answers::settings(reads.query(GetSettingsRequest::default()).await?, trial);
+    // A stranger must not use up the limit that invited people share. The state machine still decides, because
+    // this replica may lag.
+    if team.sign_up == SignUpMode::Open || is_valid_invitation(&auth, &invitation).await? {
+        auth.user_limiter.count_sign_up()?;
+    } else {
+        auth.rate_limiter.invitation_check_from(client)?;
+    }
     let token = Token::for_request(request.cid, request.secret.as_deref());
     let password = match request.password {
         Some(password) => sign_in.passwords.hash(password).await?,
         None => String::new(),
     };
-    let team = auth
-        .replicas
-        .reads
-        .query(GetSettingsRequest::default())
-        .await?;
     let account = CreateAccount {
         name: name.to_owned(),
         token_hash: token.hash().to_vec(),
@@ -97,13 +103,21 @@ async fn sign_up(
         invitation,
         device: device_name(&headers),
         public_rooms_readable: !team.has_accounts,
-        trial,
+        trial: trial.0,
     };
     let outcome = create_account(&auth, request.cid, account).await?;
     let user = created_user(&auth, &token, outcome).await?;
     tracing::info!(user = %user.id, "signed up");
     let cookies = auth.cookies().signed_in(&headers, &token);
     Ok(with_cookies(Created(MeAnswer { user }), cookies))
+}
+
+async fn is_valid_invitation(auth: &Auth, secret_hash: &[u8]) -> Result<bool, Error> {
+    let request = CheckInvitationRequest {
+        secret_hash: secret_hash.to_vec(),
+        now_ms: ops::clock::now_ms(),
+    };
+    Ok(auth.replicas.reads.query(request).await?.state() == InvitationState::Valid)
 }
 
 /// A leader rejects the first sign-up until every voter has reported its version, which takes a moment after

@@ -42,7 +42,7 @@ impl State {
     pub(crate) fn append(&mut self, kind: EntryKind, payload: Bytes) -> Vec<Outcome> {
         let before = self.machine.applied();
         let slot = before.slot.next();
-        let timestamp = Timestamp(1_700_000_000_000 + slot.0);
+        let timestamp = Timestamp(ops::clock::now_ms().max(before.timestamp.0 + 1));
         let entry = Entry::new(before.chain, slot, Ballot::ZERO, kind, timestamp, payload);
         self.apply(vec![entry]);
         self.applied.last().unwrap().outcomes.clone()

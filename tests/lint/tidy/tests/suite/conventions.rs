@@ -357,8 +357,7 @@ fn settings(program: &str, text: &str) -> Vec<String> {
 /// The schema lists the names, so that Helm refuses a misspelt one. The chart sets the others itself.
 #[test]
 fn chart_accepts_every_setting() -> Result<()> {
-    let set_by_the_chart =
-        "listen metrics tls data cluster advertise membership name replicas zone leader_zone";
+    let set_by_the_chart = "listen metrics tls allow_plaintext data cluster advertise membership name replicas zone leader_zone";
     let all = files()?;
     let text_of = |path: &str| {
         let found = all.iter().find(|file| file.path == path);
