@@ -176,7 +176,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "huddles_changed" | "bot_adopted" | "setup_link_created" | "exported_room" | "exported_audit" | "private_rooms_listed" | "backup_started" | "archive_started" | "log_read" | "server_joined" | "server_removed" | "replica_joined" | "replica_removed" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "huddles_changed" | "bot_adopted" | "setup_link_created" | "exported_room" | "exported_audit" | "private_rooms_listed" | "backup_started" | "archive_started" | "log_read" | "server_joined" | "server_removed" | "replica_joined" | "replica_removed" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "access_suspended" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -192,7 +192,7 @@ export interface components {
             author: components["schemas"]["Person"];
             /** @description Whether an operator performed the action from the command line. */
             by_operator?: boolean;
-            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. For a deleted public room, its name.  For `bot_permissions_changed`, the new permissions, separated by spaces.  For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.  For `huddles_changed`, the new mode. */
+            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. For a deleted public room, its name.  For `bot_permissions_changed`, the new permissions, separated by spaces.  For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.  For `huddles_changed`, the new mode. For a server or replica that joined or was removed, its name. */
             detail?: string;
             /** @description The name of the affected custom emoji. */
             emoji?: string;
@@ -349,19 +349,21 @@ export interface components {
         };
         /** @description An active bot with an access token. */
         BotEntry: {
+            /** @description The admin who holds the bot's token. */
+            admin?: components["schemas"]["UserId"];
             /** @description See the same field in `ConfigureBot`. */
             commands?: components["schemas"]["CommandEntry"][];
             created_ms: number;
             home?: boolean;
             id: components["schemas"]["UserId"];
             name: string;
-            admin?: components["schemas"]["UserId"];
-            suspended?: boolean;
             permissions?: components["schemas"]["BotPermission"][];
             shortcuts?: components["schemas"]["ShortcutEntry"][];
             /** @description When the bot last opened a Socket Mode connection. */
             socket_opened_ms?: number;
             subscriptions?: string[];
+            /** @description The bot does not work, because that admin, or the one who set its URLs or installed it, is no longer an  active admin. `POST /bots/{id}/token` adopts it. */
+            suspended?: boolean;
             troubles?: components["schemas"]["BotTrouble"][];
             /** @description The last 20 unsupported Slack API methods that the bot called. */
             unknown_methods?: string[];
@@ -619,7 +621,7 @@ export interface components {
             id: components["schemas"]["UserId"];
             mailed: boolean;
             name: string;
-            /** @description To build the link, append `#/password/SECRET` to the web app's URL. Omitted if the link was  emailed. */
+            /** @description To build the link, append `#/password/SECRET` to the web app's URL. Omitted if the link was  emailed, and for admins. */
             secret?: string;
         };
         /** @description Response to `POST /api/v1/unclaimed/links`. */
@@ -846,7 +848,7 @@ export interface components {
             /** @description See the same field in `CreateToken`. */
             secret: string;
         };
-        /** @description Request body for `POST /api/v1/imported-bots/{id}/token`. */
+        /** @description Request body for `POST /api/v1/imported-bots/{id}/token` and `POST /api/v1/bots/{id}/token`. */
         CreateBotToken: {
             /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
@@ -2099,7 +2101,7 @@ export interface components {
         MakeClaimLinks: {
             /** @description The language of the emails, such as `de`. */
             language?: string;
-            /** @description Emails the link to each user who has an email address. */
+            /** @description Emails the link to each user who has an email address. Only owners can omit it. */
             mail?: boolean;
             people: number[];
         };
@@ -2729,6 +2731,8 @@ export interface components {
             id: number;
             /** @description The URL to register for back-channel logout. Omitted for LDAP, or if `public_url` is not  set. */
             logout_url?: string;
+            /** @description Anyone can register at this provider, and the settings do not restrict who may join. The  provider creates no accounts until they do. */
+            needs_restriction: boolean;
             /** @description The provider's settings, without the secret. */
             provider: components["schemas"]["ProviderSettings"];
             /** @description The number of linked accounts that cannot be rechecked, because the OpenID Connect provider  issued no refresh token for them. */
@@ -2751,7 +2755,7 @@ export interface components {
         ProviderProblem: "unreachable" | "timeout" | "issuer_differs" | "base_missing" | "filter_invalid" | "person_not_found" | "person_ambiguous" | "address_refused" | "certificate" | "no_tls" | "bad_answer" | "clock" | "no_keys" | "client_refused" | "redirect_refused" | "request_refused" | "no_public_url" | "bind_refused" | "no_people" | "incomplete" | "attribute_missing" | "groups_missing" | "person_not_allowed" | "not_checked" | "no_refresh_token";
         /** @description An identity provider. Set either `openid` for OpenID Connect or `directory` for LDAP. */
         ProviderSettings: {
-            /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. */
+            /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. A public provider such as Google needs a domain or a group to create accounts. */
             allowed_domains: string[];
             /** @description Allows only members of these provider groups. An empty list allows everyone. */
             allowed_groups: string[];
@@ -3233,7 +3237,7 @@ export interface components {
             cid: string;
             /** @description An identity provider. Set either `openid` for OpenID Connect or `directory` for LDAP. */
             provider: {
-                /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. */
+                /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. A public provider such as Google needs a domain or a group to create accounts. */
                 allowed_domains?: string[];
                 /** @description Allows only members of these provider groups. An empty list allows everyone. */
                 allowed_groups?: string[];
@@ -3595,10 +3599,11 @@ export interface components {
         };
         /** @description Response to `GET /api/v1/settings`. */
         SettingsAnswer: {
-            /** @description Whether any account exists. The first account becomes the owner. */
+            /** @description Whether the team has an owner. If not, the next sign-up becomes the owner, and needs the link from  `chatterbox setup-link` unless `sign_up` is `open`. */
             has_accounts: boolean;
             /** @description The file id of the team logo, which `GET /settings/logo` returns. */
             logo?: components["schemas"]["FileId"];
+            /** @description Who can sign up. Until an owner chooses, it is `invitation`, or `open` for a local request to a trial. */
             sign_up: components["schemas"]["SignUpMode"];
             /** @description The team name. */
             team?: string;
@@ -3896,7 +3901,7 @@ export interface components {
             person?: string | null;
             /** @description An identity provider. Set either `openid` for OpenID Connect or `directory` for LDAP. */
             provider: {
-                /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. */
+                /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. A public provider such as Google needs a domain or a group to create accounts. */
                 allowed_domains?: string[];
                 /** @description Allows only members of these provider groups. An empty list allows everyone. */
                 allowed_groups?: string[];
