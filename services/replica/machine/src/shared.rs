@@ -15,5 +15,6 @@ pub(crate) mod reader;
 pub(crate) mod room_controls;
 pub(crate) mod scheduled_rows;
 pub(crate) mod selection;
+mod suspended_bots;
 pub(crate) mod suspended_hooks;
 pub(crate) mod validation;

@@ -8,7 +8,7 @@ use proto::v1::BotState;
 use rusqlite::Connection;
 
 use crate::model::error::StorageError;
-use crate::model::ids::{UserId, to_sql};
+use crate::model::ids::{UserId, from_sql, to_sql};
 use crate::model::roles::Role;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
@@ -47,16 +47,18 @@ pub(crate) fn is_suspended(connection: &Connection, user: UserId) -> Result<bool
     }
 }
 
-pub(crate) fn has_dependent_bot(
+/// The bots that depend on this account.
+pub(crate) fn bots_of(
     connection: &Connection,
     user: UserId,
-) -> Result<bool, StorageError> {
+) -> Result<Vec<(UserId, BotState)>, StorageError> {
     let mut statement = connection.prepare_cached("SELECT user, state FROM bots ORDER BY user")?;
-    let mut rows = statement.query([])?;
+    let (mut rows, mut bots) = (statement.query([])?, Vec::new());
     while let Some(row) = rows.next()? {
-        if admins_of(&encoded::decode(row.get_ref(1)?)?).any(|admin| admin == user.0) {
-            return Ok(true);
+        let state = encoded::decode(row.get_ref(1)?)?;
+        if admins_of(&state).any(|admin| admin == user.0) {
+            bots.push((UserId(from_sql(row.get(0)?)), state));
         }
     }
-    Ok(false)
+    Ok(bots)
 }

@@ -14,7 +14,6 @@ use crate::features::sessions::terms;
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, UserId, to_sql};
 use crate::model::rules::{Rule, Rules};
-use crate::permissions::bot_admins::has_dependent_bot;
 use crate::shared::context::Context;
 use crate::storage::sql::Sql as _;
 
@@ -68,14 +67,6 @@ impl Context<'_> {
             self.rules,
             user.map_or(EVERYONE, |user| [to_sql(user.0); 2]),
         )
-    }
-
-    /// Makes gateways check their sockets if a bot depends on this account, whose rights have changed.
-    pub(crate) fn recheck_bots_of(&mut self, user: UserId) -> Result<(), StorageError> {
-        if has_dependent_bot(self.connection, user)? {
-            (self.team_changes.sessions, self.jobs_changed) = (true, true);
-        }
-        Ok(())
     }
 
     /// Revokes expired sessions that the expiry job has not reached yet. Call this before the

@@ -150,6 +150,23 @@ fn suspends_a_bot_whose_private_conversations_needed_an_owner_when_that_owner_is
 }
 
 #[test]
+fn suspends_a_bot_whose_admin_is_removed_from_its_private_room() {
+    let mut team = Team::new();
+    let (bot, token) = bot_of(&mut team, ADMIN);
+    let [without_bot, with_bot] = ["plans", "board"].map(|name| team.new_room(OWNER, name, true));
+    team.invite(with_bot, bot);
+    for (room, keeps_working) in [(without_bot, true), (with_bot, false)] {
+        team.invite(room, ADMIN);
+        team.remove(room, ADMIN);
+        assert_eq!(works(&team, &token), keeps_working);
+    }
+    assert_eq!(adopt(&mut team, ADMIN, bot).map(drop), FORBIDDEN);
+    team.remove(with_bot, bot);
+    let token = adopt(&mut team, ADMIN, bot).unwrap();
+    assert!(works(&team, &token));
+}
+
+#[test]
 fn does_not_treat_a_person_with_the_bot_role_as_a_bot() {
     let mut team = Team::new();
     let token = CreateToken {
