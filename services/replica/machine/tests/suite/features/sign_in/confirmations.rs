@@ -8,7 +8,7 @@ use proto::v1::*;
 use super::offboarding::{arrive, linked, reject, works};
 use crate::features::sessions::revocation::{gets_push, subscribe};
 use crate::features::sessions::terms::access_token;
-use crate::support::sign_in::{ANN, BEN, MINUTE_MS, NO_ONE, OWNER, Team, identity, staff};
+use crate::support::sign_in::{ANN, Answer, BEN, MINUTE_MS, NO_ONE, OWNER, Team, identity, staff};
 use crate::support::token;
 
 const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
@@ -30,6 +30,17 @@ fn wait(team: &mut Team, days: u64) {
     }
 }
 
+/// Starts a session through the provider, or else with the password.
+fn sign_in(team: &mut Team, user: u64, provider: Option<u64>) -> Answer<Vec<u8>> {
+    let proof = Proof {
+        first: provider
+            .map(First::Provider)
+            .or_else(|| team.password(user)),
+        ..Proof::default()
+    };
+    team.start_with(user, proof)
+}
+
 fn sync(team: &mut Team, unconfirmed: Vec<u64>, unconfirmed_grants: Vec<u64>) {
     let finish = FinishComparison {
         provider: 1,
@@ -49,7 +60,7 @@ fn suspends_an_account_without_a_refresh_token_after_a_week_until_it_signs_in_ag
     subscribe(&mut team, &token(ANN));
     wait(&mut team, 6);
     sync(&mut team, vec![], vec![]);
-    let by_password = team.start_with_password(ANN, None).unwrap();
+    let by_password = sign_in(&mut team, ANN, None).unwrap();
     assert!(works(&team, &token(ANN)) && works(&team, &personal) && gets_push(&team));
 
     wait(&mut team, 1);
@@ -66,13 +77,12 @@ fn suspends_an_account_without_a_refresh_token_after_a_week_until_it_signs_in_ag
             .is_empty()
     );
     assert_eq!(
-        team.start_with_password(ANN, None),
+        sign_in(&mut team, ANN, None),
         Err(RefusalCode::PasswordsOff)
     );
 
     arrive(&mut team, &provider, "");
-    team.start(ANN, Some(First::Provider(provider.id)), None)
-        .unwrap();
+    sign_in(&mut team, ANN, Some(provider.id)).unwrap();
     assert!(works(&team, &personal) && !works(&team, &token(ANN)));
 }
 
@@ -144,12 +154,12 @@ fn only_limits_the_sessions_of_an_owner_and_of_the_users_of_a_disabled_provider(
         let (mut team, provider) = linked(user, "");
         team.save(&provider, |one| one.enabled = enabled).unwrap();
         wait(&mut team, 5);
-        let later = team.start_with_password(user, None).unwrap();
+        let later = sign_in(&mut team, user, None).unwrap();
         for (days, expected) in [(2, [false, true]), (4, [false, true]), (1, [false, false])] {
             wait(&mut team, days);
             assert_eq!([works(&team, &token(user)), works(&team, &later)], expected);
         }
-        team.start_with_password(user, None).unwrap();
+        sign_in(&mut team, user, None).unwrap();
     }
 }
 
