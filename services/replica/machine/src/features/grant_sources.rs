@@ -18,7 +18,7 @@ pub(crate) fn adopt_earlier_state(
     connection: &Connection,
     rules: Rules,
 ) -> Result<(), StorageError> {
-    let mut has_owner_saved_settings = false;
+    let (mut settings_authors, mut may_have_lost_default_room) = (Vec::new(), false);
     let query = "SELECT at_ms, author, record FROM audit ORDER BY id";
     let mut statement = connection.prepare_cached(query)?;
     let mut entries = statement.query([])?;
@@ -43,21 +43,26 @@ pub(crate) fn adopt_earlier_state(
             }
             AuditAction::RoomMadePrivate => {
                 revoke_invitations_to(connection, rules, RoomId(record.room), at_ms)?;
+                may_have_lost_default_room = true;
             }
-            AuditAction::SettingsChanged => {
-                let query = "SELECT 1 FROM accounts WHERE id = ?1 AND role = 1";
-                has_owner_saved_settings |= connection.exists(query, [UserId(author)])?;
-            }
+            AuditAction::RoomDeleted => may_have_lost_default_room = true,
+            AuditAction::SettingsChanged => settings_authors.push(UserId(author)),
             _ => {}
         }
     }
-    // The entry does not say which setting was saved. It was the sign-up mode if none of the others is set.
+    // The entry does not say which setting was saved. It was the sign-up mode if none of the others is set, and
+    // none can have been removed again. In doubt, the team is closed.
+    let by_owner = "SELECT 1 FROM accounts WHERE id = ?1 AND role = 1";
+    let is_only_change = match settings_authors[..] {
+        [author] => !may_have_lost_default_room && connection.exists(by_owner, [author])?,
+        _ => false,
+    };
     let mut team = settings::read(connection)?;
     let has_other_setting = !team.team.is_empty()
         || !team.default_rooms.is_empty()
         || !team.call_url.is_empty()
         || team.logo != 0;
-    if has_owner_saved_settings && !has_other_setting && team.sign_up() == SignUpMode::Open {
+    if is_only_change && !has_other_setting && team.sign_up() == SignUpMode::Open {
         team.sign_up_chosen = true;
         settings::write(connection, &team)?;
     }

@@ -26,24 +26,23 @@ fn closes_a_team_unless_an_owner_chose_open_sign_up() {
         team: team.map(str::to_owned),
         public_rooms_readable,
     };
-    for (command, expected) in [
-        (None, closed),
+    let name = |team| change(SignUpMode::Unspecified, Some(team), None);
+    for (commands, expected) in [
+        (vec![], closed),
+        (vec![name("Team")], closed),
+        (vec![name("Team"), name("")], closed),
         (
-            Some(change(SignUpMode::Unspecified, Some("Team"), None)),
+            vec![change(SignUpMode::Unspecified, None, Some(true))],
             closed,
         ),
-        (
-            Some(change(SignUpMode::Unspecified, None, Some(true))),
-            closed,
-        ),
-        (Some(change(SignUpMode::Invitation, None, None)), closed),
-        (Some(change(SignUpMode::Open, None, None)), Ok(())),
+        (vec![change(SignUpMode::Invitation, None, None)], closed),
+        (vec![change(SignUpMode::Open, None, None)], Ok(())),
     ] {
         let mut team = Team::of_version(14);
-        if let Some(command) = command.clone() {
+        for command in commands.clone() {
             team.applied(OWNER, Body::SetSignUpMode(command));
         }
-        assert_eq!(upgrade_with_a_stranger(&mut team), expected, "{command:?}");
+        assert_eq!(upgrade_with_a_stranger(&mut team), expected, "{commands:?}");
     }
 }
 
