@@ -177,7 +177,11 @@ impl SignIn {
         admin: &Identity,
         email: LinkEmail<'_>,
     ) -> Result<(), Error> {
-        let mailer = self.require_mailer()?;
+        let message = "email is not set up on this server: ask an owner for a link";
+        let mailer = self
+            .mailer
+            .as_ref()
+            .ok_or_else(|| Error::bad_request(message))?;
         if email.address.is_empty() {
             let message = "this account has no confirmed email address: ask an owner for a link";
             return Err(Error::bad_request(message));

@@ -70,14 +70,14 @@ impl Context<'_> {
         if self.connection.exists(query, [secret_hash])? {
             return Err(CommandRefusal::TokenHashUsed.into());
         }
-        let (valid_ms, replaced) = match origin {
-            Origin::Mail => (limits::MAILED_LINK_MS, 0),
-            Origin::Helper | Origin::HelperMail => (limits::HANDED_LINK_MS, origin as i64),
+        let (valid_ms, replaces) = match origin {
+            Origin::Mail => (limits::MAILED_LINK_MS, false),
+            Origin::Helper | Origin::HelperMail => (limits::HANDED_LINK_MS, true),
         };
         let now_ms = self.timestamp.0;
         self.connection.run(
-            "DELETE FROM password_links WHERE user = ?1 AND (origin = ?2 OR until_ms <= ?3)",
-            params![user, replaced, to_sql(now_ms)],
+            "DELETE FROM password_links WHERE user = ?1 AND (?2 AND origin <> ?3 OR until_ms <= ?4)",
+            params![user, replaces, Origin::Mail as i64, to_sql(now_ms)],
         )?;
         let until_ms = to_sql(now_ms.saturating_add(valid_ms));
         self.connection.run(

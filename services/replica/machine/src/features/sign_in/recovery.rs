@@ -54,7 +54,12 @@ impl Context<'_> {
                     return Err(CommandRefusal::NoMailedLink.into());
                 }
                 self.insert_password_link(author, user, &link.secret_hash, Origin::HelperMail)?;
-                self.record(author, AuditAction::PasswordLinkCreated, about)?;
+                let detail = "emailed".to_owned();
+                self.record(
+                    author,
+                    AuditAction::PasswordLinkCreated,
+                    AuditRecord { detail, ..about },
+                )?;
             }
             Change::ClearSecondFactor(_) => {
                 if !factors::of(self.connection, user)?.has_any() {

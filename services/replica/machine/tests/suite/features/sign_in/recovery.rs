@@ -72,8 +72,11 @@ fn shows_a_link_only_to_owners_and_lets_admins_have_it_emailed() {
         team.restore(ADMIN, ANN, mailed("admin@example.org")),
         forbidden
     );
+    team.restore(OWNER, ANN, Change::PasswordLink(token(7)))
+        .unwrap();
     assert_eq!(team.restore(ADMIN, ANN, mailed("ann@example.org")), Ok(()));
-    assert!(is_valid(&team, 8));
+    assert_eq!(team.audit()[0].1.detail, "emailed");
+    assert!(is_valid(&team, 8) && !is_valid(&team, 7));
     team.set_address(ANN, "new@example.org");
     assert!(!is_valid(&team, 8));
 
