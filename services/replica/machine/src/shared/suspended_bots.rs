@@ -20,8 +20,8 @@ impl Context<'_> {
         Ok(())
     }
 
-    /// Suspends the bots through which a user who was removed from a private room could go on reading it, unless
-    /// the user is an owner. An admin who leaves by choice, as after setting up a bot for others, keeps the bot.
+    /// Suspends the bots through which a user who is no longer in a private room could go on reading it, unless
+    /// the user is an owner.
     pub(crate) fn suspend_bots_in(
         &mut self,
         room: RoomId,

@@ -78,6 +78,7 @@ impl Context<'_> {
              SELECT ?1, user FROM held_accounts WHERE user = ?2",
             params![room, user],
         )?;
+        self.suspend_bots_in(room, user)?;
         self.end_membership(room, user)
     }
 

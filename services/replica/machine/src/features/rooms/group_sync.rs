@@ -132,7 +132,6 @@ impl Context<'_> {
             if synced.remove(&user.0) {
                 if is_member {
                     self.delete_membership(room, user, room_event::Kind::Left(LeftEvent {}))?;
-                    self.suspend_bots_in(room, user)?;
                 }
             } else {
                 synced.insert(user.0);

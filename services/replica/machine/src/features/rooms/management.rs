@@ -57,9 +57,6 @@ impl Context<'_> {
         }
         let removed = RemovedEvent { by: author.0 };
         self.delete_membership(room, user, room_event::Kind::Removed(removed))?;
-        if user != author {
-            self.suspend_bots_in(room, user)?;
-        }
         let removed = AuditRecord {
             room: room.0,
             ..audit::about(user)

@@ -3,8 +3,8 @@
 use machine::{Caller, Role, UserId};
 use proto::v1::command::Body;
 use proto::v1::{
-    AddMember, AuditAction, BotUrls, CreateBot, CreateToken, ListNewsRequest, OpenDirectRoom,
-    RefusalCode, SetBotUrls, TokenScope, outcome,
+    AddMember, AuditAction, BotUrls, CreateBot, CreateToken, LeaveRoom, ListNewsRequest,
+    OpenDirectRoom, RefusalCode, SetBotUrls, TokenScope, outcome,
 };
 
 use crate::support::history::GENERAL;
@@ -164,6 +164,20 @@ fn suspends_a_bot_whose_admin_is_removed_from_its_private_room() {
     team.remove(with_bot, bot);
     let token = adopt(&mut team, ADMIN, bot).unwrap();
     assert!(works(&team, &token));
+}
+
+#[test]
+fn suspends_a_bot_whose_admin_leaves_its_private_room_unless_that_is_an_owner() {
+    for (admin, keeps_working) in [(ADMIN, false), (OWNER, true)] {
+        let mut team = Team::new();
+        let (bot, token) = bot_of(&mut team, admin);
+        let room = team.new_room(OWNER, "board", true);
+        for member in [bot, ADMIN, ANN] {
+            team.invite(room, member);
+        }
+        team.applied(admin, Body::LeaveRoom(LeaveRoom { room }));
+        assert_eq!(works(&team, &token), keeps_working);
+    }
 }
 
 #[test]
