@@ -208,6 +208,11 @@ fn remove_cluster(connection: &mut Connection, changes: &Changes) -> Result<(), 
     for file in &changes.deleted_files {
         forget_file(&transaction, *file)?;
     }
+    // A setup link in the backup may have been used since.
+    transaction.execute(
+        "UPDATE invitations SET uses_left = 0 WHERE created_by = 0",
+        [],
+    )?;
     if changes.end_sessions {
         transaction.execute_batch(&format!(
             "DELETE FROM sessions WHERE token_hash NOT IN ({BOT_TOKENS} AND {HAS_NO_PARENT});

@@ -1,6 +1,6 @@
 //! A new server admits only the holder of a setup link, and after that only invited people.
 
-use machine::Role;
+use machine::{Reader, Role, snapshot};
 use proto::v1::command::Body;
 use proto::v1::{CreateAccount, InvitationState, RefusalCode, SetSignUpMode, SignUpMode};
 
@@ -94,4 +94,18 @@ fn admits_a_trial_without_remembering_it_until_an_owner_chooses() {
     assert_eq!(refusal(&mut f, None, true), Some(CLOSED));
     f.accept(OWNER, change(SignUpMode::Open, None));
     assert_eq!(refusal(&mut f, None, false), None);
+}
+
+#[test]
+fn does_not_restore_a_setup_link() {
+    let mut f = Fixture::new();
+    f.accept(0, setup_link(1));
+    let directory = tempfile::tempdir().unwrap();
+    let backup = snapshot::make(&f.path(), directory.path()).unwrap();
+    let copy = directory.path().join("copy.db");
+    std::fs::copy(backup.path(), &copy).unwrap();
+    snapshot::prepare_for_new_cluster(&copy, backup.manifest(), &snapshot::Changes::default())
+        .unwrap();
+    let found = Reader::open(&copy).unwrap().check_invitation(&token(1), 0);
+    assert_eq!(found.unwrap().value.state(), InvitationState::UsedUp);
 }
