@@ -20,7 +20,8 @@ pub(crate) struct SetupLinkArgs {
 
 pub(crate) async fn run(args: &SetupLinkArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let (page, is_guessed) = page_of(args.page.url.as_deref(), &args.cluster)?;
-    let link = setup_link::create(&args.cluster, &page).await?.context(
+    let link = setup_link::create(&args.cluster, &page).await;
+    let link = link.context("cannot create the link; if you started the cluster with --data, pass the same option")?.context(
         "this team already has an owner, who can invite others. If the owner is locked out, use \
          `chatterbox user reset-password`",
     )?;

@@ -56,7 +56,8 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
   const isLockedOut =
     !offer.maySignUp || (isDead(link.state) && (settings.value?.sign_up ?? "open") !== "open");
   const showsForm = offer.showsPassword || isOwner.value;
-  const lacksSetupLink = offer.needsSetupLink && (link.state === undefined || isDead(link.state));
+  const lacksSetupLink =
+    offer.needsSetupLink && chosen.value !== "sign-in" && (link.state === undefined || isDead(link.state));
   const isCovered = lacksSetupLink || dead !== undefined || hasForgotten.value;
 
   useLayoutEffect(() => {
@@ -64,7 +65,10 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
   }, [isCovered, showsForm]);
   // Another link was opened in this tab, perhaps after the visitor turned away from a dead one.
   useEffect(() => {
-    if (invitation.value !== undefined) chosen.value = undefined;
+    if (invitation.value === undefined) return;
+    chosen.value = undefined;
+    // The team may have got its owner since this tab was opened.
+    if (settings.value?.has_accounts === false) void loadSettings();
   }, [invitation.value]);
 
   const failureAt = (at: Failure["at"]) => (failure.value?.at === at ? failure.value.text : undefined);
@@ -114,7 +118,7 @@ export function FirstStep({ hasExpired }: { hasExpired: boolean }) {
   const signInHint =
     directories.length > 0 ? first.directories(listOf(directories, "disjunction")) : undefined;
 
-  if (lacksSetupLink) return <NotSetUp hasDeadLink={isDead(link.state)} />;
+  if (lacksSetupLink) return <NotSetUp hasDeadLink={isDead(link.state)} signIn={() => show("sign-in")} />;
   return (
     <>
       {dead !== undefined && (
