@@ -108,9 +108,18 @@ export class Team {
   /** @type {(name?: string, options?: {role?: string, email?: string, url?: string}) => Promise<Client>} */
   async signUp(name = this.newName("Person"), { role, email, url } = {}) {
     const client = await this.visitor(url).signUp(name);
-    if (role !== undefined) await this.owner.ok("PATCH", `/people/${client.id}`, { role });
+    if (role !== undefined) await this.changeAccount(client, { role });
     if (email !== undefined) await this.confirmAddress(client, email);
     return client;
+  }
+
+  /** Changes a `role` or `active` as the owner, who confirms first if asked. @type {(user: Client, change: Json) => Promise<void>} */
+  async changeAccount({ id }, change) {
+    const path = `/people/${id}`;
+    const { status, code, bytes } = await this.owner.send("PATCH", path, change);
+    if (code !== "confirmation_needed") return assert.equal(status, 204, `PATCH ${path}: ${bytes}`);
+    await this.owner.ok("POST", "/me/confirm", { password: PASSWORD });
+    await this.owner.ok("PATCH", path, change);
   }
 
   /** @type {(client: Client, email: string) => Promise<void>} */

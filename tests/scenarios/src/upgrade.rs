@@ -60,6 +60,19 @@ pub struct Seen {
     pub assistant: Option<Assistant>,
 }
 
+impl Seen {
+    /// Adds a newest entry to the audit logs that people have read.
+    pub fn expect_audit_entry(&mut self, action: &str) {
+        for (path, then) in self.people.iter_mut().flat_map(|one| &mut one.answers) {
+            if path.starts_with("/api/v1/audit")
+                && let Some(Value::Array(entries)) = then.get_mut("entries")
+            {
+                entries.insert(0, serde_json::json!({"action": action}));
+            }
+        }
+    }
+}
+
 /// One person: how to come back, and what there was.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Person {

@@ -142,6 +142,11 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "the open invitations, when a room becomes private",
     ),
     (
+        "DELETE FROM confirmations WHERE provider = ?1",
+        "SCAN confirmations",
+        "when an owner deletes an identity provider",
+    ),
+    (
         "SELECT record FROM audit ORDER BY id",
         "SCAN audit",
         "once per import, for the decisions of admins",

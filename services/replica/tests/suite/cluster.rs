@@ -6,6 +6,7 @@ use proto::v1::progress::Stage;
 use proto::v1::submit_response::Kind;
 use tokio_stream::StreamExt as _;
 use tonic::Code;
+use tonic_health::pb::health_check_response::ServingStatus;
 
 use crate::support::{
     Cluster, bodies, eventually, history, leave, person, post, sign_up, token_hash,
@@ -303,7 +304,10 @@ async fn answers_every_kind_of_read_on_a_follower() {
     let cluster = Cluster::running(3).await;
     let user = person(&cluster, "alice").await;
     let min_slot = cluster.commit(post(user, "hello")).await.slot;
-    let mut chat = cluster.chat((cluster.leader().await + 1) % 3).await;
+    let follower = (cluster.leader().await + 1) % 3;
+    // Until it has had a heartbeat from the leader, it confirms no session.
+    crate::health::wait_for(&cluster, follower, "", ServingStatus::Serving).await;
+    let mut chat = cluster.chat(follower).await;
 
     let token_hash = token_hash("alice");
     let request = pb::GetSessionRequest {

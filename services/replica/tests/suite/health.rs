@@ -22,7 +22,12 @@ pub(crate) async fn health(cluster: &Cluster, index: usize, service: &str) -> Se
     .await
 }
 
-async fn wait_for(cluster: &Cluster, index: usize, service: &str, wanted: ServingStatus) {
+pub(crate) async fn wait_for(
+    cluster: &Cluster,
+    index: usize,
+    service: &str,
+    wanted: ServingStatus,
+) {
     eventually(&format!("`{service}` is {wanted:?}"), async || {
         (health(cluster, index, service).await == wanted).then_some(())
     })

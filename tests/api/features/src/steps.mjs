@@ -24,8 +24,7 @@ export async function connect(t, client, options) {
 }
 
 /** Changes the `role` of an account, or whether it is `active`. @type {(team: Team, user: Client, change: Json) => Promise<void>} */
-export const changeAccount = (team, user, change) =>
-  expectStatus(team.owner, 204, `PATCH /people/${user.id}`, change);
+export const changeAccount = (team, user, change) => team.changeAccount(user, change);
 
 /** A client with a new access token. @type {(team: Team, user: Client, scope: string, fields?: Json) => Promise<Client>} */
 export async function createToken(team, user, scope, fields) {

@@ -14,7 +14,12 @@ async function signUp(team, { invitation, headers } = {}) {
 }
 
 test("needs the setup link for the owner, and an invitation for everyone else", async (t) => {
-  const team = await startTeam({ t, trial: false, owner: null, env: { CHATTERBOX_GATEWAY_SIGN_UPS_PER_SECOND: "3" } });
+  const team = await startTeam({
+    t,
+    trial: false,
+    owner: null,
+    env: { CHATTERBOX_GATEWAY_SIGN_UPS_PER_SECOND: "3" },
+  });
   const { cluster } = team;
   assertFields(await team.visitor().ok("GET", "/settings"), { has_accounts: false, sign_up: "invitation" });
   assert.equal(await signUp(team), "sign_up_closed");
@@ -38,7 +43,10 @@ test("needs the setup link for the owner, and an invitation for everyone else", 
 
 test("admits only direct local requests to a trial, and forgets the trial at the next start", async (t) => {
   const team = await startTeam({ t, owner: null });
-  const foreign = [{ host: "chat.example.org", origin: "http://chat.example.org" }, { "x-forwarded-for": "192.0.2.1" }];
+  const foreign = [
+    { host: "chat.example.org", origin: "http://chat.example.org" },
+    { "x-forwarded-for": "192.0.2.1" },
+  ];
   for (const _role of ["owner", "member"]) {
     for (const headers of foreign) assert.equal(await signUp(team, { headers }), "sign_up_closed");
     assert.equal(await signUp(team), "ok");

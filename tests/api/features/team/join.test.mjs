@@ -26,7 +26,14 @@ test("a second server joins a running local cluster, and gets a voter", async ()
   assert.deepEqual(await second.client(ann).texts("general"), ["from before", "from after"]);
   await eventually(async () => {
     const { entries } = await first.client(ann).ok("GET", "/audit?action=server_joined");
-    assert.deepEqual(entries.map(({ detail }) => detail), ["second"]);
+    assert.deepEqual(
+      entries.map(({ detail }) => detail),
+      ["second"],
+    );
   });
-  assert.equal((await first.client(ann).ok("GET", "/audit?action=replica_joined")).entries.length, 1);
+  const replicas = (await second.state()).processes.filter(({ name }) => name.startsWith("replica"));
+  await eventually(async () => {
+    const { entries } = await first.client(ann).ok("GET", "/audit?action=replica_joined");
+    assert.equal(entries.length, replicas.length, JSON.stringify({ entries, replicas }));
+  });
 });

@@ -184,6 +184,10 @@ impl Script {
         let (headers, body) = exchange(&mut self.names, topic, status.parse()?, request).await?;
         for cookie in headers.get_all("set-cookie") {
             let pair = split(cookie.to_str()?, ";").0;
+            // The recorded releases had no device cookie, and a device keeps it after a sign-out.
+            if pair.starts_with("chatterbox_device") {
+                continue;
+            }
             let cookies = self.cookies.entry(actor.to_owned()).or_default();
             cookies.insert(split(pair, "=").0.to_owned(), pair.to_owned());
         }

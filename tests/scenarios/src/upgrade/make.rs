@@ -129,6 +129,7 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     submit(&cluster, lena.user, Body::PostMessage(link)).await?;
     let backup = cluster.directory().join(BACKUP);
     run_cli(&cluster, programs, &["backup"], &backup).await?;
+    seen.expect_audit_entry("backup_started");
     // A replica that had not applied the end of the log would be no less right, but another fixture.
     cluster.equal_chains(&cluster.all(), SOON).await?;
     cluster.stop()?;

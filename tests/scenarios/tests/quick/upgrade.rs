@@ -77,7 +77,7 @@ async fn restores(directory: TempDir, mut seen: Seen) -> Result<()> {
     let backup = directory.path().join(upgrade::BACKUP);
     let manifest: Value = serde_json::from_slice(&std::fs::read(backup.join("backup.json"))?)?;
     people::forget_after(&mut seen, manifest["slot"].as_u64().context("a slot")?);
-    people::expect_restore_entry(&mut seen);
+    seen.expect_audit_entry("cluster_restored");
     let mut cluster = Cluster::start_from(restore(&backup).await?, 1).await?;
     let _outside = uses_everything(&mut cluster, &seen).await?;
     let owner = people::with_session(&cluster.gateway_urls[0], &seen.people[0]);

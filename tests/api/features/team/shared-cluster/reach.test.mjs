@@ -57,7 +57,9 @@ test("suspends a bot with its admin, until another admin adopts it", async (t) =
   await expectStatus(bot, 401, `GET /rooms/${room.id}/events`);
   assertFields(await entry(), { admin: admin.id, suspended: true });
 
-  const { token } = await expectStatus(team.owner, 201, `POST /bots/${bot.id}/token`, { secret: newSecret() });
+  const { token } = await expectStatus(team.owner, 201, `POST /bots/${bot.id}/token`, {
+    secret: newSecret(),
+  });
   await (await team.withToken(token)).post(room, "back at work");
   await changeAccount(team, admin, { role: "admin" });
   await expectStatus(bot, 401, "GET /me");

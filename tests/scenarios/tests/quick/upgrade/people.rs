@@ -33,19 +33,6 @@ pub(super) fn forget_after(seen: &mut Seen, slot: u64) {
     }
 }
 
-/// A restore adds itself to the audit log, as the newest entry.
-pub(super) fn expect_restore_entry(seen: &mut Seen) {
-    for person in &mut seen.people {
-        for (path, then) in &mut person.answers {
-            if path.starts_with("/api/v1/audit")
-                && let Some(Value::Array(entries)) = then.get_mut("entries")
-            {
-                entries.insert(0, serde_json::json!({"action": "cluster_restored"}));
-            }
-        }
-    }
-}
-
 /// The stored sessions get the same answers, histories and files.
 pub(super) async fn see_all(base: &str, seen: &Seen) -> Result<()> {
     for person in &seen.people {

@@ -172,7 +172,7 @@ fn names_slots_and_versions_in_errors() {
         "cannot apply the entry of slot s1026: the next slot is s1025"
     );
     assert!(
-        texts[6].contains("has version 15, but this binary supports only versions 1 to 14"),
+        texts[6].contains("has version 16, but this binary supports only versions 1 to 15"),
         "{}",
         texts[6]
     );
