@@ -140,7 +140,7 @@ pub fn require_strong(password: &Password) -> Result<(), Error> {
 /// Whether a password is on the list, repeats one character, or is the product's name with digits and symbols.
 fn is_common(password: &str) -> bool {
     let password = password.to_lowercase();
-    let mut list = include_str!("passwords/common.txt").split_ascii_whitespace();
+    let mut list = include_str!("passwords/blocklist.txt").split_ascii_whitespace();
     let first = password.chars().next();
     list.any(|common| common == password)
         || password.chars().all(|other| Some(other) == first)
