@@ -55,7 +55,7 @@ test("the browsers of one user take only a share of the push requests", async (t
   }
 });
 
-test("paused exports of members leave places for an owner's export", async (t) => {
+test("paused exports of members block neither a colleague's export nor an owner's", async (t) => {
   const bytes = randomBytes(24 << 20);
   for (const _ of upTo(4)) {
     const member = await team.signUp();
@@ -65,6 +65,6 @@ test("paused exports of members leave places for an owner's export", async (t) =
     t.after(() => response.destroy());
   }
   const fifth = await team.signUp();
-  assert.equal((await fifth.send("GET", "/me/export?probe=true")).code, "overloaded");
+  assert.equal((await fifth.bytes("/me/export")).toString("latin1", 0, 2), "PK");
   assert.equal((await owner.send("GET", "/export?probe=true")).status, 204);
 });
