@@ -55,7 +55,7 @@ pub(crate) fn check(args: &UpArgs, data: &Path, before: Option<&Plan>) -> anyhow
          {REMEDY}, or choose another directory with --data",
         data.display()
     );
-    let host = args.host.or(before.map(Plan::listens_on));
+    let host = args.host.or_else(|| before.map(Plan::listens_on));
     if let Some(host) = host.filter(|host| !host.is_loopback()) {
         let source = match args.host {
             Some(_) => "cannot have",
