@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { newSecret } from "../../../support/credentials.mjs";
 import { eventually } from "../../../support/waiting.mjs";
 import { botEntry, deactivate, newBot, newPerson, newRoom, permit, setUrls } from "../src/bots.mjs";
 import { allow } from "../src/oauth.mjs";
@@ -116,12 +117,21 @@ test("only an admin gets a code, and only for a known client and a registered UR
   }
 });
 
-test("an admin gets no token for a bot in a private room of others", async () => {
+test("a code gives no token once its admin is demoted", async () => {
+  const { bot, code } = await installableBot();
+  const admin = await team.signUp(undefined, { role: "admin" });
+  await admin.ok("POST", `/bots/${bot.id}/token`, { secret: newSecret() });
+  const { client_id, client_secret } = await setUrls(team, bot, { redirects: [CALLBACK] });
+  const earlier = await code({ client_id }, admin);
+  await team.changeAccount(admin, { role: "member" });
+  assert.equal((await exchange({ client_id, client_secret, code: earlier })).error, "invalid_client_id");
+});
+
+test("an admin gets no token for a bot that someone else holds", async () => {
   const { bot, client_id, client_secret, code } = await installableBot();
   const admin = await team.signUp(undefined, { role: "admin" });
-  const earlier = await code({}, admin);
+  assert.equal((await grant(admin, { client_id })).status, 403);
   await newRoom(team, [bot], { private: true });
   assert.equal((await grant(admin, { client_id })).status, 403);
-  assert.equal((await exchange({ client_id, client_secret, code: earlier })).error, "invalid_code");
   assert.equal((await exchange({ client_id, client_secret, code: await code() })).ok, true);
 });
