@@ -12,6 +12,8 @@ import { Archive } from "./archive.mjs";
 
 /** Longer than the archiver's pause between two records of its progress. */
 const QUIET_MS = 33_000;
+/** Waits until the archiver has recorded all changes. Polling `log --decode` would add audit entries to archive. */
+const recorded = () => sleep(QUIET_MS + 15_000);
 
 const clock = await MovedClock.create();
 const team = await Team.start({
@@ -55,12 +57,9 @@ test("has no lag and records nothing while the team is quiet", async () => {
   const { slot } = await owner.post(room, "first");
   archive.start();
   await archive.healthy({ slot });
-  const log = () => cluster.ctl("log", "r1", "--decode");
-  const records = async () => (await log()).match(/record_backup/g).length;
-  await until("the record", async () => /archived_slot\D+[1-9]/.test(await log()));
-  const before = await records();
+  await recorded();
+  const before = JSON.parse((await cluster.ctl("log", "r1", "--json")).trim().split("\n").at(-1)).slot;
   await sleep(QUIET_MS);
-  assert.equal(await records(), before);
   const { archive: found, last_backup_ms } = await backups();
   assert.ok(found.slot >= slot);
   const { verified_ms, ...shown } = (await overview()).archive;
@@ -69,14 +68,15 @@ test("has no lag and records nothing while the team is quiet", async () => {
   assert.equal(await metric("archive_broken"), 0);
   assert.equal(await metric("archive_newest_timestamp_seconds"), Math.floor(found.newest_ms / 1000));
   assert.equal(last_backup_ms, null, "a base backup must not hide a dead backup job");
+  const log = (...range) => cluster.ctl("log", "r1", "--decode", ...range);
+  assert.doesNotMatch(await log("--from", String(before + 1)), /record_backup/);
+  assert.match(await log("--upto", String(before)), /record_backup.*archived_slot\D+[1-9]/);
 });
 
 test("a dead archiver shows although the team is quiet, and a waiting message adds a lag", async () => {
   const { slot } = await owner.post(room, "second");
-  await until("the record", async () => {
-    const records = (await cluster.ctl("log", "r1", "--decode")).matchAll(/archived_slot\D+(\d+)/g);
-    return [...records].some(([, recorded]) => Number(recorded) >= slot);
-  });
+  await archive.healthy({ slot });
+  await recorded();
   await archive.stop("SIGKILL");
   clock.advance(10);
   await archive.broken(/no archiver is reporting/);
