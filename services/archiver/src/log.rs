@@ -13,7 +13,10 @@ use prost::Message as _;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::command::Body;
 use proto::v1::import::Step;
-use proto::v1::{self as pb, AppendFile, ArchivePosition, Batch, Import, ReadLogRequest};
+use proto::v1::record_backup::Kind;
+use proto::v1::{
+    self as pb, AppendFile, ArchivePosition, Batch, Import, ReadLogRequest, RecordBackup,
+};
 use tokio::time::{Instant, timeout};
 
 use crate::chunks;
@@ -251,6 +254,11 @@ impl Pending {
         self.has_changes |= batch.is_none();
         for command in batch.iter().flat_map(|batch| &batch.commands) {
             match &command.body {
+                // These can add an audit entry, which counts as lag until it is archived.
+                Some(Body::RecordBackup(RecordBackup {
+                    kind: Some(Kind::Archiving(true) | Kind::Settings(_)),
+                    ..
+                })) => {}
                 Some(Body::RenewLease(_) | Body::RecordBackup(_)) => continue,
                 Some(
                     Body::AppendFile(append)

@@ -46,6 +46,8 @@ impl Context<'_> {
             settings.map(|settings| settings.location.clone())
         };
         let location_before = location(&jobs);
+        // The archiver does not archive its own progress at once, so that must add no audit entry.
+        let is_progress = matches!(command.kind, Some(Kind::Archived(_)));
         match command.kind {
             Some(Kind::Bytes(bytes)) => {
                 jobs.last_backup = Some(FinishedBackup {
@@ -80,7 +82,7 @@ impl Context<'_> {
         }
         job_lease::write(self.connection, &jobs)?;
         let has_started = location(&jobs).is_some_and(|now| Some(now) != location_before);
-        if has_started && self.rules.has(Rule::AUDITED_COPIES) {
+        if has_started && !is_progress && self.rules.has(Rule::AUDITED_COPIES) {
             let by_operator = AuditRecord {
                 by_operator: true,
                 ..AuditRecord::default()
