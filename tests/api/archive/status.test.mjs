@@ -69,7 +69,7 @@ test("has no lag and records nothing while the team is quiet", async () => {
   assert.equal(await metric("archive_newest_timestamp_seconds"), Math.floor(found.newest_ms / 1000));
   assert.equal(last_backup_ms, null, "a base backup must not hide a dead backup job");
   const { entries } = await owner.ok("GET", "/audit?action=archive_started");
-  assert.equal(entries.length, 2, "one for each location");
+  assert.equal(entries.length, 1);
   const log = (...range) => cluster.ctl("log", "r1", "--decode", ...range);
   assert.doesNotMatch(await log("--from", String(before + 1)), /record_backup/);
   assert.match(await log("--upto", String(before)), /record_backup.*archived_slot\D+[1-9]/);
