@@ -222,11 +222,6 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "takes the first row",
     ),
     (
-        "SELECT 1 FROM accounts LIMIT 1",
-        "SCAN accounts",
-        "takes the first row",
-    ),
-    (
         "ORDER BY e.seq DESC LIMIT ?3",
         "events_by_room",
         "every row is part of the page",
@@ -300,11 +295,6 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "SELECT eid, deleted, event, room, author, ts FROM events",
         "(rowid>?)",
         "one page of the events in which an import looks for deleted messages",
-    ),
-    (
-        "SELECT 1 FROM imported_names LIMIT 1",
-        "SCAN imported_names",
-        "takes the first row",
     ),
     (
         "SELECT 1 FROM room_retention",

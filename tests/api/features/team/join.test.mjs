@@ -31,9 +31,7 @@ test("a second server joins a running local cluster, and gets a voter", async ()
       ["second"],
     );
   });
-  const replicas = (await second.state()).processes.filter(({ name }) => name.startsWith("replica"));
-  await eventually(async () => {
-    const { entries } = await first.client(ann).ok("GET", "/audit?action=replica_joined");
-    assert.equal(entries.length, replicas.length, JSON.stringify({ entries, replicas }));
-  });
+  const [voter] = status.servers.find(({ name }) => name === "second").voters;
+  const { entries } = await first.client(ann).ok("GET", "/audit?action=replica_joined");
+  assert.equal(entries.filter(({ detail }) => detail === voter).length, 1, `${voter} has joined once`);
 });
