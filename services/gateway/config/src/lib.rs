@@ -406,7 +406,8 @@ impl Settings for Options {
     }
 }
 
-fn is_loopback(host: &str) -> bool {
+/// Whether a host name or IP address, as a URL has it, is this machine's own.
+pub fn is_loopback(host: &str) -> bool {
     let address = host.trim_matches(['[', ']']).parse();
     host.eq_ignore_ascii_case("localhost") || address.is_ok_and(|ip: IpAddr| ip.is_loopback())
 }

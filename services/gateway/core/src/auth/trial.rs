@@ -5,13 +5,13 @@
 //! keep it closed if a proxy or a tunnel is put in front of it later, and against DNS rebinding.
 
 use std::convert::Infallible;
-use std::net::IpAddr;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{HeaderName, Uri, Version, header};
 
 use crate::state::SharedState;
+use gateway_config::is_loopback;
 
 /// Whether this gateway is a trial, and the request came straight from a client on its machine.
 #[derive(Clone, Copy, Debug)]
@@ -43,11 +43,6 @@ fn is_local(parts: &Parts) -> bool {
         && names_loopback(header::HOST) == Some(true)
         && names_loopback(header::ORIGIN) != Some(false)
         && !parts.headers.keys().any(is_from_proxy)
-}
-
-fn is_loopback(host: &str) -> bool {
-    let address = host.trim_matches(['[', ']']).parse::<IpAddr>();
-    host.eq_ignore_ascii_case("localhost") || address.is_ok_and(|address| address.is_loopback())
 }
 
 fn is_from_proxy(name: &HeaderName) -> bool {
