@@ -5,7 +5,7 @@ use std::time::Duration;
 /// Downloads of the chat, of a room or of a person's data. Each has a thread. Owners and admins have
 /// the same number again.
 pub(crate) const EXPORTS_MAX: usize = 64;
-/// Those among them that work at the same time. An export that waits for its client does not count.
+/// Exports that run concurrently. An export that is waiting for its client does not count.
 pub(crate) const EXPORTS_WORKING_MAX: usize = 4;
 pub(crate) const EXPORTS_PER_USER_MAX: usize = 1;
 /// How long an export waits for the user's previous one to end.
