@@ -228,11 +228,11 @@ programs: web/dist/index.html ## Build target/release/chatterbox
 .PHONY: dist
 dist: web/dist/index.html ## Build target/dist/chatterbox, with link-time and profile-guided optimisation
 	@docker/cluster.sh need cargo cc
-	services/chatterbox/package/optimise.sh
+	services/cli/package/optimise.sh
 
 .PHONY: package
 package: $(OPTIMISED:release=programs) ## Build a .tar.gz and a .deb in target/package: PGO=1 packages the binary of `make dist`
-	@services/chatterbox/package/build.sh target/$(OPTIMISED)/chatterbox
+	@services/cli/package/build.sh target/$(OPTIMISED)/chatterbox
 
 .PHONY: images
 images: ## Build the container image chatterbox:local

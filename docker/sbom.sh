@@ -14,9 +14,9 @@ docker/cluster.sh need cargo npm || exit 1
 
 mkdir -p "$OUT"
 # cargo-cyclonedx writes a file beside the manifest of each member, from where ours is moved.
-cargo cyclonedx --quiet --manifest-path services/chatterbox/Cargo.toml --format json \
+cargo cyclonedx --quiet --manifest-path services/cli/Cargo.toml --format json \
     --spec-version 1.5 --target x86_64-unknown-linux-gnu --override-filename chatterbox.cdx
-mv services/chatterbox/chatterbox.cdx.json "$OUT/"
+mv services/cli/chatterbox.cdx.json "$OUT/"
 find services proto tests -name chatterbox.cdx.json -delete
 # Names our own crates relative to the repository instead of this machine's file system.
 sed -i "s#file://$(pwd)#file://#g" "$OUT"/*.cdx.json

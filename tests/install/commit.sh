@@ -1,6 +1,6 @@
 #!/bin/sh
 # Checks which commit a build reports, and that a new commit recompiles only the binary. Builds the macro
-# in services/chatterbox/commit with real Git and Cargo, for a binary that only prints the commit.
+# in services/cli/commit with real Git and Cargo, for a binary that only prints the commit.
 set -eu
 
 cd "$(dirname "$0")/../.."
@@ -11,12 +11,12 @@ trap 'rm -rf "$work"' EXIT
 unset CARGO_TARGET_DIR CHATTERBOX_COMMIT
 export GIT_CONFIG_GLOBAL=/dev/null
 
-package="$work/a clone/services/chatterbox"
+package="$work/a clone/services/cli"
 mkdir -p "$package/src" "$package/tests"
-cp -R services/chatterbox/commit "$package"
+cp -R services/cli/commit "$package"
 cp rust-toolchain.toml "$work/a clone"
 {
-    printf '[workspace]\nresolver = "3"\nmembers = ["services/chatterbox"]\n[workspace.lints]\n'
+    printf '[workspace]\nresolver = "3"\nmembers = ["services/cli"]\n[workspace.lints]\n'
     sed -n '/^\[workspace.package\]/,/^$/p' Cargo.toml
 } >"$work/a clone/Cargo.toml"
 cat >"$package/Cargo.toml" <<'TOML'

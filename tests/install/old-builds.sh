@@ -41,7 +41,7 @@ compile_revision() (
     extract_revision "$1" "$OLD_BUILDS/source"
     cd "$OLD_BUILDS/source" || exit
     use_cheapest_profile
-    if [ -d services/chatterbox ]; then packages=chatterbox; else packages=$OLD_NAMES; fi
+    if [ -d services/cli ]; then packages=chatterbox; else packages=$OLD_NAMES; fi
     # shellcheck disable=SC2046,SC2086 # Several packages.
     cargo build --locked --target-dir ../target $(printf ' -p %s' $packages)
     # The rename keeps an interrupted copy out of the cache.

@@ -37,7 +37,7 @@ else
 fi
 
 # package VERSION: makes the packages in $work/VERSION.
-package() { OUT="$work/$1" VERSION="$1" services/chatterbox/package/build.sh "$binary" >/dev/null; }
+package() { OUT="$work/$1" VERSION="$1" services/cli/package/build.sh "$binary" >/dev/null; }
 
 # chat PROGRAM NAME TEXT: sends a line to #general and prints the room.
 chat() {

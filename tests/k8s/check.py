@@ -16,7 +16,7 @@ from manifests import OVERLAYS, environment, port_of, render, workloads
 VERSIONS = ("1.30", "1.33", "1.36")
 # Variables that are not settings of a program: those of the logger and of the pod.
 COMMON = {"RUST_LOG", "CHATTERBOX_LOG_FORMAT", "POD_NAME", "CHATTERBOX_TLS"}
-# The standard variables for traces (services/ops/src/telemetry.rs).
+# The standard variables for traces (services/lib/ops/src/telemetry.rs).
 TRACES = {"OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_TRACES_SAMPLER", "OTEL_TRACES_SAMPLER_ARG"}
 # Destinations open to every pod: the name server and, with traces, their collector.
 OPEN_TO_ALL = {"names": {("UDP", 53), ("TCP", 53)}, "traces": {("TCP", 4317)}}

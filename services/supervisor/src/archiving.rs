@@ -6,10 +6,10 @@ use anyhow::Context;
 use cluster_client::args::{ClusterArgs, DataArgs};
 use cluster_client::backup::disk::shared_disk_warning;
 use cluster_client::backup::record;
-use local_cluster::archiving::Archiving;
-use local_cluster::kind::Kind;
-use local_cluster::state::State;
-use terminal::Output;
+use cluster_client::local::archiving::Archiving;
+use cluster_client::local::kind::Kind;
+use cluster_client::local::state::State;
+use cluster_client::terminal::Output;
 
 use crate::args::UpArgs;
 use crate::logs;

@@ -3,10 +3,10 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
+use crate::servers::entry;
 use clap::Args;
 use cluster_client::args::DataArgs;
 use cluster_client::backup::keys::RecipientArgs;
-use servers::entry;
 
 #[derive(Debug, Args)]
 pub struct UpArgs {

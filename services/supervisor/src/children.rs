@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use local_cluster::kind::Kind;
-use local_cluster::running;
-use local_cluster::state::Process;
+use cluster_client::local::kind::Kind;
+use cluster_client::local::running;
+use cluster_client::local::state::Process;
 use ops::shutdown::Token;
 use tokio::task::JoinHandle;
 

@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use cluster_client::args::DataArgs;
-use local_cluster::state::{Lock, State, elsewhere};
+use cluster_client::local::state::{Lock, State, elsewhere};
+use cluster_client::terminal::{Output, counted};
 use rustix::process::Signal;
-use terminal::{Output, counted};
 
 use crate::children::STOP_ORDER;
 use crate::process::{STOP_TIMEOUT, signal};

@@ -1,10 +1,10 @@
 //! The environment variables that should be the same on all servers, and that a joining server copies.
 
 use cluster_client::backup::keys::RECIPIENTS_VARIABLE as RECIPIENTS;
-use local_cluster::archiving::Archiving;
-use local_cluster::kind::Kind;
-use local_cluster::plan::Plan;
-use local_cluster::server_file::Environment;
+use cluster_client::local::archiving::Archiving;
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::Plan;
+use cluster_client::local::server_file::Environment;
 
 const ARCHIVE_TO: &str = "CHATTERBOX_ARCHIVE_TO";
 

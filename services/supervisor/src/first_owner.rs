@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use cluster_client::args::{ClusterArgs, DataArgs};
+use cluster_client::local::plan::PACKAGE_DATA;
+use cluster_client::local::server_file::Local;
+use cluster_client::local::state::State;
+use cluster_client::terminal::{Output, shell_word};
 use cluster_client::{leader, owner, setup_link};
-use local_cluster::plan::PACKAGE_DATA;
-use local_cluster::server_file::Local;
-use local_cluster::state::State;
-use terminal::{Output, shell_word};
 
 use crate::{reach, trial};
 

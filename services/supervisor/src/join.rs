@@ -10,19 +10,19 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
+use crate::servers::entry;
+use crate::servers::token::Token;
 use anyhow::{Context as _, bail, ensure};
 use cluster_client::args::{ClusterArgs, DataArgs};
+use cluster_client::local::plan::{LOCAL_CLUSTER, Plan, REPLICAS_MAX};
+use cluster_client::local::roster;
+use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::state::{Lock, State};
 use cluster_client::servers::is_removed;
+use cluster_client::terminal::Output;
 use cluster_client::{leader, remote};
-use local_cluster::plan::{LOCAL_CLUSTER, Plan, REPLICAS_MAX};
-use local_cluster::roster;
-use local_cluster::server_file::{self, Local};
-use local_cluster::state::{Lock, State};
 use proto::v1::servers_client::ServersClient;
 use proto::v1::{AddServerRequest, AddServerResponse, ListUsersRequest, SyncRosterRequest};
-use servers::entry;
-use servers::token::Token;
-use terminal::Output;
 use tls::Pin;
 use tls::authority::Authority;
 use tokio::io::AsyncWriteExt as _;
@@ -229,7 +229,7 @@ async fn require_no_accounts(data: &Path) -> anyhow::Result<()> {
 /// and firewall.
 async fn announce(plan: &Plan, id: &str) -> anyhow::Result<()> {
     let port = plan.server_port();
-    let listener = TcpListener::bind(SocketAddr::new(servers::any_address(), port)).await;
+    let listener = TcpListener::bind(SocketAddr::new(crate::servers::any_address(), port)).await;
     let listener = listener.with_context(|| {
         format!("cannot listen on port {port}: stop the process that uses it, or choose other ports with --port")
     })?;

@@ -1,10 +1,10 @@
 //! Runs a local cluster: the same programs as in containers, as child processes on loopback.
 //!
 //! [`up`] starts the supervisor ([`supervise`]), which starts and restarts the services. The other
-//! commands find the processes through the data directory, which [`local_cluster`] describes.
+//! commands find the processes through the data directory, which [`cluster_client::local`] describes.
 //!
 //! Once the directory has a roster, from [`server_setup`] or [`join`], the machine is one server of a
-//! cluster. `server_mode` then derives the processes from the roster, and the crate `servers` talks to the
+//! cluster. `server_mode` then derives the processes from the roster, and `servers` talks to the
 //! other servers.
 
 mod archiving;
@@ -24,6 +24,7 @@ mod server_mode;
 pub mod server_ready;
 pub mod server_setup;
 mod server_specs;
+mod servers;
 pub mod signal;
 mod slots;
 mod spec;

@@ -7,9 +7,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::bail;
-use local_cluster::plan::log_file;
-use local_cluster::state::State;
-use terminal::Output;
+use cluster_client::local::plan::log_file;
+use cluster_client::local::state::State;
+use cluster_client::terminal::Output;
 
 use crate::args::LogsArgs;
 

@@ -8,11 +8,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use local_cluster::kind::Kind;
-use local_cluster::plan::LOCAL_CLUSTER;
-use local_cluster::running::is_service;
-use local_cluster::state::State;
-use local_cluster::{ca, lost_data};
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::LOCAL_CLUSTER;
+use cluster_client::local::running::is_service;
+use cluster_client::local::state::State;
+use cluster_client::local::{ca, lost_data};
 use ops::shutdown::Token;
 use rustix::process::{Pid, Signal, kill_process};
 use tls::authority::CERTIFICATE_LIFETIME;
@@ -293,7 +293,7 @@ pub(crate) fn signal(pid: u32, signal: Signal) -> bool {
 mod tests {
     use std::path::Path;
 
-    use local_cluster::plan::Plan;
+    use cluster_client::local::plan::Plan;
 
     use super::*;
 
@@ -323,7 +323,7 @@ mod tests {
         panic!("never: {what}");
     }
 
-    fn process(data: &Path) -> Option<local_cluster::state::Process> {
+    fn process(data: &Path) -> Option<cluster_client::local::state::Process> {
         let state = State::load(data).ok().flatten()?;
         state.process("r1").ok().cloned()
     }

@@ -5,10 +5,10 @@ use std::io::BufRead;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
-use local_cluster::plan::{ARCHIVER, REPLICAS_MAX, certificates};
-use local_cluster::server_file;
-use local_cluster::state::{LOCKS, Lock, State};
-use terminal::Output;
+use cluster_client::local::plan::{ARCHIVER, REPLICAS_MAX, certificates};
+use cluster_client::local::server_file;
+use cluster_client::local::state::{LOCKS, Lock, State};
+use cluster_client::terminal::Output;
 
 use crate::args::PurgeArgs;
 use crate::{slots, trial};
@@ -99,9 +99,9 @@ mod tests {
     use std::process::ExitCode;
 
     use cluster_client::args::DataArgs;
-    use local_cluster::plan::Plan;
-    use local_cluster::state::Lock;
-    use terminal::Output;
+    use cluster_client::local::plan::Plan;
+    use cluster_client::local::state::Lock;
+    use cluster_client::terminal::Output;
 
     use super::{PurgeArgs, State, fs, run};
 

@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use local_cluster::plan::Plan;
+use cluster_client::local::plan::Plan;
 
 /// The addresses of this machine that others may reach. The kernel lists them, so no packet is sent.
 pub(crate) fn own_addresses() -> Vec<IpAddr> {

@@ -4,13 +4,13 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::scheme;
+use cluster_client::local::state::{Process, State};
+use cluster_client::terminal::Output;
 use cluster_client::{http, remote};
-use local_cluster::kind::Kind;
-use local_cluster::plan::scheme;
-use local_cluster::state::{Process, State};
 use proto::v1::get_status_response::Phase;
 use proto::v1::{GetStatusResponse, PeerStatus};
-use terminal::Output;
 
 use crate::{logs, server_ready};
 
@@ -68,7 +68,7 @@ pub(crate) async fn wait(
             bail!("cluster.json was deleted")
         };
         // Another command has turned the cluster into a server, and waits for that itself.
-        if local_cluster::server_file::exists(data) {
+        if cluster_client::local::server_file::exists(data) {
             return Ok(());
         }
         let (progress, missing) = check(&state).await;
@@ -125,7 +125,7 @@ pub(crate) async fn wait(
 
 /// For a cluster that was already running. It does not wait, because scripts repeat `up`.
 pub(crate) async fn is_ready(data: &Path, state: &State) -> bool {
-    match local_cluster::server_file::exists(data) {
+    match cluster_client::local::server_file::exists(data) {
         true => server_ready::is_ready(state).await,
         false => matches!(check(state).await.0, Progress::Ready(_) | Progress::Usable),
     }

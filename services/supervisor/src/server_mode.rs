@@ -3,14 +3,14 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use crate::servers::{Options, Processes, Server};
 use anyhow::Context as _;
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::{ARCHIVER, LOCAL_CLUSTER, Plan, REPLICAS_MAX, certificates};
+use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::{ca, roster};
 use cluster_client::remote;
-use local_cluster::kind::Kind;
-use local_cluster::plan::{ARCHIVER, LOCAL_CLUSTER, Plan, REPLICAS_MAX, certificates};
-use local_cluster::server_file::{self, Local};
-use local_cluster::{ca, roster};
 use proto::v1::get_status_response::Phase;
-use servers::{Options, Processes, Server};
 use tls::authority::CERTIFICATE_LIFETIME;
 use tokio::time::timeout;
 
@@ -51,7 +51,7 @@ impl ServerMode {
             program: program.to_owned(),
             data: data.to_owned(),
             environment,
-            any_address: servers::any_address(),
+            any_address: crate::servers::any_address(),
         };
         let options = Options {
             data: data.to_owned(),

@@ -3,18 +3,18 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use crate::servers::token::{self, Token};
 use anyhow::bail;
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::{LOCAL_CLUSTER, certificates, scheme};
+use cluster_client::local::server_file::Local;
+use cluster_client::local::state::State;
+use cluster_client::local::{ca, roster};
+use cluster_client::terminal::Output;
 use cluster_client::{http, remote, servers as peers};
 use futures_util::future::join_all;
-use local_cluster::kind::Kind;
-use local_cluster::plan::{LOCAL_CLUSTER, certificates, scheme};
-use local_cluster::server_file::Local;
-use local_cluster::state::State;
-use local_cluster::{ca, roster};
 use proto::v1::get_status_response::Phase;
 use proto::v1::{RosterServer, ServerReport, SyncRosterRequest};
-use servers::token::{self, Token};
-use terminal::Output;
 use tls::authority::Authority;
 
 use crate::logs;
@@ -49,7 +49,9 @@ pub(crate) async fn wait(
                 "{problem}: open the TCP ports {} to {} between all servers. This server stays in \
                  the cluster, and continues by itself once they are open",
                 state.plan.server_port() - 1,
-                state.plan.replica_port(local_cluster::plan::REPLICAS_MAX)
+                state
+                    .plan
+                    .replica_port(cluster_client::local::plan::REPLICAS_MAX)
             ),
             Pending::Process(name) if is_late => bail!(
                 "not ready within {} s: waiting for {name}; the end of its log:\n{}\nSee \
@@ -202,7 +204,7 @@ pub fn join_command(data: &Path, lifetime: Duration) -> anyhow::Result<String> {
             true => server.host,
             false => roster::address(&server),
         };
-        let address = terminal::shell_word(address);
+        let address = cluster_client::terminal::shell_word(address);
         Ok(format!("chatterbox join {address} {token}"))
     })
 }

@@ -5,12 +5,12 @@ use std::net::{IpAddr, TcpListener, TcpStream, ToSocketAddrs as _, UdpSocket};
 use std::path::Path;
 use std::time::Duration;
 
+use crate::servers::entry;
 use anyhow::{Context as _, ensure};
-use local_cluster::plan::{LOCAL_CLUSTER, Plan, certificates};
-use local_cluster::server_file::{self, Local};
-use local_cluster::{ca, roster};
+use cluster_client::local::plan::{LOCAL_CLUSTER, Plan, certificates};
+use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::{ca, roster};
 use proto::v1::{Roster, RosterServer, SharedSettings};
-use servers::entry;
 use tls::authority::Authority;
 
 use crate::args::{ServerArgs, UpArgs};
@@ -92,7 +92,7 @@ pub(crate) fn require_tls(plan: &Plan) -> anyhow::Result<()> {
 /// The replicas would restart with a mistyped address, and lose their quorum.
 fn require_own_address(host: &str, port: u16) -> anyhow::Result<()> {
     // Fails if the supervisor listens there already.
-    let _listener = TcpListener::bind((servers::any_address(), port));
+    let _listener = TcpListener::bind((crate::servers::any_address(), port));
     let mut addresses = format!("{host}:{port}")
         .to_socket_addrs()
         .into_iter()

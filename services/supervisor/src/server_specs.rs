@@ -3,11 +3,11 @@
 use std::net::{IpAddr, SocketAddr, TcpListener};
 use std::path::PathBuf;
 
-use local_cluster::kind::Kind;
-use local_cluster::plan::{Plan, PlannedProcess, REPLICAS_MAX};
-use local_cluster::roster;
-use local_cluster::server_file::{Environment, Local, https_directory};
-use local_cluster::state::{Process, State};
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::{Plan, PlannedProcess, REPLICAS_MAX};
+use cluster_client::local::roster;
+use cluster_client::local::server_file::{Environment, Local, https_directory};
+use cluster_client::local::state::{Process, State};
 use proto::v1::roster_server;
 
 use crate::spec::Spec;
@@ -23,7 +23,7 @@ pub(crate) struct Machine {
     pub(crate) program: PathBuf,
     pub(crate) data: PathBuf,
     pub(crate) environment: Environment,
-    /// See [`servers::any_address`].
+    /// See [`crate::servers::any_address`].
     pub(crate) any_address: IpAddr,
 }
 
@@ -41,9 +41,12 @@ impl Machine {
         {
             return None;
         }
-        let address = SocketAddr::new(servers::public_host(local, self.any_address), HTTPS_PORT);
+        let address = SocketAddr::new(
+            crate::servers::public_host(local, self.any_address),
+            HTTPS_PORT,
+        );
         let error = TcpListener::bind(address).err()?;
-        Some(servers::describe_port_error(address, &error))
+        Some(crate::servers::describe_port_error(address, &error))
     }
 
     /// The processes in the order in which they restart. The membership service follows the replicas,
@@ -160,7 +163,10 @@ impl Machine {
             spec.process.port = HTTPS_PORT;
             spec.set(
                 "LISTEN",
-                SocketAddr::new(servers::public_host(local, self.any_address), HTTPS_PORT),
+                SocketAddr::new(
+                    crate::servers::public_host(local, self.any_address),
+                    HTTPS_PORT,
+                ),
             );
         }
     }

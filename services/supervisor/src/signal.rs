@@ -3,10 +3,10 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
-use local_cluster::kind::Kind;
-use local_cluster::state::{Lock, State};
+use cluster_client::local::kind::Kind;
+use cluster_client::local::state::{Lock, State};
+use cluster_client::terminal::Output;
 use rustix::process::Signal;
-use terminal::Output;
 
 use crate::args::NameArgs;
 use crate::process::signal;

@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use crate::servers::Server;
+use cluster_client::local::plan::{Plan, REPLICAS_MAX};
 use cluster_client::remote;
 use cluster_client::servers::Leader;
-use local_cluster::plan::{Plan, REPLICAS_MAX};
 use proto::v1::GetStatusResponse;
 use proto::v1::get_status_response::Phase;
-use servers::Server;
 
 /// Longer than a change of voters, which may be promoting the replica just as it is stopped.
 const KEEP_FOR: Duration = Duration::from_secs(15);

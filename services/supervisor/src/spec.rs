@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use local_cluster::ca;
-use local_cluster::kind::Kind;
-use local_cluster::plan::{LOCAL_CLUSTER, Plan, PlannedProcess, certificates, log_file};
+use cluster_client::local::ca;
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::{LOCAL_CLUSTER, Plan, PlannedProcess, certificates, log_file};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Spec {

@@ -6,10 +6,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use cluster_client::args::DataArgs;
-use local_cluster::ca;
-use local_cluster::plan::{LOCAL_CLUSTER, Plan, PlannedProcess, REPLICAS_MAX, certificates};
-use local_cluster::server_file::{self, Local};
-use local_cluster::state::{Lock, Process, State};
+use cluster_client::local::ca;
+use cluster_client::local::plan::{
+    LOCAL_CLUSTER, Plan, PlannedProcess, REPLICAS_MAX, certificates,
+};
+use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::state::{Lock, Process, State};
 use ops::shutdown::Token;
 use tls::authority::CERTIFICATE_LIFETIME;
 use tokio::time::{sleep, timeout};
@@ -56,7 +58,7 @@ pub(crate) async fn run(data: &Path, shutdown: Token) -> anyhow::Result<()> {
         children: Children::new(state.clone(), adopted),
         server: None,
         certified: Instant::now(),
-        last_errors: servers::LastErrors::default(),
+        last_errors: crate::servers::LastErrors::default(),
         data,
         plan,
         program,
@@ -109,7 +111,7 @@ struct Supervisor {
     server: Option<ServerMode>,
     /// When the certificates were last checked.
     certified: Instant,
-    last_errors: servers::LastErrors,
+    last_errors: crate::servers::LastErrors,
 }
 
 impl Supervisor {
@@ -185,7 +187,11 @@ fn renew(data: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn log_once(last_errors: &mut servers::LastErrors, task: &'static str, result: anyhow::Result<()>) {
+fn log_once(
+    last_errors: &mut crate::servers::LastErrors,
+    task: &'static str,
+    result: anyhow::Result<()>,
+) {
     if let Some(error) = last_errors.record(task, result) {
         tracing::error!(error, "cannot {task}");
     }

@@ -6,8 +6,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
-use local_cluster::running;
-use local_cluster::state::{Lock, State};
+use cluster_client::local::running;
+use cluster_client::local::state::{Lock, State};
 use rustix::process::Signal;
 
 use crate::process::signal;

@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
-use local_cluster::kind::Kind;
-use local_cluster::plan::Plan;
-use local_cluster::server_file;
-use local_cluster::state::{Lock, State};
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::Plan;
+use cluster_client::local::server_file;
+use cluster_client::local::state::{Lock, State};
+use cluster_client::terminal::Output;
 use rustix::process::Signal;
-use terminal::Output;
 
 use crate::args::UpArgs;
 use crate::process::{STOP_TIMEOUT, signal};

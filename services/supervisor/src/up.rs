@@ -11,14 +11,14 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use cluster_client::local::archiving::Archiving;
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::{LOCAL_CLUSTER, PORT, Plan, certificates, log_file};
+use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::state::{Lock, Process, State};
+use cluster_client::local::{ca, lost_data};
 use cluster_client::remote;
-use local_cluster::archiving::Archiving;
-use local_cluster::kind::Kind;
-use local_cluster::plan::{LOCAL_CLUSTER, PORT, Plan, certificates, log_file};
-use local_cluster::server_file::{self, Local};
-use local_cluster::state::{Lock, Process, State};
-use local_cluster::{ca, lost_data};
-use terminal::{Output, counted, shell_word};
+use cluster_client::terminal::{Output, counted, shell_word};
 use tls::authority::CERTIFICATE_LIFETIME;
 
 use crate::archiving::{self, CheckArchive};

@@ -8,7 +8,7 @@ import { run, sh } from "./shell.mjs";
 
 export const ROOT = path.resolve(import.meta.dirname, "../../..");
 const CACHE = path.join(ROOT, "target/servers");
-const PACKAGE = "services/chatterbox/package";
+const PACKAGE = "services/cli/package";
 
 /**
  * Returns the path of the package.

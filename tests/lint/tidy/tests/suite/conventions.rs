@@ -159,53 +159,21 @@ fn dependencies_point_one_way() -> Result<()> {
         ("frames", &["proto"]),
         // gateway_layers.rs checks the gateway's crates.
         ("membership", &["proto", "ops", "tls"]),
-        ("terminal", &[]),
-        ("local-cluster", &["terminal", "proto", "tls"]),
         (
             "cluster-client",
-            &[
-                "terminal",
-                "local-cluster",
-                "proto",
-                "ops",
-                "tls",
-                "archive",
-                "transfer",
-            ],
+            &["proto", "ops", "tls", "archive", "transfer"],
         ),
         (
             "archiver",
             &["cluster-client", "proto", "ops", "bucket", "archive"],
         ),
         (
-            "servers",
-            &[
-                "terminal",
-                "local-cluster",
-                "cluster-client",
-                "proto",
-                "ops",
-                "tls",
-            ],
-        ),
-        (
             "supervisor",
-            &[
-                "servers",
-                "terminal",
-                "local-cluster",
-                "cluster-client",
-                "proto",
-                "ops",
-                "tls",
-                "archive",
-            ],
+            &["cluster-client", "proto", "ops", "tls", "archive"],
         ),
         (
-            "chatterctl",
+            "cli-commands",
             &[
-                "terminal",
-                "local-cluster",
                 "cluster-client",
                 "archiver",
                 "supervisor",
@@ -223,7 +191,7 @@ fn dependencies_point_one_way() -> Result<()> {
         (
             "chatterbox",
             &[
-                "chatterctl",
+                "cli-commands",
                 "commit",
                 "gateway",
                 "membership",
@@ -278,7 +246,7 @@ fn short_name(package: &str) -> &str {
 /// library, and this test those of its dependencies.
 #[test]
 fn consensus_core_has_no_io() -> Result<()> {
-    let lib = std::fs::read_to_string(root().join("services/replica/paxos/src/lib.rs"))?;
+    let lib = std::fs::read_to_string(root().join("services/paxos/core/src/lib.rs"))?;
     ensure!(lib.contains("#![no_std]"), "paxos has no `#![no_std]`");
     let output = Command::new("cargo")
         .args([

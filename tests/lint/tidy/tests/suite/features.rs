@@ -44,7 +44,7 @@ fn the_tests_reuse_the_dependencies_of_the_quick_build() -> Result<()> {
     let different: Vec<&String> = quick.difference(&tests).collect();
     ensure!(
         different.is_empty(),
-        "update `shared-build` in services/chatterbox/Cargo.toml: {different:#?}"
+        "update `shared-build` in services/cli/Cargo.toml: {different:#?}"
     );
     Ok(())
 }

@@ -184,7 +184,7 @@ fn fail_across_disks(data: &Path) -> std::io::Result<()> {
 }
 
 /// The cluster must continue without a replica whose disk is full at the start.
-/// `services/replica/wal/tests` covers a disk that fills up under a running log.
+/// `services/paxos/wal/tests` covers a disk that fills up under a running log.
 #[tokio::test(flavor = "multi_thread")]
 async fn continues_without_a_replica_on_a_full_disk() -> Result<()> {
     let test = concat!(

@@ -1,0 +1,71 @@
+//! Join tokens. A token lets a new server and the cluster authenticate each other: it has the pin of the
+//! CA of the server that created it, and a secret of which the roster stores only the hash.
+
+use std::str::FromStr;
+use std::time::Duration;
+
+use anyhow::Context as _;
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use cluster_client::local::roster;
+use cluster_client::local::server_file::Local;
+use proto::v1::JoinToken;
+use tls::Pin;
+
+const PREFIX: &str = "cbjoin1.";
+/// Long enough to set up the other servers, and short enough to be useless in an old log.
+pub const LIFETIME: Duration = Duration::from_hours(1);
+
+/// It has no `Debug`, so that it cannot end up in a log.
+#[derive(Clone)]
+pub struct Token {
+    pub pin: Pin,
+    pub secret: [u8; 16],
+}
+
+impl Token {
+    /// Adds a token to the roster. `pin` is that of this server's CA.
+    pub fn create(local: &mut Local, pin: Pin, lifetime: Duration) -> anyhow::Result<Self> {
+        let secret: [u8; 16] = rand::random();
+        let hash = roster::sha256(&secret);
+        let expires_ms = ops::clock::now_ms().saturating_add(u64::try_from(lifetime.as_millis())?);
+        let tokens = &mut local.roster.tokens;
+        let newest = tokens.iter().map(|one| one.position).max();
+        tokens.push(JoinToken {
+            id: roster::hex(hash.get(..4).unwrap_or_default()),
+            hash,
+            server: local.own.clone(),
+            expires_ms,
+            revoked: false,
+            position: newest.unwrap_or_default().saturating_add(1),
+        });
+        Ok(Self { pin, secret })
+    }
+
+    pub fn encode(&self) -> String {
+        let bytes = [&self.pin.0[..], &self.secret].concat();
+        format!("{PREFIX}{}", URL_SAFE_NO_PAD.encode(bytes))
+    }
+}
+
+impl FromStr for Token {
+    type Err = anyhow::Error;
+
+    fn from_str(text: &str) -> anyhow::Result<Self> {
+        let parse = || {
+            let bytes = URL_SAFE_NO_PAD.decode(text.trim().strip_prefix(PREFIX)?);
+            let bytes = bytes.ok()?;
+            let (pin, secret) = bytes.split_first_chunk()?;
+            Some(Self {
+                pin: Pin(*pin),
+                secret: secret.try_into().ok()?,
+            })
+        };
+        parse().with_context(|| {
+            format!(
+                "this is not a complete join token, which begins with `{PREFIX}`: copy it again, or \
+                 create one with `chatterbox server token`"
+            )
+        })
+    }
+}
