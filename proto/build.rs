@@ -4,41 +4,17 @@
 use std::error::Error;
 use std::path::PathBuf;
 
-const FILES: &[&str] = &[
-    "chatterbox/v1/threads.proto",
-    "chatterbox/v1/jobs.proto",
-    "chatterbox/v1/teams.proto",
-    "chatterbox/v1/room_controls.proto",
-    "chatterbox/v1/pictures.proto",
-    "chatterbox/v1/huddles.proto",
-    "chatterbox/v1/polls.proto",
-    "chatterbox/v1/sign_in.proto",
-    "chatterbox/v1/import.proto",
-    "chatterbox/v1/bots.proto",
-    "chatterbox/v1/views.proto",
-    "chatterbox/v1/command.proto",
-    "chatterbox/v1/transfer.proto",
-    "chatterbox/v1/bot_reads.proto",
-    "chatterbox/v1/later.proto",
-    "chatterbox/v1/later_lists.proto",
-    "chatterbox/v1/files.proto",
-    "chatterbox/v1/trace.proto",
-    "chatterbox/v1/snapshot.proto",
-    "chatterbox/v1/client.proto",
-    "chatterbox/v1/relay.proto",
-    "chatterbox/v1/peer.proto",
-    "chatterbox/v1/membership.proto",
-    "chatterbox/v1/admin.proto",
-    "chatterbox/v1/servers.proto",
-    "chatterbox/v1/demo.proto",
-    "chatterbox/v1/failpoints.proto",
-];
+const FOLDER: &str = "chatterbox/v1";
 
 fn main() -> Result<(), Box<dyn Error>> {
-    for file in FILES {
-        println!("cargo:rerun-if-changed={file}");
-    }
-    let descriptors = protox::compile(FILES, ["."])?;
+    println!("cargo:rerun-if-changed={FOLDER}");
+    let mut files = std::fs::read_dir(FOLDER)?
+        .map(|entry| entry.map(|entry| entry.path()))
+        .collect::<Result<Vec<_>, _>>()?;
+    files.retain(|file| file.extension().is_some_and(|ending| ending == "proto"));
+    // The order of a directory differs between file systems, and the build must not.
+    files.sort();
+    let descriptors = protox::compile(files, ["."])?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(
         out.join("descriptor.bin"),
