@@ -39,9 +39,7 @@ export function requireFullRun(series, variables) {
 
 /** Throws if a variable is invalid. @type {(env: Variables) => string[]} */
 export function selectSeries(env) {
-  // `goals` is a released name for the two series `chat` and `commit`.
-  const chosen = choices(env, "SERIES", ["goals", ...Object.keys(SERIES)]);
-  if (chosen.includes("goals")) chosen.push("chat", "commit");
+  const chosen = choices(env, "SERIES", Object.keys(SERIES));
   const systems = choices(env, "SYSTEMS", [...new Set(Object.values(SERIES).flatMap((one) => one.systems))]);
   const selected = Object.keys(SERIES).filter(
     (name) => chosen.includes(name) && SERIES[name].systems.some((system) => systems.includes(system)),

@@ -54,7 +54,7 @@ function copyDocuments(t) {
 
 test("selects series, and rejects unknown names and shortened runs for publishing", () => {
   assert.deepEqual(selectSeries({ PUBLISH: "1", SERIES: "" }), Object.keys(results()));
-  assert.deepEqual(selectSeries({ SERIES: "goals,chat" }), ["chat", "commit"]);
+  assert.deepEqual(selectSeries({ SERIES: "commit,chat" }), ["chat", "commit"]);
   assert.throws(() => selectSeries({ SERIES: "chat,fanout" }), /'fanout' is unknown or was removed/);
   assert.throws(() => selectSeries({ SYSTEMS: "synapse" }), /choose from chatterbox, ejabberd/);
   assert.throws(() => selectSeries({ SERIES: "chat", SYSTEMS: "etcd" }), /measures none/);

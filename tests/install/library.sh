@@ -30,11 +30,11 @@ run_readmes() {
         print "package = { name = \"$1\", edition = \"2024\" }"
         for crate in $crates; do "$2" "$crate"; done
     } >Cargo.toml
-    for folder in paxos wal paxos-node; do
+    for folder in core wal node; do
         # The backticks are Markdown.
         # shellcheck disable=SC2016
-        sed -n '/^```rust$/,/^```$/{/^```/!p}' "$repository/services/replica/$folder/README.md" >"src/bin/$folder.rs"
-        cargo run --quiet --bin "$folder"
+        sed -n '/^```rust$/,/^```$/{/^```/!p}' "$repository/services/paxos/$folder/README.md" >"src/bin/readme-$folder.rs"
+        cargo run --quiet --bin "readme-$folder"
         print "ok: $1, the README of $folder"
     done
 }

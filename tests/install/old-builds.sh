@@ -2,9 +2,10 @@
 # Source tests/support/tools.sh first.
 # shellcheck shell=sh
 
+# The commit of release 1.1.0, from which the tests upgrade.
+# shellcheck disable=SC2034
+PREVIOUS_RELEASE=8b6d1bbb
 OLD_BUILDS=$PWD/target/versions
-# The first release has these four binaries. Later ones have `chatterbox`, which also runs under these names.
-OLD_NAMES='replica gateway membership chatterctl'
 
 # old_build REVISION: prints the directory of its binaries.
 old_build() { print "$OLD_BUILDS/$(git rev-parse "$1^{commit}" | cut -c1-8)"; }
@@ -41,12 +42,11 @@ compile_revision() (
     extract_revision "$1" "$OLD_BUILDS/source"
     cd "$OLD_BUILDS/source" || exit
     use_cheapest_profile
-    if [ -d services/cli ]; then packages=chatterbox; else packages=$OLD_NAMES; fi
-    # shellcheck disable=SC2046,SC2086 # Several packages.
-    cargo build --locked --target-dir ../target $(printf ' -p %s' $packages)
+    cargo build --locked --target-dir ../target -p chatterbox
     # The rename keeps an interrupted copy out of the cache.
     mkdir binaries
-    for package in $packages; do cp "../target/debug/$package" binaries/; done
+    cp ../target/debug/chatterbox binaries/
+    for part in replica gateway membership chatterctl; do ln -s chatterbox "binaries/$part"; done
     rm -rf "$2"
     mv binaries "$2"
 )
@@ -55,6 +55,5 @@ compile_revision() (
 build_old() {
     git cat-file -e "$1^{commit}" 2>/dev/null || impossible "this clone lacks the commit $1 (git fetch --unshallow)"
     cached=$(old_build "$1")
-    [ -x "$cached/chatterbox" ] || [ -x "$cached/replica" ] || compile_revision "$1" "$cached"
-    for old_name in $OLD_NAMES; do [ -e "$cached/$old_name" ] || ln -s chatterbox "$cached/$old_name"; done
+    [ -x "$cached/chatterbox" ] || compile_revision "$1" "$cached"
 }

@@ -1,10 +1,9 @@
-// A step of `make test-versions`: an archive follows a cluster through a rolling upgrade. If the old version has
-// an archiver, that one begins the archive.
+// A step of `make test-versions`: an archive follows a cluster through a rolling upgrade. The old version
+// begins the archive.
 //
 //   node tests/install/versions-archive.mjs OLD_BINARY
 
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { copyFile, rename, stat } from "node:fs/promises";
 import path from "node:path";
@@ -74,14 +73,12 @@ test("an archive that spans a rolling upgrade has every message and file", async
 
   await post();
   const archive = new Archive(team);
-  if (spawnSync(OLD, ["archive", "--help"]).status === 0) {
-    archive.program = OLD;
-    startArchiver();
-    await postDuring(archive.archived());
-    await archive.stop();
-    archive.program = CHATTERBOX;
-    await checkRestore();
-  }
+  archive.program = OLD;
+  startArchiver();
+  await postDuring(archive.archived());
+  await archive.stop();
+  archive.program = CHATTERBOX;
+  await checkRestore();
   startArchiver();
   await postDuring(archive.archived());
   await install(cluster, CHATTERBOX);

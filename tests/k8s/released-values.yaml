@@ -1,4 +1,4 @@
-# The chart's default values in release 07c3d153.
+# The chart's default values in the previous release.
 image:
   repository: chatterbox
   tag: ""
@@ -6,6 +6,7 @@ image:
   pullSecrets: []
 voters: 3
 standbys: 0
+leaderZone: ""
 keepVoters: true
 fixedUser: true
 gateway:
@@ -95,8 +96,17 @@ httpRoute:
   enabled: false
   host: ""
   parentRefs: []
+turn:
+  urls: []
+  existingSecret: ""
+archive:
+  url: ""
+  window: 14d
+  shortenWindow: ""
+  baseEvery: ""
 backups:
   enabled: true
+  recipients: []
   schedule: "0 3 * * *"
   timeZone: Etc/UTC
   keep: 7

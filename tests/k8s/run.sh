@@ -4,7 +4,7 @@
 #
 #   ONLY=trial,strangers,upgrade,chart,chaos,archive,disasters
 #                                              the stories to run; tests/k8s/stories has a file for each
-#   FROM=07c3d153                              the release whose chart is upgraded; 1.0.0 by default
+#   FROM=REVISION                              the revision to upgrade from; by default the previous release
 #   CHAOS_MINUTES=10                           the length of the chaos run; 5 by default
 #   KEEP=1                                     uses a lab that runs, and leaves it as it is at the end
 #   CHATTERBOX_PROGRAM=FILE                    uses this binary instead of building the work tree
@@ -22,9 +22,8 @@ cd "$(dirname "$0")/../.."
 . tests/k8s/stories/disasters.sh
 . tests/k8s/stories/archive.sh
 
-# The releases that the stories `upgrade` and `chart` upgrade from.
-KUSTOMIZE_RELEASE=2925fb2b
-CHART_RELEASE=${FROM:-6904fd17}
+# The stories `upgrade` and `chart` upgrade from this revision.
+RELEASE=${FROM:-$PREVIOUS_RELEASE}
 IMAGE=registry.example.org/chatterbox
 STORIES=$(print "${ONLY:-trial,strangers,upgrade,chart,chaos,archive,disasters}" | tr , ' ')
 # The default of ten minutes for a pod would only hide a failure.
@@ -38,8 +37,7 @@ build_programs() {
     # The other stories need the load generator.
     [ "$STORIES" = archive ] || [ "$STORIES" = strangers ] ||
         cargo build --locked -p chatterbox -p chaos -p interpose --bins --tests
-    case " $STORIES " in *" upgrade "*) build_old "$KUSTOMIZE_RELEASE" ;; esac
-    case " $STORIES " in *" chart "*) build_old "$CHART_RELEASE" ;; esac
+    case " $STORIES " in *" upgrade "* | *" chart "*) build_old "$RELEASE" ;; esac
 }
 
 start_lab() {

@@ -1,4 +1,4 @@
-// An installation of release 1.0.0 on one machine grows to three servers while users chat.
+// An installation of the previous release on one machine grows to three servers while users chat.
 
 import assert from "node:assert/strict";
 
@@ -12,7 +12,7 @@ import { joinCommandIn, settled } from "./src/servers.mjs";
 import { Writer } from "./src/writer.mjs";
 
 const { RELEASE, RELEASE_BINARY } = process.env;
-if (!RELEASE_BINARY) await skipFile("RELEASE_BINARY is not set; tests/servers/run.sh builds release 1.0.0");
+if (!RELEASE_BINARY) await skipFile("RELEASE_BINARY is not set; tests/servers/run.sh builds it");
 
 const PAUSE_MS_MAX = 2_000;
 const WRITERS = 5;
@@ -71,7 +71,7 @@ async function addHosts(lab) {
   ];
 }
 
-labTest("a cluster from `up` of 1.0.0 grows with no pause above 2 s", {}, async (lab, t) => {
+labTest("a cluster from `up` of the previous release grows with no pause above 2 s", {}, async (lab, t) => {
   const hosts = await addHosts(lab);
   const [first] = hosts;
   first.copy(RELEASE_BINARY, "/usr/local/bin/chatterbox");
@@ -84,7 +84,7 @@ labTest("a cluster from `up` of 1.0.0 grows with no pause above 2 s", {}, async 
 });
 
 labTest(
-  "the Debian package of 1.0.0 is upgraded, and then grows with no pause above 2 s",
+  "the Debian package of the previous release is upgraded, and then grows with no pause above 2 s",
   {},
   async (lab, t) => {
     const hosts = await addHosts(lab);

@@ -3,14 +3,14 @@
 #
 #   run.sh [NAME…]     such as replace for replace.test.mjs; by default all
 #
-# RELEASE_BINARY=FILE is the binary of release 1.0.0, which is otherwise built once.
+# RELEASE_BINARY=FILE is the binary of the previous release, which is otherwise built once.
 set -eu
 
 cd "$(dirname "$0")/../.."
 . tests/support/tools.sh
 . tests/install/old-builds.sh
 
-RELEASE=6904fd17
+RELEASE=$PREVIOUS_RELEASE
 export RELEASE
 
 [ $# -gt 0 ] || set -- strangers replace failover mistakes renewal grow

@@ -37,16 +37,6 @@ const NO_SEND_LIMIT = gatewayEnv({
 /** In a debug build a normal password hash takes a second. */
 const TEST_SETTINGS = { ...NO_SEND_LIMIT, ...gatewayEnv({ argon2_memory_kib: 8, argon2_passes: 1 }) };
 
-/**
- * Omits the settings that an older binary would reject as unknown.
- * @type {(program: string, settings: Record<string, string>) => Promise<Record<string, string>>}
- */
-async function knownTo(program, settings) {
-  if (program === CHATTERBOX) return settings;
-  const { stdout } = await run(program, ["gateway", "--help"]);
-  return Object.fromEntries(Object.entries(settings).filter(([name]) => stdout.includes(`${name}]`)));
-}
-
 /** The secret of the invitation link or setup link in a text. @type {(text: string) => string} */
 export function invitationIn(text) {
   const found = /\/#\/invitation\/(\S+)/.exec(text);
@@ -127,7 +117,7 @@ export class Cluster {
     const sizes = ["--replicas", String(replicas), "--gateways", String(gateways)];
     const patience = production ? ["--timeout", "300"] : [];
     await prepare?.(cluster);
-    cluster.#defaults = production ? {} : await knownTo(cluster.program, TEST_SETTINGS);
+    cluster.#defaults = production ? {} : TEST_SETTINGS;
     try {
       await cluster.ctl("up", ...sizes, "--port", String(cluster.port), ...patience);
     } catch (error) {
@@ -344,8 +334,7 @@ export class Cluster {
  */
 export async function withLoadCluster(program, work) {
   const port = Number(process.env.PORT ?? 1450);
-  const env = await knownTo(program, NO_SEND_LIMIT);
-  const cluster = await Cluster.start({ program, port, replicas: 3, production: true, env });
+  const cluster = await Cluster.start({ program, port, replicas: 3, production: true, env: NO_SEND_LIMIT });
   try {
     return await work(cluster);
   } finally {

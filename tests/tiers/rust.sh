@@ -7,7 +7,7 @@ SLOW_TESTS="
     reaches_every_fault_with_five_nodes one_way_link sleep::
     apply::properties:: apply::crash::
     backup::series:: bugs:: files::limits:: files::replacement:: sends_files_from_a_script
-    ten_leader_kills any_other_step _script_of_each_release supervisor_commands::
+    ten_leader_kills any_other_step supervisor_commands::
     _of_34fe70b _of_2925fb2b _of_07c3d153 backup_of_6904fd17
     reaches_every_goal equal_snapshots_of_equal_states ignores_the_time_of_commits
     paused_in_its_sleep basic9_under_load from_its_last_disk failpoints::

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { CurrentApp, ReleasedApp } from "../../bench/team/apps.mjs";
+import { CurrentApp } from "../../bench/team/apps.mjs";
 import { Client } from "../../bench/team/client.mjs";
 import { Ledger } from "../../bench/team/ledger.mjs";
 import { populate } from "../../bench/team/organisation.mjs";
@@ -29,9 +29,8 @@ test("all clients of an office reconnect at once, and receive every message once
   const ledger = new Ledger();
   for (let tab = 0; tab < TABS_EACH; tab += 1)
     for (const person of organisation.people) {
-      const App = tab % 2 ? ReleasedApp : CurrentApp;
       users.push(
-        new App(
+        new CurrentApp(
           ledger,
           { port: cluster.port, token: person.token },
           organisation,

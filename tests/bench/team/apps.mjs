@@ -1,4 +1,4 @@
-// The versions of the web app: what they load at a start, after a reconnect, and for unknown people.
+// What the web app loads at a start, after a reconnect, and for unknown people.
 // tests/browser/walks/simulated-app.test.mjs compares `CurrentApp` with the real one.
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -17,73 +17,7 @@ const idsIn = (text) => Array.from(text.matchAll(/"id":(\d+)/g), (match) => +mat
 /** @type {(text: string) => string[]} */
 const reloadsIn = (text) => JSON.parse(/"reload":(\[.*?\])/.exec(text)?.[1] ?? "[]");
 
-/** Release 07c3d153, which is still open in browsers during an upgrade. It ignores `Retry-After`. */
-export class ReleasedApp extends User {
-  /** The highest id in the loaded list of people, and the highest of an author. */
-  listed = this.organisation.people.at(-1).id;
-  needed = 0;
-
-  async start() {
-    this.isStarting = true;
-    this.get("/cluster");
-    await Promise.race([this.get("/me"), sleep(3_000)]);
-    this.connect();
-    for (const path of ["/people", "/settings", "/emoji", "/groups", "/me/notifications", "/me/sections"])
-      this.get(path);
-  }
-
-  startFields() {
-    return { focus: this.open.id };
-  }
-
-  /** @param {number} attempt */
-  retryPause(attempt) {
-    return backoffMs(attempt);
-  }
-
-  refreshLists() {
-    if (this.isStarting) this.loadSettings();
-    this.isStarting = false;
-    this.loadOwnLists();
-    this.after("lists", 1_000 * (1 + Math.random()), () => {
-      this.loadPeople();
-      this.loadSettings();
-      this.get("/groups");
-      this.get("/emoji", PERSIST);
-    });
-  }
-
-  async loadSettings() {
-    await this.get(`/team?min_slot=${this.slot}`, PERSIST);
-    await this.get("/settings");
-  }
-
-  async loadPeople() {
-    const { needed } = this;
-    if (await this.get(`/people?min_slot=${this.slot}`)) this.listed = Math.max(this.listed, needed);
-  }
-
-  /** @type {User["onEvent"]} */
-  onEvent(room, author, kind) {
-    super.onEvent(room, author, kind);
-    if (author <= this.listed) return;
-    this.needed = Math.max(this.needed, author);
-    this.after("people", 1_000 * (1 + Math.random()), () => this.needed > this.listed && this.loadPeople());
-  }
-
-  /** @param {string} text */
-  onChanged(text) {
-    this.listed = Math.max(this.listed, ...idsIn(text));
-    if (reloadsIn(text).includes("people")) this.loadPeople();
-  }
-
-  watch() {
-    this.send({ t: "watch", people: [...this.shownPeople] });
-  }
-}
-
-/** Release 1.0.0. */
-export class VersionOneApp extends User {
+export class CurrentApp extends User {
   changesSlot = 0;
   /** The loaded people beyond the first page; undefined until that page has come. @type {Set<number> | undefined} */
   known;
@@ -233,13 +167,5 @@ export class VersionOneApp extends User {
     const remove = [...this.watched].filter((id) => !shown.has(id));
     this.watched = shown;
     if (add.length + remove.length > 0) this.send({ t: "watch_changes", add, remove });
-  }
-}
-
-/** The web app in this checkout. */
-export class CurrentApp extends VersionOneApp {
-  loadOwnLists() {
-    super.loadOwnLists();
-    this.get("/me/blocked", PERSIST);
   }
 }

@@ -1,5 +1,5 @@
-// What all versions of the web app do on the socket: connect, follow rooms, and repeat requests until they are
-// answered. `user.mjs` adds a person's actions, and `apps.mjs` what differs between versions.
+// What the web app does on the socket: connect, follow rooms, and repeat requests until they are
+// answered. `user.mjs` adds a person's actions, and `apps.mjs` what the web app loads.
 
 import { setTimeout as sleep } from "node:timers/promises";
 

@@ -7,7 +7,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { firstVisit } from "../../browser/src/first-visit.mjs";
 import { findChromium, launch } from "../../browser/src/page.mjs";
-import { ReleasedApp } from "./apps.mjs";
 import { GENERAL } from "../../support/client.mjs";
 import { newCid, PASSWORD } from "../../support/credentials.mjs";
 import { Browser } from "./http.mjs";
@@ -44,9 +43,9 @@ async function comeBack({ options: { patience }, users: all }, users = all) {
   };
 }
 
-/** @type {(team: Team, App?: typeof ReleasedApp) => Promise<Figures>} */
-async function restart(team, App) {
-  await team.connect({ App });
+/** @type {(team: Team) => Promise<Figures>} */
+async function restart(team) {
+  await team.connect();
   return team.measure(() => {
     sendSignal(team.cluster, "gateway-1", "SIGTERM");
     return comeBack(team);
@@ -94,7 +93,7 @@ export const STEPS = {
 
   async costs(team) {
     await team.connect({ count: 0 });
-    const users = team.add(team.App === ReleasedApp ? 24 : 200);
+    const users = team.add(200);
     const figures = {};
     for (const [name, act] of [
       ["start", (user) => user.start()],
@@ -244,8 +243,6 @@ export const STEPS = {
       service.close();
     }
   },
-
-  "restart-released": (team) => restart(team, ReleasedApp),
 
   async failover(team) {
     await team.connect({ gateways: 2 });

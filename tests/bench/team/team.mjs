@@ -5,10 +5,10 @@ import { cpSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 
 import { Cluster, gatewayEnv } from "../../support/cluster.mjs";
-import { CurrentApp, ReleasedApp, VersionOneApp } from "./apps.mjs";
+import { CurrentApp } from "./apps.mjs";
 import { files } from "./http.mjs";
 import { Ledger, Period } from "./ledger.mjs";
-import { clientOf, routeOf } from "./organisation.mjs";
+import { routeOf } from "./organisation.mjs";
 import { inParallel, picker, secondsSince, within } from "./pacing.mjs";
 import { startStopwatch, untilIdle } from "./processes.mjs";
 import { work } from "./workload.mjs";
@@ -55,13 +55,6 @@ export class Team {
       },
     });
     await untilIdle(this.cluster, 30);
-    const socket = clientOf(this.cluster.port, this.organisation.people[0]).openSocket();
-    const hello = await socket.find(({ t }) => t === "hello");
-    await socket.close();
-    const version = execFileSync(clusterOptions.program, ["--version"], { encoding: "utf8" });
-    const App = version.startsWith("chatterbox 1.0.") ? VersionOneApp : CurrentApp;
-    /** The web app that this binary serves. */
-    this.App = hello.minor ? App : ReleasedApp;
     this.isHealthy = true;
   }
 
@@ -83,7 +76,7 @@ export class Team {
   }
 
   /** Adds users until there are `count`, and returns the new ones. Beyond the team's size, people get a second tab. @param {number} count */
-  add(count, App = this.App) {
+  add(count) {
     const {
       organisation,
       users,
@@ -93,17 +86,17 @@ export class Team {
     for (let index = before; index < count; index += 1) {
       const person = organisation.people[index % organisation.people.length];
       const route = routeOf(ports[index % ports.length], person);
-      users.push(new App(this.ledger, route, organisation, person, picker(index + 1)(person.rooms)));
+      users.push(new CurrentApp(this.ledger, route, organisation, person, picker(index + 1)(person.rooms)));
     }
     return users.slice(before);
   }
 
   /** Connects users gradually, as tabs that have been open for hours. */
-  async connect({ count = this.options.connected, gateways = 1, App = undefined } = {}) {
+  async connect({ count = this.options.connected, gateways = 1 } = {}) {
     await this.boot(gateways);
-    this.disconnect(this.users[0] instanceof (App ?? this.App) ? count : 0);
+    this.disconnect(count);
     let isStuck = false;
-    await inParallel(this.add(count, App), 64, async (user) => {
+    await inParallel(this.add(count), 64, async (user) => {
       if (isStuck) return;
       user.resume();
       if (!(await within(20, () => user.isLive, 10))) isStuck = true;

@@ -49,7 +49,8 @@ export class User extends Client {
 
   loadOwnLists() {
     const later = `/later?messages=false&min_slot=${this.slot}`;
-    for (const path of [later, "/me/notifications", "/me/sections"]) this.get(path, { persists: true });
+    for (const path of [later, "/me/notifications", "/me/sections", "/me/blocked"])
+      this.get(path, { persists: true });
   }
 
   /** The people whose presence is shown: authors, and partners in the sidebar. */

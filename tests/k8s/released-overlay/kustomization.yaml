@@ -1,4 +1,4 @@
-# An overlay as an operator could write it for release 2925fb2b. check.py checks that it keeps its effect.
+# An overlay as an operator could write it for the previous release. check.py checks that it keeps its effect.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: team

@@ -17,8 +17,8 @@ page() {
 has_page() { [ "$(page https)" = 200 ]; }
 
 install_the_released_chart() {
-    extract_revision "$CHART_RELEASE" "$work/released" k8s/chart
-    lab image "$(old_build "$CHART_RELEASE")/chatterbox" "$IMAGE:released"
+    extract_revision "$RELEASE" "$work/released" k8s/chart
+    lab image "$(old_build "$RELEASE")/chatterbox" "$IMAGE:released"
     install_chart "$work/released/k8s/chart" released \
         --set ingress.enabled=true,ingress.host=chat.example.org,ingress.className=traefik
     # The pods comply with the strictest profile, as the upgrade will show.
@@ -44,7 +44,6 @@ has_recorded_a_backup() { chat_status --json | grep '"last_backup_ms":[1-9]'; }
 check_the_upgraded_chart() {
     open_sign_up
     holds "$(chat Finn 'after the upgrade')" 'Fay: before the upgrade' 'Finn: after the upgrade'
-    # Before 1.0.0, no backup was recorded, so after such a release this shows that new commands are accepted.
     cluster backup
     within 10 has_recorded_a_backup
     for pod in replica-0 membership-0 deployment/gateway; do
@@ -102,8 +101,8 @@ replace_a_disk() {
 
 story_chart() {
     SPACE=chat
-    step "chart: helm install of $CHART_RELEASE" install_the_released_chart
-    measured "chart: helm upgrade from $CHART_RELEASE" upgrade_chart
+    step "chart: helm install of $RELEASE" install_the_released_chart
+    measured "chart: helm upgrade from $RELEASE" upgrade_chart
     step "chart: data, backups, TLS and Ingress" check_the_upgraded_chart
     step "chart: network policies" admit_strangers_only_to_the_page
     measured "chart: a drain of each node" drain_each_node

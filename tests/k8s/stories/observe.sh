@@ -46,7 +46,8 @@ post() (
 # Reads text with a setup link, and prints the link's secret.
 secret_of_link() { sed -n 's|.*/#/invitation/||p'; }
 
-# create_owner [SECRET]: a release needs no setup link.
+# create_owner [SECRET]
+# COMPAT(1.1): only 1.1.0 needs no setup link. Make SECRET required, and pass it in the stories `upgrade` and `chart`.
 create_owner() {
     await_gateway
     holds "$(post "$(gateway_url)/api/v1/sign-up" "$(credentials Mia "${1:-}")")" '"role":"owner"'

@@ -2,24 +2,16 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # tests/k8s/run.sh shares the variables.
 
 install_the_release() {
-    old_program=$(old_build "$KUSTOMIZE_RELEASE")/chatterbox
-    extract_revision "$KUSTOMIZE_RELEASE" "$work/released" k8s
+    old_program=$(old_build "$RELEASE")/chatterbox
+    extract_revision "$RELEASE" "$work/released" k8s
     # The release's overlay names this tag.
-    lab image "$old_program" "$IMAGE:0.1.0"
+    lab image "$old_program" "$IMAGE:$("$old_program" --version | cut -d ' ' -f 2)"
     AUTHORITY=$work/authority CHATTERCTL=$old_program "$work/released/k8s/cluster.sh" certificates
     OVERLAY=prod "$work/released/k8s/cluster.sh" up
     create_owner
     holds "$(chat Cem 'in the release')" 'Cem: in the release'
-    # The released backup gives up at once if the policies of other machines do not know its pod yet.
-    kube create --filename=- <<POLICY
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata: {name: everybody}
-spec: {podSelector: {}, ingress: [{}]}
-POLICY
     kube create job --from=cronjob/backup backup-now
     kube wait --for=condition=complete job/backup-now --timeout=120s
-    kube delete networkpolicy everybody
     # The autoscaler adds the second gateway.
     kube wait --for=jsonpath='{.status.readyReplicas}'=2 deployment/gateway --timeout=120s
 }
@@ -73,13 +65,13 @@ restore_a_backup_of_the_release() {
 
 story_upgrade() {
     SPACE=chatterbox
-    step "upgrade: install $KUSTOMIZE_RELEASE" install_the_release
-    measured "upgrade: from $KUSTOMIZE_RELEASE" upgrade_to current
+    step "upgrade: install $RELEASE" install_the_release
+    measured "upgrade: from $RELEASE" upgrade_to current
     step "upgrade: open sign-up" open_sign_up
     measured "upgrade: kubectl apply of a new tag" upgrade_to next
     measured "upgrade: an image that does not start" survive_a_missing_image
     measured "upgrade: while a voter is down" refuse_an_update_while_a_voter_is_down
     measured "upgrade: make k8s-roll" cluster roll
-    step "upgrade: a backup of $KUSTOMIZE_RELEASE" restore_a_backup_of_the_release
+    step "upgrade: a backup of $RELEASE" restore_a_backup_of_the_release
     remove_installation
 }

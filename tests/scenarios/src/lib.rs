@@ -17,7 +17,6 @@ pub mod local;
 pub mod log;
 pub mod many_files;
 pub mod process;
-pub mod released;
 pub mod replacement;
 mod service;
 pub mod slack_bot;

@@ -9,6 +9,7 @@ mod conversation;
 mod history;
 mod integrations;
 mod make;
+mod outside;
 mod pictures;
 mod sign_in;
 mod slack_bot;
@@ -30,6 +31,7 @@ use crate::Client;
 
 pub use integrations::Integrations;
 pub use make::make;
+pub use outside::Outside;
 pub use sign_in::Protected;
 pub use slack_bot::Assistant;
 pub use stopped::{End, make as make_stopped};

@@ -30,7 +30,9 @@ export async function debianPackage(binary, release) {
     const sources = release === undefined ? ROOT : path.join(out, "sources");
     if (release !== undefined)
       await sh(`mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3"`, ROOT, release, sources);
-    await run([path.join(sources, PACKAGE, "build.sh"), path.resolve(binary)], { env });
+    // COMPAT(1.1): the package's scripts were in another folder. Use PACKAGE for the release too.
+    const scripts = existsSync(path.join(sources, PACKAGE)) ? PACKAGE : "services/chatterbox/package";
+    await run([path.join(sources, scripts, "build.sh"), path.resolve(binary)], { env });
     const built = (await readdir(out)).find((file) => file.endsWith(".deb"));
     await rename(path.join(out, built), cached);
   } finally {

@@ -7,10 +7,10 @@ use serde_json::{Value, json};
 use tokio::time::{Duration, Instant, sleep};
 use wire::{Account, ask};
 
+use super::outside::Outside;
 use super::{SOON, until_posted};
 use crate::Client;
 use crate::client::GENERAL;
-use crate::released::Outside;
 
 /// Where webhooks and push subscriptions lead. The port is stored in the fixture, so it lies below
 /// those that tests are given.

@@ -16,12 +16,12 @@ use uuid::Uuid;
 use wire::Account;
 
 use super::conversation::{NAMES, PASSWORD, arrive, live, live_on};
+use super::outside::{Outside, PREVIEW_NETWORKS};
 use super::{
     BACKUP, Formats, Person, REPLICAS, SEEN, SOON, Seen, answer, history, integrations, pictures,
     sign_in, slack_bot, working_day,
 };
 use crate::client::GENERAL;
-use crate::released::{Outside, PREVIEW_NETWORKS};
 use crate::{Client, Cluster};
 
 /// A fixture lies in the repository for ever.
@@ -188,7 +188,11 @@ pub(super) async fn run_cli(
     command: &[&str],
     path: &Path,
 ) -> Result<()> {
-    let output = tokio::process::Command::new(crate::released::program(programs, "chatterctl")?)
+    let program = match programs {
+        Some(folder) => folder.join("chatterctl"),
+        None => crate::process::binary("chatterctl")?,
+    };
+    let output = tokio::process::Command::new(program)
         .args(command)
         .arg(path)
         .args(["--membership", &cluster.membership_url])

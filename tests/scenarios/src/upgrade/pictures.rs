@@ -6,9 +6,9 @@ use serde_json::json;
 use wire::{Account, ask};
 
 use super::SOON;
+use super::outside::{GIF, Outside};
 use crate::Client;
 use crate::client::GENERAL;
-use crate::released::{GIF, Outside};
 
 pub(super) async fn add(base: &str, owner: &Account, outside: &Outside) -> Result<()> {
     for path in ["me/picture", "settings/logo", "emoji/our_logo/picture"] {

@@ -19,7 +19,7 @@ use wire::{Account, ask};
 use super::SOON;
 use super::conversation::PASSWORD;
 use super::make::submit;
-use crate::released::Outside;
+use super::outside::Outside;
 use crate::{Cluster, authenticator};
 
 /// An account with a second factor. Codes of its app would depend on the clock of a later test.

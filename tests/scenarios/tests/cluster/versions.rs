@@ -32,10 +32,8 @@ async fn two_versions_are_one_cluster() -> Result<()> {
     let mut cluster = Cluster::spawn_of(&old, 3, 2).await?;
     cluster.ready(TIMEOUT).await?;
     let run = tempfile::tempdir()?;
-    // The first release has neither files nor the `chatterbox` binary.
-    let uploaders = usize::from(old.join("chatterbox").exists());
     let options = Options {
-        uploaders,
+        uploaders: 1,
         // The older binaries are not optimised.
         rate: 50.0,
         upload_every: Duration::from_secs(2),
@@ -46,10 +44,7 @@ async fn two_versions_are_one_cluster() -> Result<()> {
 
     let backup = cluster.directory().join("backup").display().to_string();
     old_ctl(&old, &cluster, &["backup", &format!("{backup}-old")]).await?;
-    let help = old_ctl(&old, &cluster, &["verify", "--help"]).await?;
-    let mut verify = vec!["verify"];
-    verify.extend(help.contains("--deep").then_some("--deep"));
-    old_ctl(&old, &cluster, &verify).await?;
+    old_ctl(&old, &cluster, &["verify", "--deep"]).await?;
 
     upgrade_replicas(&mut cluster, &mut load).await?;
     for index in 0..cluster.gateways.len() {
@@ -63,22 +58,22 @@ async fn two_versions_are_one_cluster() -> Result<()> {
     let figures = &report.figures;
     ensure!(figures.acknowledged >= 500, "{figures:?}");
     ensure!(figures.states == 3, "{figures:?}");
-    ensure!(ended.files >= uploaders, "{ended:?}");
+    ensure!(ended.files >= 1, "{ended:?}");
     // A backup prints a warning while the cluster still rejects new commands.
     let (output, ok) = cluster.ctl(&["backup", &backup]).await?;
     ensure!(ok && !output.contains("warning"), "{output}");
     cluster.end_with_deep_check().map(drop)
 }
 
-/// Runs a command of the older version, which must succeed, and returns its output.
-async fn old_ctl(old: &Path, cluster: &Cluster, args: &[&str]) -> Result<String> {
+/// Runs a command of the older version, which must succeed.
+async fn old_ctl(old: &Path, cluster: &Cluster, args: &[&str]) -> Result<()> {
     let output = Command::new(old.join("chatterctl"))
         .args(args)
         .args(["--membership", &cluster.membership_url])
         .output()
         .await?;
     ensure!(output.status.success(), "{args:?}: {output:?}");
-    Ok(String::from_utf8(output.stdout)?)
+    Ok(())
 }
 
 /// Waits until the current mix of versions has acknowledged [`STEP_MESSAGES`] more messages.

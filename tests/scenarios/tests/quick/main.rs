@@ -7,7 +7,6 @@ mod failover;
 mod failpoints;
 mod files;
 mod half_broken;
-mod promises;
 mod restart;
 mod supervisor_commands;
 mod upgrade;

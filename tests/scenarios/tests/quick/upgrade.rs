@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use scenarios::process::chatterctl;
-use scenarios::released::Outside;
+use scenarios::upgrade::Outside;
 use scenarios::upgrade::{self, Formats, Seen};
 use scenarios::{Cluster, ports};
 use serde_json::Value;

@@ -40,15 +40,8 @@ pub(super) struct Chatterbox {
     pub(super) cluster: Cluster,
 }
 
-/// Omits the settings that an older binary would reject as unknown.
-fn raised_limits(program: &Path) -> Result<Vec<(&'static str, String)>> {
-    let help = Command::new(program).args(["gateway", "--help"]).output();
-    let help = help.with_context(|| format!("cannot run {}", program.display()))?;
-    let help = String::from_utf8_lossy(&help.stdout);
-    let known = LIMITS
-        .into_iter()
-        .filter(|name| help.contains(&format!("{name}]")));
-    Ok(known.map(|name| (name, "1000000".to_owned())).collect())
+fn raised_limits() -> [(&'static str, String); LIMITS.len()] {
+    LIMITS.map(|name| (name, "1000000".to_owned()))
 }
 
 /// Starts a cluster as an operator does: with a supervisor, and with TLS between the services. Returns
@@ -69,7 +62,7 @@ pub(super) async fn up(program: &Path, root: &Path) -> Result<(Peer, u16)> {
         command.arg(flag).arg(value.to_string());
     }
     command.env("CHATTERBOX_TRIAL", "1");
-    command.envs(raised_limits(program)?);
+    command.envs(raised_limits());
     let supervisor = Peer::start(command, &root.join("up.log"))?;
     Ok((supervisor.ready(port, "Ready in").await?, port))
 }
@@ -80,7 +73,7 @@ impl Chatterbox {
         for service in ["replica", "gateway", "membership"] {
             std::os::unix::fs::symlink(program, root.join(service))?;
         }
-        let limits = raised_limits(program)?;
+        let limits = raised_limits();
         let mut cluster = Cluster::start_of(Some(root), replicas, &[], &limits).await?;
         // The check would read every message between two measurements.
         cluster.skip_deep_check();

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
-use scenarios::released::Outside;
+use scenarios::upgrade::Outside;
 use scenarios::upgrade::{Integrations, until_posted};
 use scenarios::{Client, Cluster};
 use serde_json::{Value, json};

@@ -16,12 +16,12 @@ use tokio::time::{Instant, sleep, timeout};
 
 /// The address of the page in links. Tests replace it by that of their gateway. Without HTTPS,
 /// passkeys need a name below `localhost`.
-pub(super) const PUBLIC_URL: &str = "http://chat.localhost";
+const PUBLIC_URL: &str = "http://chat.localhost";
 /// An image of one pixel, served at every path that ends with `.gif`.
-pub(crate) const GIF: &[u8] =
+pub(super) const GIF: &[u8] =
     b"GIF89a\x01\0\x01\0\x80\0\0\0\0\0\xff\xff\xff,\0\0\0\0\x01\0\x01\0\0\x02\x02D\x01\0;";
 /// The setting that lets a gateway fetch link previews from these servers.
-pub(crate) const PREVIEW_NETWORKS: &str = "CHATTERBOX_GATEWAY_LINK_PREVIEW_NETWORKS";
+pub(super) const PREVIEW_NETWORKS: &str = "CHATTERBOX_GATEWAY_LINK_PREVIEW_NETWORKS";
 /// The generator of P-256, which is a valid public key of a browser.
 const BROWSER_KEY: &str =
     "BGsX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKWT-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU";
@@ -139,7 +139,7 @@ impl Outside {
 }
 
 /// The path of the first link to the page in a text.
-pub(super) fn path_of_link(text: &str) -> Result<String> {
+fn path_of_link(text: &str) -> Result<String> {
     let rest = text.split_once(PUBLIC_URL).map(|(_, rest)| rest);
     let path = rest.and_then(|rest| rest.split_whitespace().next());
     Ok(path
