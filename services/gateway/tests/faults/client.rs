@@ -5,19 +5,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::{SinkExt as _, StreamExt as _};
+use anyhow::Result;
 use gateway::config::Options;
 use machine::RoomId;
 use ops::shutdown::Token;
 use serde_json::{Value, json};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
-use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
-use tokio_tungstenite::tungstenite::http::HeaderValue;
-use tokio_tungstenite::tungstenite::{Error, Message};
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
+use tokio_tungstenite::tungstenite::Message;
 use uuid::Uuid;
+use wire::{Closed, Socket};
 
 use crate::fake_cluster::FakeCluster;
 
@@ -139,8 +137,6 @@ pub(crate) async fn start() -> (Arc<FakeCluster>, Gateway) {
     (cluster, gateway)
 }
 
-pub(crate) type Socket = WebSocketStream<MaybeTlsStream<TcpStream>>;
-
 /// A user with a session, and a socket if one is open.
 pub(crate) struct Client {
     pub(crate) user: u64,
@@ -178,7 +174,7 @@ impl Client {
 
     /// Opens a socket without sending anything.
     pub(crate) async fn open(&mut self, gateway: &Gateway) {
-        self.socket = Some(dial(gateway, Some(&self.token)).await.unwrap());
+        self.open_with(gateway, "").await;
     }
 
     /// The same with a query, such as `cluster=changes`.
@@ -187,7 +183,7 @@ impl Client {
             ("sec-websocket-protocol", "chatterbox.v1.json".to_owned()),
             ("authorization", format!("Bearer {}", self.token)),
         ];
-        let socket = dial_path(gateway, &format!("/ws?{query}"), &headers).await;
+        let socket = dial(gateway, query, &headers).await;
         self.socket = Some(socket.unwrap());
     }
 
@@ -225,8 +221,8 @@ impl Client {
     }
 
     /// For frames that make the gateway close the socket while they are still being written.
-    pub(crate) async fn try_write_raw(&mut self, message: Message) -> Result<(), Error> {
-        self.socket.as_mut().unwrap().send(message).await
+    pub(crate) async fn try_write_raw(&mut self, message: Message) -> Result<()> {
+        self.socket.as_mut().unwrap().write(message).await
     }
 
     pub(crate) async fn send(&mut self, room: u64, cid: &str, body: &str) {
@@ -278,21 +274,15 @@ impl Client {
 
     /// The next frame, or the close code and the reason.
     pub(crate) async fn next(&mut self) -> Result<Value, (u16, String)> {
-        loop {
-            let socket = self.socket.as_mut().unwrap();
-            match timeout(SOON, socket.next()).await.expect("a frame in time") {
-                Some(Ok(Message::Text(text))) => {
-                    let frame: Value = serde_json::from_str(&text).unwrap();
-                    self.keep(&frame);
-                    return Ok(frame);
-                }
-                Some(Ok(Message::Close(Some(close)))) => {
-                    return Err((close.code.into(), close.reason.to_string()));
-                }
-                Some(Ok(Message::Close(None)) | Err(_)) | None => return Err((0, String::new())),
-                Some(Ok(_)) => {}
-            }
-        }
+        let socket = self.socket.as_mut().unwrap();
+        let text = timeout(SOON, socket.next()).await.expect("a frame in time");
+        let text = text.map_err(|error| match error.downcast() {
+            Ok(Closed(Some(close))) => (close.code.into(), close.reason.to_string()),
+            _ => (0, String::new()),
+        })?;
+        let frame: Value = serde_json::from_str(&text).unwrap();
+        self.keep(&frame);
+        Ok(frame)
     }
 
     fn keep(&mut self, frame: &Value) {
@@ -338,40 +328,21 @@ impl Client {
     }
 }
 
-pub(crate) async fn dial(
-    gateway: &Gateway,
-    token: Option<&str>,
-) -> Result<Socket, tokio_tungstenite::tungstenite::Error> {
-    let bearer = token.map(|token| ("authorization", format!("Bearer {token}")));
-    let protocol = ("sec-websocket-protocol", "chatterbox.v1.json".to_owned());
-    dial_with(
-        gateway,
-        &[Some(protocol), bearer]
-            .into_iter()
-            .flatten()
-            .collect::<Vec<_>>(),
-    )
-    .await
-}
-
+/// Opens a socket with only these headers.
 pub(crate) async fn dial_with(
     gateway: &Gateway,
     headers: &[(&'static str, String)],
-) -> Result<Socket, tokio_tungstenite::tungstenite::Error> {
-    dial_path(gateway, "/ws", headers).await
+) -> Result<Socket> {
+    dial(gateway, "", headers).await
 }
 
-async fn dial_path(
+async fn dial(
     gateway: &Gateway,
-    path: &str,
+    query: &str,
     headers: &[(&'static str, String)],
-) -> Result<Socket, tokio_tungstenite::tungstenite::Error> {
-    let url = format!("{}{path}", gateway.base.replacen("http", "ws", 1));
-    let mut request = url.into_client_request().unwrap();
-    for (name, value) in headers {
-        request
-            .headers_mut()
-            .insert(*name, HeaderValue::from_str(value).unwrap());
-    }
-    Ok(tokio_tungstenite::connect_async(request).await?.0)
+) -> Result<Socket> {
+    let headers = headers
+        .iter()
+        .map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
+    Socket::connect(&format!("{}/ws?{query}", gateway.base), headers.collect()).await
 }

@@ -31,7 +31,7 @@ async fn fan_out() {
         client.live(GENERAL).await;
         let received = Arc::clone(&received);
         tokio::spawn(async move {
-            let mut socket = client.socket.unwrap();
+            let mut socket = client.socket.unwrap().stream;
             while let Some(Ok(message)) = socket.next().await {
                 if message
                     .to_text()

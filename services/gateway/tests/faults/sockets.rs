@@ -7,7 +7,7 @@ use serde_json::json;
 use tokio::time::{Instant, timeout};
 use tokio_tungstenite::tungstenite::{Error, Message};
 
-use crate::client::{Client, GENERAL, Gateway, SOON, cid, dial, dial_with, start};
+use crate::client::{Client, GENERAL, Gateway, SOON, cid, dial_with, start};
 use crate::fake_cluster::{FakeCluster, Held, OnSubmit};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -109,10 +109,11 @@ async fn rejects_sockets_of_other_websites() {
     let (_, token) = gateway.sign_up("alice").await;
     let cookie = ("cookie", format!("chatterbox_session={token}"));
     let protocol = ("sec-websocket-protocol", "chatterbox.v1.json".to_owned());
-    let assert_rejected = |status: u16, result: Result<_, Error>| match result.err() {
-        Some(Error::Http(response)) => assert_eq!(response.status().as_u16(), status),
-        other => panic!("{other:?}"),
-    };
+    let assert_rejected =
+        |status: u16, result: anyhow::Result<_>| match result.err().map(anyhow::Error::downcast) {
+            Some(Ok(Error::Http(response))) => assert_eq!(response.status().as_u16(), status),
+            other => panic!("{other:?}"),
+        };
     let foreign = ("origin", "https://evil.example".to_owned());
     let headers = [protocol.clone(), cookie.clone(), foreign];
     assert_rejected(403, dial_with(&gateway, &headers).await);
@@ -135,7 +136,9 @@ async fn closes_a_socket_without_a_session() {
     let (_cluster, gateway) = start().await;
     for token in [None, Some("x".repeat(43))] {
         let mut client = Client::new(0, String::new());
-        client.socket = Some(dial(&gateway, token.as_deref()).await.unwrap());
+        let mut headers = vec![("sec-websocket-protocol", "chatterbox.v1.json".to_owned())];
+        headers.extend(token.map(|token| ("authorization", format!("Bearer {token}"))));
+        client.socket = Some(dial_with(&gateway, &headers).await.unwrap());
         assert_eq!(client.closed().await, (4501, "unauthenticated".to_owned()));
     }
 }
@@ -171,7 +174,7 @@ async fn closes_a_socket_without_start() {
 async fn asks_a_silent_client_for_a_sign_of_life() {
     let (_cluster, gateway) = start().await;
     let mut alice = gateway.person("alice").await;
-    let socket = alice.socket.as_mut().unwrap();
+    let socket = &mut alice.socket.as_mut().unwrap().stream;
     let pings = async {
         let mut pings = 0;
         while pings < 2 {

@@ -1,5 +1,6 @@
 //! A WebSocket to a gateway.
 
+use std::fmt;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
@@ -8,7 +9,7 @@ use reqwest::header::HeaderMap;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
-use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
+use tokio_tungstenite::tungstenite::protocol::{CloseFrame, WebSocketConfig};
 use tokio_tungstenite::tungstenite::{Message, Utf8Bytes};
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async_with_config};
 
@@ -24,9 +25,21 @@ fn socket_config() -> WebSocketConfig {
     WebSocketConfig::default().read_buffer_size(16 * 1024)
 }
 
+/// The error of a read after the gateway has closed the socket, with the close code and reason.
+#[derive(Debug)]
+pub struct Closed(pub Option<CloseFrame>);
+
+impl fmt::Display for Closed {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "closed: {:?}", self.0)
+    }
+}
+
+impl std::error::Error for Closed {}
+
 #[derive(Debug)]
 pub struct Socket {
-    /// For tests that need close codes or other frames than text.
+    /// For tests that need frames other than text.
     pub stream: Stream,
 }
 
@@ -84,7 +97,7 @@ impl Socket {
     ///
     /// # Errors
     ///
-    /// If the connection is lost or closed. The error contains the close code.
+    /// If the connection is lost, or with [`Closed`] if the gateway closes it.
     pub async fn next(&mut self) -> Result<String> {
         Ok(self.next_shared().await?.as_str().to_owned())
     }
@@ -98,7 +111,7 @@ impl Socket {
         loop {
             match self.stream.next().await {
                 Some(Ok(Message::Text(text))) => return Ok(text),
-                Some(Ok(Message::Close(reason))) => bail!("closed: {reason:?}"),
+                Some(Ok(Message::Close(reason))) => return Err(Closed(reason).into()),
                 Some(Ok(_)) => {}
                 Some(Err(error)) => return Err(error.into()),
                 None => bail!("the connection was lost"),
