@@ -20,6 +20,10 @@ DATA ?= data
 OVERLAY ?= dev
 # What `make sim` simulates: the consensus protocol (paxos) and the state machine (life).
 OF := paxos life
+# What `make test` runs. It is neither read from the environment nor passed on to a nested make.
+SUITE := quick
+unexport SUITE
+MAKEOVERRIDES := $(filter-out SUITE=%,$(MAKEOVERRIDES))
 # One seed with its trace, or many.
 SEED ?=
 SEEDS ?= 1000
@@ -47,6 +51,8 @@ help: ## Show this list
 	@awk 'BEGIN { FS = ":.*## " } \
 		/^##@ / { printf "\n%s\n", substr($$0, 5) } \
 		/^[a-z0-9-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@printf '\nSuites for make test SUITE=NAME\n'
+	@tests/run.sh --list
 	@printf '\nSettings: MODE=auto|compose|local (chaos: also k8s)  BUILD=quick|release  PORT=%s  DATA=%s\n' '$(PORT)' $(call quoted,$(DATA))
 
 .PHONY: up
@@ -94,12 +100,8 @@ k8s-roll: ## Restart all pods, one replica at a time
 ##@ Develop
 
 .PHONY: test
-test: ## Test the main path of every part; needs only what `make up MODE=local` needs
-	@tests/run.sh quick
-
-.PHONY: test-more
-test-more: ## Run the other tests that every change must pass, including the browser walks
-	@tests/run.sh more
+test: ## Test the main path of every part; SUITE=NAME runs other tests, which are listed below
+	@tests/run.sh $(call quoted,$(SUITE))
 
 .PHONY: lint
 lint: ## Check formatting, lints and types
@@ -109,53 +111,9 @@ lint: ## Check formatting, lints and types
 setup: ## Install the tools for the linters and slower tests: FOR="lint browser" installs a subset
 	@tests/setup.sh $(FOR)
 
-.PHONY: test-api
-test-api: ## Test sign-in, import, export, bots, archiving and access without a browser: ONLY=bots selects a folder or file
-	@ONLY='$(ONLY)' tests/run.sh api
-
-.PHONY: test-browser
-test-browser: ## Test every web app feature in Chromium, and the core flows in Firefox and WebKit
-	@tests/run.sh browser
-
-.PHONY: test-sso
-test-sso: ## Test sign-in and offboarding against Samba and LemonLDAP::NG; needs root
-	@tests/run.sh sso
-
-.PHONY: test-cluster
-test-cluster: ## Run the fault injection, model checker, HTTP API and bot tests
-	@tests/run.sh cluster
-
-.PHONY: test-install
-test-install: ## Test the packages, container image, reverse proxies, Helm chart and manifests
-	@tests/run.sh install
-
-.PHONY: test-servers
-test-servers: ## Test joining, replacing and automatic HTTPS on hosts with systemd; needs root: ONLY=replace
-	@ONLY='$(ONLY)' tests/run.sh servers
-
-.PHONY: test-huddles
-test-huddles: ## Test huddles through NAT, coturn and server failures; needs root: ONLY=failover
-	@ONLY='$(ONLY)' tests/run.sh huddles
-
-.PHONY: test-kubernetes
-test-kubernetes: ## Test upgrades, drains, restores and chaos on three real nodes; needs root: ONLY=upgrade
-	@ONLY='$(ONLY)' tests/run.sh kubernetes
-
-.PHONY: test-all
-test-all: ## Run every test tier and `verify`; use before a release
-	@tests/run.sh all
-
 .PHONY: sbom
 sbom: ## Write the image's CycloneDX SBOM to target/sbom; needs cargo-cyclonedx
 	@docker/sbom.sh
-
-.PHONY: test-containers
-test-containers: ## Test the image and a cluster of containers; needs Docker
-	@tests/install/containers.sh
-
-.PHONY: test-versions
-test-versions: ## Test a rolling upgrade from each release, or from one revision: FROM=HEAD~1
-	@FROM='$(FROM)' tests/install/versions.sh
 
 .PHONY: sim
 sim: ## Simulate Paxos (OF=paxos) and the state machine (OF=life): SEED=42 replays one seed, SEEDS=100000 SEED_START=0 runs many

@@ -11,7 +11,7 @@ set -eu
 cd "$(dirname "$0")/.."
 . tests/support/tools.sh
 
-[ $# = 1 ] || fail "give one command, such as: .github/vm.sh 'make setup FOR=install && make test-install'"
+[ $# = 1 ] || fail "give one command, such as: .github/vm.sh 'make setup FOR=install && make test SUITE=install'"
 need debootstrap qemu-system-x86_64 rustc node npm micromamba
 
 work=$(mktemp -d -p /var/tmp)

@@ -47,7 +47,8 @@ needs_test() {
     sign_in_tools
 }
 
-# `FOR=test` installs what both targets need.
+# `FOR=test` installs what both of these tiers need.
+needs_quick() { needs_test; }
 needs_more() { needs_test; }
 
 needs_api() {

@@ -1,4 +1,4 @@
-# The targets of .ci/run for every change, and the heavier tiers every night. See also deployment.yml.
+# The tiers of .ci/run for every change, and the heavier tiers every night. See also deployment.yml.
 name: CI
 
 on:
@@ -22,13 +22,13 @@ env:
 
 jobs:
   make:
-    name: make ${{ matrix.target }}
+    name: ${{ matrix.tier }}
     strategy:
       fail-fast: false
       matrix:
-        target: >-
+        tier: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
-          && '["test", "test-more", "lint"]' || '["test-browser", "test-sso", "test-cluster"]') }}
+          && '["quick", "more", "lint"]' || '["browser", "sso", "cluster"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # Debian, whose packages `make setup` knows. Some tests mount a small disk to fill it.
@@ -36,7 +36,7 @@ jobs:
       image: rust:1.95-bookworm
       options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined
     env:
-      TARGET: ${{ matrix.target }}
+      TIER: ${{ matrix.tier }}
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -49,11 +49,11 @@ jobs:
       - uses: Swatinem/rust-cache@v2
         with:
           # The action's own key ignores the root manifest, which has the profiles.
-          shared-key: ${{ matrix.target == 'lint' && 'lint' || 'test' }}-${{ hashFiles('Cargo.toml') }}
+          shared-key: ${{ matrix.tier == 'lint' && 'lint' || 'test' }}-${{ hashFiles('Cargo.toml') }}
           save-if: ${{ github.event_name == 'push' }}
       # The cache keeps the directories of the tools in target, but not their files.
       - run: rm -rf target/tools target/*-venv
       # For actionlint and geckodriver, which Debian lacks.
       - uses: mamba-org/setup-micromamba@v2
-      - run: make setup FOR="${TARGET#test-}"
-      - run: make "$TARGET"
+      - run: make setup FOR="$TIER"
+      - run: make test SUITE="$TIER"

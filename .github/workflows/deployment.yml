@@ -11,7 +11,7 @@ permissions:
 
 jobs:
   make:
-    name: make test-${{ matrix.tier }}
+    name: make test SUITE=${{ matrix.tier }}
     strategy:
       fail-fast: false
       matrix:
@@ -32,4 +32,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo apt-get update && sudo apt-get install --yes debootstrap debian-archive-keyring qemu-system-x86
       - run: rustup toolchain install
-      - run: sudo env PATH="$(rustc --print sysroot)/bin:$PATH" .github/vm.sh "make setup FOR=$TIER && make test-$TIER"
+      - run: sudo env PATH="$(rustc --print sysroot)/bin:$PATH" .github/vm.sh "make setup FOR=$TIER && make test SUITE=$TIER"

@@ -33,7 +33,7 @@ jobs:
         with:
           node-version: 20
       - run: make setup FOR=test
-      - run: make test test-more
+      - run: make test SUITE=quick,more
 
   packages:
     needs: test

@@ -10,7 +10,7 @@ set -eu
 cd "$(dirname "$0")/../.."
 . tests/support/tools.sh
 
-[ $# -gt 0 ] || fail "name a folder or file in tests/api, or run 'make test-api'"
+[ $# -gt 0 ] || fail "name a folder or file in tests/api, or run 'make test SUITE=api'"
 for selected in "$@"; do
     [ -e "tests/api/$selected" ] || fail "tests/api/$selected does not exist"
 done

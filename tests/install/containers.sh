@@ -1,5 +1,5 @@
 #!/bin/sh
-# `make test-containers`: builds docker/Dockerfile and checks the image. Then it starts a cluster with
+# `make test SUITE=containers`: builds docker/Dockerfile and checks the image. Then it starts a cluster with
 # `make up`, kills a replica, replaces the image, restores a backup and an archive, and checks who can sign up.
 #
 #   containers.sh [PROGRAM]     puts this program into the image instead of compiling one

@@ -7,6 +7,10 @@
 PREVIOUS_RELEASE=8b6d1bbb
 OLD_BUILDS=$PWD/target/versions
 
+need_commit() {
+    git cat-file -e "$1^{commit}" 2>/dev/null || impossible "this clone lacks the commit $1 (git fetch --unshallow)"
+}
+
 # old_build REVISION: prints the directory of its binaries.
 old_build() { print "$OLD_BUILDS/$(git rev-parse "$1^{commit}" | cut -c1-8)"; }
 
@@ -53,7 +57,7 @@ compile_revision() (
 
 # build_old REVISION: fills the directory that `old_build` prints, unless it is cached.
 build_old() {
-    git cat-file -e "$1^{commit}" 2>/dev/null || impossible "this clone lacks the commit $1 (git fetch --unshallow)"
+    need_commit "$1"
     cached=$(old_build "$1")
     [ -x "$cached/chatterbox" ] || compile_revision "$1" "$cached"
 }

@@ -1,4 +1,4 @@
-// A step of `make test-versions`: an archive follows a cluster through a rolling upgrade. The old version
+// A step of `make test SUITE=versions`: an archive follows a cluster through a rolling upgrade. The old version
 // begins the archive.
 //
 //   node tests/install/versions-archive.mjs OLD_BINARY

@@ -1,5 +1,5 @@
 #!/bin/sh
-# `make test-kubernetes`: follows docs/operate/kubernetes*.md on three real nodes (tests/k8s/lab), with
+# `make test SUITE=kubernetes`: follows docs/operate/kubernetes*.md on three real nodes (tests/k8s/lab), with
 # network policies, names that are cached for 30 s, and people who chat meanwhile.
 #
 #   ONLY=trial,strangers,upgrade,chart,chaos,archive,disasters

@@ -27,8 +27,8 @@ IMPOSSIBLE=77
 # impossible REASON…: ends a suite that this machine cannot run. A tier lists it as not run. A script
 # that was started by itself fails, unless WHERE_POSSIBLE=1.
 impossible() {
-    if [ -n "${SUITE:-}" ]; then
-        not_run "$SUITE" "$*"
+    if [ -n "${RUNNING_SUITE:-}" ]; then
+        not_run "$RUNNING_SUITE" "$*"
         exit "$IMPOSSIBLE"
     fi
     [ -n "${WHERE_POSSIBLE:-}" ] || fail "$*"

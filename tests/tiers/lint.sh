@@ -62,14 +62,14 @@ lint_workflows() {
 }
 
 tier_lint() {
-    suite "lint: rustfmt" lint_format
-    suite "lint: types of the page" lint_types
-    suite "lint: generated types" lint_api_types
-    suite "lint: Biome" lint_scripts
-    suite "lint: ShellCheck" lint_shell
-    suite "lint: ruff" lint_python
-    suite "lint: actionlint" lint_workflows
+    check "lint: rustfmt" lint_format
+    check "lint: types of the web app" lint_types
+    check "lint: generated types" lint_api_types
+    check "lint: Biome" lint_scripts
+    check "lint: ShellCheck" lint_shell
+    check "lint: ruff" lint_python
+    check "lint: actionlint" lint_workflows
     # The benchmark uses crates of the workspace, but has a lock file of its own.
-    suite "lint: the benchmark's lock file" cargo update --quiet --workspace --locked --manifest-path tests/bench/load/Cargo.toml
-    suite "lint: clippy" lint_rust
+    check "lint: the benchmark's lock file" cargo update --quiet --workspace --locked --manifest-path tests/bench/load/Cargo.toml
+    check "lint: clippy" lint_rust
 }

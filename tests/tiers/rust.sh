@@ -1,4 +1,4 @@
-# Divides the Rust tests between `make test` and `make test-more`. Each test runs in exactly one of them.
+# Divides the Rust tests between `make test` and `make test SUITE=more`. Each test runs in exactly one of them.
 # shellcheck shell=sh
 
 # `make test` runs the tests of these packages, except those whose names contain a word of SLOW_TESTS.

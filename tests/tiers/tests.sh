@@ -1,20 +1,20 @@
 # The tiers of tests: which suites each one runs. Nothing is compiled while tests run, because a
-# compiler that takes the cores makes replicas miss their heartbeats.
+# compiler that takes the cores makes replicas miss their heartbeats. `make help` shows the texts after `##`.
 # shellcheck shell=sh
 
 # Builds the binary of `make up`, and the test programs of `make test`.
 build() {
     [ "$(uname)" = Linux ] || fail "the tests need Linux: they simulate disks and clocks by replacing calls of its C library"
-    suite "page: build" "${MAKE:-make}" --no-print-directory page
-    suite "rust: build" test_quick_packages --no-run
+    prepare "web app: build" "${MAKE:-make}" --no-print-directory page
+    prepare "rust: build" test_quick_packages --no-run
 }
 
-# Builds all that `make test` and `make test-more` need, so that .ci/run can run them side by side.
+# Builds all that `make test` and `make test SUITE=more` need, so that .ci/run can run them side by side.
 tier_build() {
     build
-    suite "rust: build the other tests" test_other_packages --no-run
-    suite "rust: build the API description" api_description --no-run
-    suite "npm packages of the tests" npm_packages tests
+    prepare "rust: build the other tests" test_other_packages --no-run
+    prepare "rust: build the API description" api_description --no-run
+    prepare "npm packages of the tests" npm_packages tests
 }
 
 # api_suites PATH…: runs each of these folders or files in tests/api as a suite.
@@ -36,16 +36,14 @@ in_node() {
     in_directory tests npm run "$1"
 }
 
-# `make test`: the main path of every part. It needs only what `make up` needs.
-tier_quick() {
+tier_quick() { ## The main path of every part (the default); needs only what `make up MODE=local` needs
     build
-    suite "page: unit tests" in_directory web npm test
+    suite "web app: unit tests" in_directory web npm test
     suite "rust: Paxos, log, state machine and real clusters" quick_rust_tests
     api_suites features
 }
 
-# `make test-more`: the other tests that every change must pass.
-tier_more() {
+tier_more() { ## The other tests that every change must pass, including the browser walks
     has_chromium || print "Chromium is missing, so the browser walks will not run; 'make setup' installs it."
     tier_build
     suite "rust: slower scenarios and seeds" slow_rust_tests
@@ -56,24 +54,21 @@ tier_more() {
     suite "browser: walks" in_chromium walks
 }
 
-# `make test-api`: after a change to a feature of the gateway. Each folder is also part of another tier.
-tier_api() {
+tier_api() { ## Sign-in, import, export, bots, archiving and access, without a browser: ONLY=bots
     build
     # Each path is a word.
     # shellcheck disable=SC2046
     api_suites $(print "${ONLY:-features leaks gateway storage abuse jobs sign-in import-export bots generated-client archive servers}" | tr , ' ')
 }
 
-# `make test-browser`: after a change of the page or the gateway.
-tier_browser() {
+tier_browser() { ## Every web app feature in Chromium, and the core flows in Firefox and WebKit
     build
     api_suites sign-in import-export
     suite "browser: all features" in_chromium test
     suite "browser: the core walk in Firefox and WebKit" in_node engines
 }
 
-# `make test-sso`: after a change to sign-in or to the sync with identity providers.
-tier_sso() {
+tier_sso() { ## Sign-in and offboarding against Samba and LemonLDAP::NG; needs root
     build
     suite "sso: Samba and LemonLDAP::NG" tests/api/run.sh sso
 }
@@ -82,66 +77,54 @@ tier_sso() {
 # model checker has its own command, because it gives the protocol core a feature.
 test_tools() { cargo test --locked -p scenarios -p chaos -p checker -p workload -p interpose "$@"; }
 
-# one_ignored_test SELECTION…: Cargo alone would also succeed if a new name left nothing to run.
-one_ignored_test() {
-    holds "$(cargo test --locked "$@" -- --ignored --list)" ': test'
-    cargo test --locked "$@" -- --ignored
-}
-
-# `make test-cluster`: after a change of the replica, membership, the gateway or the protocol.
-tier_cluster() {
+tier_cluster() { ## Fault injection, the model checker, the HTTP API and bots
     build
-    suite "cluster: build" test_tools --no-run
+    prepare "cluster: build" test_tools --no-run
     suite "cluster: scenarios and the tools of chaos" test_tools --no-fail-fast -- --skip public_port::proxies
-    suite "gateway: a silent client" one_ignored_test -p gateway --test faults asks_a_silent_client
+    suite "gateway: a silent client" cargo test --locked -p gateway --test faults asks_a_silent_client -- --ignored
     suite "model: small worlds" cargo test --locked -p model
     # Ten kinds of faults in 100 s. Fails if fewer than six of them were injected or no voter was replaced.
-    suite "chaos: faults under load" env MODE=local MINUTES=1.6 SEED=3 CLIENTS=20 \
+    check "chaos: faults under load" env MODE=local MINUTES=1.6 SEED=3 CLIENTS=20 \
         AT_LEAST_KINDS=6 AT_LEAST_REPLACED=1 \
         FAULTS=kill-leader,pause,partition-one,partition-halves,loss,restart,replace,power-one,power-all,gateway \
         tests/chaos/run.sh
-    suite "chaos: restore after losing every server" env ROUNDS=2 CLIENTS=20 tests/chaos/disaster.sh
+    check "chaos: restore after losing every server" env ROUNDS=2 CLIENTS=20 tests/chaos/disaster.sh
     suite "soak: the level-off rule" node --test tests/chaos/soak/levels.test.mjs
-    suite "HTTP API: answers as described" tests/api/schema.sh
+    check "HTTP API: answers as described" tests/api/schema.sh
     api_suites abuse jobs bots generated-client archive servers
 }
 
-# `make test-install`: after a change of packages, image, manifests or Cargo.lock.
-tier_install() {
+tier_install() { ## The packages, container image, reverse proxies, Helm chart and manifests
     build
     suite "proxies: the manual's configurations" cargo test --locked -p scenarios --test cluster public_port::proxies
-    suite "alerts" tests/install/observe.sh
-    suite "kubernetes: chart and manifests" tests/k8s/manifests.sh
-    suite "the commit in the binary" tests/install/commit.sh
-    suite "the Paxos library in other projects" tests/install/library.sh
-    suite "packages: cargo install, archive and .deb" tests/install/package.sh
-    suite "containers: image and cluster" env OPT_LEVEL=0 tests/install/containers.sh target/installed/bin/chatterbox
+    check "alerts" tests/install/observe.sh
+    check "kubernetes: chart and manifests" tests/k8s/manifests.sh
+    check "the commit in the binary" tests/install/commit.sh
+    check "the Paxos library in other projects" tests/install/library.sh
+    check "packages: cargo install, archive and .deb" tests/install/package.sh
+    check "containers: image and cluster" env OPT_LEVEL=0 tests/install/containers.sh target/installed/bin/chatterbox
 }
 
-# `make test-servers`: after a change of joining, certificates, the supervisor or the package.
-tier_servers() {
+tier_servers() { ## Joining, replacing and automatic HTTPS on hosts with systemd; needs root: ONLY=replace
     build
     for servers_test in $(print "${ONLY:-strangers replace failover mistakes renewal grow}" | tr , ' '); do
         suite "servers: $servers_test" tests/servers/run.sh "$servers_test"
     done
 }
 
-# `make test-huddles`: after a change to the media engine, signalling or coturn's configuration.
-tier_huddles() {
+tier_huddles() { ## Huddles through NAT, coturn and server failures; needs root: ONLY=failover
     build
     for huddles_test in $(print "${ONLY:-relay calls firefox failover}" | tr , ' '); do
         suite "huddles: $huddles_test" tests/browser/huddles/networks/run.sh "$huddles_test"
     done
 }
 
-# `make test-kubernetes`: after a change of k8s/, of readiness or of how a service stops.
-tier_kubernetes() {
-    suite "page: build" "${MAKE:-make}" --no-print-directory page
-    suite "kubernetes: three real nodes" tests/k8s/run.sh
+tier_kubernetes() { ## Upgrades, drains, restores and chaos on three real nodes; needs root: ONLY=upgrade
+    prepare "web app: build" "${MAKE:-make}" --no-print-directory page
+    check "kubernetes: three real nodes" tests/k8s/run.sh
 }
 
-# `make test-all`: before a release.
-tier_all() {
+tier_all() { ## All suites above, and `make verify`; use before a release
     tier_quick
     tier_more
     tier_browser
@@ -152,5 +135,31 @@ tier_all() {
     tier_huddles
     tier_kubernetes
     tier_verify
-    printf '\nThese have commands of their own: make zoo, make test-versions, make bench.\n'
+}
+
+tier_containers() { ## The image and a cluster of containers, from a release build; needs Docker
+    check "containers: the release build" tests/install/containers.sh
+}
+
+tier_versions() { ## A rolling upgrade from the previous release, or from a revision: FROM=HEAD~1
+    revision=${FROM:-$PREVIOUS_RELEASE}
+    [ -z "${FROM:-}" ] || git rev-parse --verify --quiet "$FROM^{commit}" >/dev/null ||
+        fail "FROM=$FROM is not a revision of this repository; give a commit or a tag"
+    build
+    prepare "npm packages of the tests" npm_packages tests
+    prepare "versions: build the scenarios" cargo test --locked -p scenarios --test cluster --no-run
+    prepare "versions: build $revision" build_old "$revision"
+    suite "versions: rolling upgrade under load" upgrade_from "$revision"
+    suite "versions: archiving during the upgrade" archive_from "$revision"
+}
+
+upgrade_from() {
+    need_commit "$1"
+    CHATTERBOX_OLD_PROGRAMS=$(old_build "$1") \
+        cargo test --locked -p scenarios --test cluster -- --ignored --exact versions::two_versions_are_one_cluster
+}
+
+archive_from() {
+    need_commit "$1"
+    node tests/install/versions-archive.mjs "$(old_build "$1")/chatterbox"
 }

@@ -59,18 +59,18 @@ tier_verify() {
     # These checks do not depend on each other, but an earlier tier's failure still ends the run.
     has_failed || export KEEP_GOING=1
     tier_lint
-    suite "benchmark: lints" benchmark_lints
+    check "benchmark: lints" benchmark_lints
     suite "benchmark: tables and publishing" node --test tests/bench/report.test.mjs
-    suite "rust: documentation" documentation
-    suite "rust: licences and sources" dependencies
-    suite "rust: advisories" advisories
-    suite "rust: unused dependencies" unused_dependencies
-    suite "page: advisories" page_advisories
-    suite "secrets" secrets
+    check "rust: documentation" documentation
+    check "rust: licences and sources" dependencies
+    check "rust: advisories" advisories
+    check "rust: unused dependencies" unused_dependencies
+    check "web app: advisories" page_advisories
+    check "secrets" secrets
     suite "hot paths: tests" cargo test --release --locked -p hotpaths --lib
-    suite "hot paths: instructions" instructions
+    check "hot paths: instructions" instructions
     build
     suite "repository conventions" cargo test --locked -p tidy
-    suite "kubernetes: chart and manifests" tests/k8s/manifests.sh
-    suite "alerts" tests/install/observe.sh
+    check "kubernetes: chart and manifests" tests/k8s/manifests.sh
+    check "alerts" tests/install/observe.sh
 }

@@ -170,7 +170,7 @@ async fn closes_a_socket_without_start() {
 /// Browsers hardly run the timers of a hidden page, but answer pings of the WebSocket protocol. So a
 /// client that sends nothing else keeps its socket for longer than the idle timeout.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "waits 34 s for the gateway's timer: make test-cluster"]
+#[ignore = "waits 34 s for the gateway's timer: make test SUITE=cluster"]
 async fn asks_a_silent_client_for_a_sign_of_life() {
     let (_cluster, gateway) = start().await;
     let mut alice = gateway.person("alice").await;

@@ -1,4 +1,4 @@
-//! The scenarios of `make test-cluster`: real processes and real disks, grouped by subject.
+//! The scenarios of `make test SUITE=cluster`: real processes and real disks, grouped by subject.
 //! `cargo test` leaves them out; `cargo test -p scenarios --test cluster NAME` runs some.
 
 mod versions;

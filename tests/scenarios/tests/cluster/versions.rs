@@ -1,6 +1,6 @@
 //! Two versions in one cluster: replaces the programs of an older version by those of the
 //! workspace, one process at a time and under load, as docs/operate/upgrade.md describes an upgrade.
-//! `make test-versions` builds the older programs.
+//! `make test SUITE=versions` builds the older programs.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -25,10 +25,10 @@ const OLD: &str = "CHATTERBOX_OLD_PROGRAMS";
 /// in order at every step of a rolling upgrade, even if the leader dies during it. At the end the
 /// states of all replicas must be equal.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs the programs of another version: make test-versions"]
+#[ignore = "needs the programs of another version: make test SUITE=versions"]
 async fn two_versions_are_one_cluster() -> Result<()> {
     let old = std::env::var_os(OLD).map(PathBuf::from);
-    let old = old.with_context(|| format!("{OLD} is not set; use make test-versions"))?;
+    let old = old.with_context(|| format!("{OLD} is not set; use make test SUITE=versions"))?;
     let mut cluster = Cluster::spawn_of(&old, 3, 2).await?;
     cluster.ready(TIMEOUT).await?;
     let run = tempfile::tempdir()?;

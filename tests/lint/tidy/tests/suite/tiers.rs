@@ -18,13 +18,18 @@ fn run(script: &str, variables: &[&str]) -> Result<(String, bool)> {
     Ok((String::from_utf8(output.stdout)?, output.status.success()))
 }
 
-/// Runs suites as a tier. Returns the last line of its report and the success.
+/// Runs suites as a tier. Returns its output and the success.
 fn tier(suites: &str, variables: &[&str]) -> Result<(String, bool)> {
-    let script = format!("{FAILS_EARLY}\nbegin_report\n{suites}\nend_report");
-    let (output, is_green) = run(&script, variables)?;
-    let last = output.lines().last().unwrap_or_default();
-    Ok((last.to_owned(), is_green))
+    let begin = r#"begin_report "$(mktemp -d)"; trap 'rm -r "$logs" "$results"' EXIT"#;
+    run(
+        &format!("{FAILS_EARLY}\n{NODE}\n{begin}\n{suites}\nend_report"),
+        variables,
+    )
 }
+
+/// Runs JavaScript with the test runner of Node.js. The first argument is the reporter.
+const NODE: &str =
+    r#"js() { node --test-reporter="$1" -e "const { test } = require('node:test'); $2"; }"#;
 
 /// A function whose last command succeeds.
 const FAILS_EARLY: &str = "fails_early() { false; echo reached; }";
@@ -44,7 +49,7 @@ fn no_script_uses_a_step_as_a_condition() -> Result<()> {
     for file in files()?.iter().filter(|file| file.path.ends_with(".sh")) {
         for line in file.text.lines().map(str::trim) {
             let calls = |before: &str| {
-                let names = ["step \"", "suite \""];
+                let names = ["step \"", "suite \"", "check \"", "prepare \""];
                 names
                     .iter()
                     .any(|name| line.starts_with(&format!("{before}{name}")))
@@ -61,30 +66,109 @@ fn no_script_uses_a_step_as_a_condition() -> Result<()> {
 
 #[test]
 fn tier_reports_what_passed_failed_and_was_not_run() -> Result<()> {
-    let with_failure = "suite a true; suite b fails_early; suite c true";
-    let cannot_run = "suite a true; suite b need no-such-program";
-    let in_part = "suite a not_run part reason";
-    let cases: [(&str, &[&str], &str, bool); 8] = [
-        ("suite a true", &["CI"], "1 passed, 0 failed, 0", true),
-        (with_failure, &[], "1 passed, 1 failed, 1", false),
+    let with_failure = "check a true; check b fails_early; check c true";
+    let cannot_run = "check a true; suite b need no-such-program";
+    let in_part = "check a not_run part reason";
+    let cases: [(&str, &[&str], &str, bool); 9] = [
+        (
+            "prepare a true; check b true",
+            &["CI"],
+            "1 checks passed, 0 failed, 0",
+            true,
+        ),
+        (with_failure, &[], "1 checks passed, 1 failed, 1", false),
         (
             with_failure,
             &["KEEP_GOING"],
-            "2 passed, 1 failed, 0",
+            "2 checks passed, 1 failed, 0",
             false,
         ),
-        (cannot_run, &[], "1 passed, 0 failed, 1", true),
-        (cannot_run, &["CI"], "1 passed, 0 failed, 1", false),
-        (in_part, &[], "1 passed, 0 failed, 1", true),
-        (in_part, &["CI"], "1 passed, 0 failed, 1", false),
+        (cannot_run, &[], "1 checks passed, 0 failed, 1", true),
+        (cannot_run, &["CI"], "1 checks passed, 0 failed, 1", false),
+        (in_part, &[], "1 checks passed, 0 failed, 1", true),
+        (in_part, &["CI"], "1 checks passed, 0 failed, 1", false),
+        (
+            "prepare a false",
+            &[],
+            "0 checks passed, 1 failed, 0",
+            false,
+        ),
         // The status of a suite that cannot run, but without a reason.
-        ("suite a exit 77", &[], "0 passed, 1 failed, 0", false),
+        (
+            "check a exit 77",
+            &[],
+            "0 checks passed, 1 failed, 0",
+            false,
+        ),
     ];
     for (suites, variables, counts, is_green) in cases {
-        let expected = (format!("{counts} not run."), is_green);
-        let found = tier(suites, variables)?;
-        ensure!(found == expected, "{suites} with {variables:?}: {found:?}");
+        ends_with(suites, variables, counts, is_green)?;
     }
+    Ok(())
+}
+
+fn ends_with(suites: &str, variables: &[&str], counts: &str, is_green: bool) -> Result<()> {
+    let (output, succeeded) = tier(suites, variables)?;
+    let has_counts = output.ends_with(&format!("\n{counts} not run.\n"));
+    ensure!(
+        has_counts && succeeded == is_green,
+        "{suites} with {variables:?}: {output}"
+    );
+    Ok(())
+}
+
+#[test]
+fn tier_counts_the_tests_of_cargo_and_node() -> Result<()> {
+    let this = std::env::current_exe()?;
+    let rust = format!("suite rust '{}' --exact", this.display());
+    let one_rust_test = format!("{rust} tiers::step_fails_with_any_command_of_a_function");
+    let two = "\"test('a', () => {}); test('b', () => {})\"";
+    let all = format!("{one_rust_test}; suite tap js tap {two}; suite spec js spec {two}");
+    ends_with(&all, &[], "5 tests passed, 0 failed, 0", true)?;
+    // A suite without tests fails, unless it says why they cannot run.
+    for empty in [&format!("{rust} no_such_test"), "suite a true"] {
+        ends_with(empty, &[], "0 tests passed, 1 failed, 0", false)?;
+    }
+    ends_with(
+        "suite a not_run part reason",
+        &[],
+        "0 tests passed, 0 failed, 1",
+        true,
+    )
+}
+
+#[test]
+fn tier_prints_only_the_output_of_a_failed_suite() -> Result<()> {
+    let green = "\"test('a', () => console.log('quiet'))\"";
+    let red = "\"test('b', () => console.log('loud')); test('broken', () => { throw 1; })\"";
+    for reporter in ["tap", "spec"] {
+        let suites = format!("suite a js {reporter} {green}; suite b js {reporter} {red}");
+        let (output, is_green) = tier(&suites, &[])?;
+        ensure!(
+            !is_green && output.contains("loud") && !output.contains("quiet"),
+            "{output}"
+        );
+        ensure!(
+            output.ends_with("    broken\n\n2 tests passed, 1 failed, 0 not run.\n"),
+            "{output}"
+        );
+    }
+    Ok(())
+}
+
+#[test]
+fn make_takes_the_suite_only_from_its_command_line() -> Result<()> {
+    let (output, _) = run("SUITE=more make --dry-run test", &[])?;
+    ensure!(output == "tests/run.sh 'quick'\n", "{output}");
+    let nested =
+        "make -s SUITE=more --eval 'outer:; @env | grep SUITE[=]; $(MAKE) --dry-run test' outer";
+    let (output, _) = run(nested, &[])?;
+    ensure!(output == "tests/run.sh 'quick'\n", "{output}");
+    let (output, is_green) = run("make test SUITE=mroe 2>&1", &[])?;
+    ensure!(
+        !is_green && output.contains("'mroe'") && output.contains("\n  more "),
+        "{output}"
+    );
     Ok(())
 }
 
