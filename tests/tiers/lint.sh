@@ -61,7 +61,13 @@ lint_workflows() {
     actionlint .github/workflows/*.yml
 }
 
+lint_markers() {
+    need_repository
+    node tests/api/compatibility/check-markers.mjs
+}
+
 tier_lint() {
+    check "lint: compatibility markers" lint_markers
     check "lint: rustfmt" lint_format
     check "lint: types of the web app" lint_types
     check "lint: generated types" lint_api_types

@@ -50,7 +50,7 @@ tier_more() { ## The other tests that every change must pass, including the brow
     suite "rust: services, storage and conventions" test_other_packages --no-fail-fast
     suite "rust: API description" api_description
     suite "rust: the Paxos library's driver and example" cargo test --locked -p chatterbox-paxos-node -p paxos-kv
-    api_suites leaks gateway storage
+    api_suites leaks gateway storage compatibility
     suite "browser: walks" in_chromium walks
 }
 
@@ -58,7 +58,7 @@ tier_api() { ## Sign-in, import, export, bots, archiving and access, without a b
     build
     # Each path is a word.
     # shellcheck disable=SC2046
-    api_suites $(print "${ONLY:-features leaks gateway storage abuse jobs sign-in import-export bots generated-client archive servers}" | tr , ' ')
+    api_suites $(print "${ONLY:-features leaks gateway storage compatibility abuse jobs sign-in import-export bots generated-client archive servers}" | tr , ' ')
 }
 
 tier_browser() { ## Every web app feature in Chromium, and the core flows in Firefox and WebKit
