@@ -1,4 +1,4 @@
-// The life of an invitation link: its terms, what a visitor is told about it, and a cluster that is being upgraded.
+// The life of an invitation link: its terms, and what a visitor is told about it.
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
@@ -159,11 +159,11 @@ test("blames the link, not the name, when it dies while the form is open", async
   await ben.id("composer").waitFor();
 });
 
-test("lets the sign-up decide where the gateway is too old to check a link", async (t) => {
+test("lets the sign-up decide if the request to check a link fails", async (t) => {
   const [good, dead] = [await invite(), await invite()];
   await dead.revoke();
   const cleo = await visit(t, cluster.url);
-  await cleo.page.route("**/check-invitation", (route) => route.fulfill({ status: 404 }));
+  await cleo.page.route("**/check-invitation", (route) => route.abort());
   await cleo.page.goto(dead.link);
   await submit(cleo, "Cleo");
   await expectDead(cleo, /no longer works/);
@@ -171,28 +171,3 @@ test("lets the sign-up decide where the gateway is too old to check a link", asy
   await submit(cleo, "Cleo");
   await cleo.id("composer").waitFor();
 });
-
-for (const [older, status, code] of [
-  ["gateway", 400, "bad_request"],
-  ["replica", 503, "overloaded"],
-])
-  test(`offers a link without an end beside an older ${older}, but never drops a chosen end`, async (t) => {
-    const error = { code, message: "", temporary: status === 503 };
-    await olga.page.route("**/api/v1/invitations", (route) =>
-      route.request().postData()?.includes("max_uses")
-        ? route.fulfill({ status, json: { error } })
-        : route.continue(),
-    );
-    t.after(() => olga.page.unrouteAll());
-    await olga.id("sign-ups").click();
-    await expect(olga.id("invitation-terms")).toHaveText("For 50 more people · never expires");
-    await olga.id("invitation-change").click();
-    await olga.id("invitation-uses").fill("3");
-    await olga.id("invitation-create").click();
-    await expect(olga.page.locator(".new-link .hint-error")).toContainText("being upgraded");
-    await olga.id("invitation-days").selectOption({ label: "Never" });
-    await olga.id("invitation-create").click();
-    await expect(olga.id("invitation-terms")).toHaveText("For 3 more people · never expires");
-    await api(olga, "DELETE", `/invitations/${(await newest()).id}`);
-    await olga.page.keyboard.press("Escape");
-  });

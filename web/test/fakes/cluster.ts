@@ -16,7 +16,7 @@ export class FakeCluster {
   slot = 0;
   user_seq = 0;
   quorum = true;
-  /** Without it, the cluster is a released one, which has no markers for threads. */
+  /** Set by the tests that need the read markers of threads. */
   threads: FakeThreads | undefined;
   readonly rooms = new Map<RoomId, { name: string; events: RoomEvent[] }>();
   private readonly seen = new Map<string, MessageEvent>();

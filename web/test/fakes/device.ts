@@ -81,6 +81,7 @@ export class Device {
   hasUploaded = true;
   engine: Engine;
   private readonly writers = new WeakMap<Engine, HistoryWriter>();
+  private focus: RoomId | undefined;
   private tab = 0;
   private written = 0;
   private readonly random: () => number;
@@ -96,10 +97,18 @@ export class Device {
     this.engine = this.newEngine();
   }
 
+  /** Starts with this room open, also after a reload. The gateway replays no other room that is not loaded. */
+  startIn(room: RoomId): void {
+    this.focus = room;
+    this.engine.setFocus(room);
+    this.engine.start();
+  }
+
   /** Drops everything that was only in memory. */
   reload(): void {
     this.engine.stop();
     this.engine = this.newEngine();
+    this.engine.setFocus(this.focus);
     this.engine.start();
   }
 

@@ -28,8 +28,6 @@ export class FakeGateway {
   reachable = true;
   /** Loses all frames without closing the connection while true. */
   silent = false;
-  /** 0: a gateway of an older release. */
-  minor = 0;
   maxFrame = 65_536;
   mangle: (frame: ServerFrame) => Arrival[];
   readonly received: ClientFrame[] = [];
@@ -108,7 +106,7 @@ class Session {
       this.push({
         t: "hello",
         v: 1,
-        ...(this.gateway.minor > 0 && { minor: this.gateway.minor }),
+        minor: 1,
         cluster: cluster.name,
         epoch: cluster.restore_generation,
         gateway: "test",

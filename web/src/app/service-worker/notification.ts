@@ -9,10 +9,8 @@ export interface MessageLink {
 
 /** As the gateway writes it (notifications/payload.rs). */
 interface Payload extends MessageLink {
-  /** In the user's language. During an upgrade, an older gateway sends only `title` and `body`. */
+  /** In the user's language. */
   notification: { title: string; body: string; lang?: string };
-  title: string;
-  body: string;
   app_badge: number;
   ringing: Ringing;
 }
@@ -57,13 +55,12 @@ function rankOf(data: { seq?: number; ringing?: boolean } | null): number {
 export function notificationOf(received: unknown): Shown {
   const payload = (received ?? {}) as Partial<Payload>;
   const { room, seq, notification, ringing } = payload;
-  const { title, body = "" } = notification ?? payload;
   return {
-    title: title || "Chatterbox",
+    title: notification?.title || "Chatterbox",
     count: payload.app_badge,
     ...(ringing && { ringing }),
     options: {
-      body,
+      body: notification?.body ?? "",
       lang: notification?.lang ?? "",
       icon: "icon-192.png",
       // Android shows its silhouette in the status bar.

@@ -16,8 +16,8 @@ export interface WorkerRequest {
 }
 
 const ASSETS = "assets/";
-/** A file in index.html. The first release has absolute addresses. */
-const FILE = /"(?:\.?\/)(assets\/[\w.-]+)"/g;
+/** A file in index.html. */
+const FILE = /"\.\/(assets\/[\w.-]+)"/g;
 const TEXTS = /<meta name="texts" lang="([\w-]+)" content="([^"]+)"/g;
 /** Files of index.html outside of `assets/`. */
 const OTHER_FILES = ["favicon.svg", "favicon-unread.svg", "manifest.webmanifest", "retry.js"];

@@ -27,9 +27,9 @@ export class Activity {
     });
   }
 
-  connected(isIncremental: boolean): void {
+  connected(): void {
     this.typing.connected();
-    this.presence.connected(isIncremental);
+    this.presence.connected();
   }
 
   /** A component that calls this is rendered again when the result changes. */

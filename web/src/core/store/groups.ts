@@ -10,7 +10,7 @@ import type { Workspace } from "./workspace.ts";
 let requested = 0;
 let shown = 0;
 
-/** Rejects if the request fails, as with a gateway of an older version; the old list then stays. */
+/** Rejects if the request fails; the old list then stays. */
 export async function loadGroups({ engine }: Workspace): Promise<void> {
   const request = ++requested;
   const answer = await get<GroupsAnswer>(`api/v1/groups?min_slot=${engine.seen_slot}`);

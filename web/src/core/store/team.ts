@@ -10,7 +10,7 @@ import { followList } from "./changes.ts";
 import { newCid, session, settings } from "./session.ts";
 import type { Workspace } from "./workspace.ts";
 
-/** Undefined until a gateway that has these settings has answered. */
+/** Undefined until they are loaded. */
 export const teamSettings = signal<TeamAnswer | undefined>(undefined);
 
 /** Counts loads, so that a slow response cannot replace a later one. */
@@ -49,12 +49,10 @@ export function followTeam(): void {
 }
 
 function follow(workspace: Workspace): () => void {
-  const stop = followList(workspace, "settings", () =>
-    // Also if an older gateway lacks the first route.
-    loadTeam(workspace).finally(async () => {
-      settings.value = await api.settings();
-    }),
-  );
+  const stop = followList(workspace, "settings", async () => {
+    await loadTeam(workspace);
+    settings.value = await api.settings();
+  });
   return () => {
     loads += 1;
     stop();

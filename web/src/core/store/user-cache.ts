@@ -134,8 +134,8 @@ export class UserCache {
   }
 
   /**
-   * Loads a small team soon, unless these users are in it by then. A gateway of an older version reports
-   * no new accounts, and a guest is not told about those who join a room.
+   * Loads a small team soon, unless these users are in it by then. For guests, who get no `changed` frame
+   * when someone joins one of their rooms.
    */
   expect(users: readonly UserId[]): void {
     if (this.isPartial.peek()) return;

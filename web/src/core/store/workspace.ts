@@ -253,11 +253,7 @@ export class Workspace {
           // The name of an erased account must also leave the names of its direct rooms.
           if (frame.people?.some(({ erased }) => erased)) this.cacheRooms();
         },
-        presence: (frame) => {
-          // All that a gateway of an older version reports.
-          this.userCache.changed({ people: frame.people.flatMap((person) => person.profile ?? []) });
-          this.activity.peek()?.presence.received(frame);
-        },
+        presence: (frame) => this.activity.peek()?.presence.received(frame),
       },
     });
     this.engine = engine;
@@ -469,9 +465,7 @@ export class Workspace {
         // The list of rooms arrives before the connection counts as ready.
         if (!was_ready) this.cacheRooms();
         if (!was_ready) void this.loadActivity();
-        this.activity.peek()?.connected(this.engine.isIncremental);
-        // An older gateway does not report what has changed without a connection.
-        if (!this.engine.isIncremental) this.userCache.outdate();
+        this.activity.peek()?.connected();
       } else {
         this.activity.peek()?.presence.disconnected();
       }
@@ -496,7 +490,7 @@ export class Workspace {
     });
     if (file === undefined || until.aborted) return;
     const activity = new file.Activity((frame) => this.engine.sendIfConnected(frame), until);
-    activity.connected(this.engine.isIncremental);
+    activity.connected();
     this.activity.value = activity;
   }
 
@@ -511,9 +505,9 @@ export class Workspace {
     if (this.was_ready) this.expectPeople(rooms.flatMap((room) => room.people));
   }
 
-  /** Otherwise a `changed` frame brings them. */
+  /** Members learn of new users from `changed` frames. */
   private expectPeople(users: readonly UserId[]): void {
-    if (!this.engine.isIncremental || this.me.peek().role === "guest") this.userCache.expect(users);
+    if (this.me.peek().role === "guest") this.userCache.expect(users);
   }
 
   private showProfile(current: Me): void {

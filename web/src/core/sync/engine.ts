@@ -112,8 +112,6 @@ export class Engine extends RoomRequests {
   max_message = MESSAGE_BYTES_MAX;
   /** 0: the gateway accepts no files. */
   max_file = 0;
-  /** Announced by `hello`: the gateway knows `lazy`, `changes_since`, `focus` and `watch_changes`. */
-  isIncremental = false;
   /** Whether the last `ready` was the first one, or followed user events that this client did not get. */
   hasMissedUserEvents = true;
   /** The open room. */
@@ -306,7 +304,7 @@ export class Engine extends RoomRequests {
   /** The open room is replayed first after a reconnect, and is the only one with typing notifications. */
   setFocus(room: RoomId | undefined): void {
     this.focus = room;
-    if (!this.is_ready || !this.isIncremental || room === this.sentFocus) return;
+    if (!this.is_ready || room === this.sentFocus) return;
     this.sentFocus = room;
     this.connection.send({ t: "focus", ...(room !== undefined && { room }) });
   }
@@ -355,7 +353,6 @@ export class Engine extends RoomRequests {
     this.max_message = hello.max_message;
     this.max_file = hello.max_file ?? 0;
     this.trace_ppm = hello.trace_ppm;
-    this.isIncremental = (hello.minor ?? 0) >= 1;
     this.sentFocus = this.focus;
     const { user_seq, min_slot, focus } = this;
     // With 0, the gateway sends all rooms instead of the changed ones.
@@ -366,7 +363,8 @@ export class Engine extends RoomRequests {
       min_slot,
       rooms: this.lastSeqs().seqs,
       changes: true,
-      ...(this.isIncremental && { lazy: true, changes_since: this.changesSlot }),
+      lazy: true,
+      changes_since: this.changesSlot,
       ...(focus !== undefined && { focus }),
     };
   }
@@ -419,7 +417,7 @@ export class Engine extends RoomRequests {
       case "changed":
         this.updateMinSlot(frame.slot);
         if (this.changesSlot > 0) this.outdateDirectRooms(frame);
-        if (this.isIncremental) this.changesSlot = frame.slot;
+        this.changesSlot = frame.slot;
         return this.options.events.changed(frame);
       case "view":
       case "hello":

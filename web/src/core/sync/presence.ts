@@ -1,15 +1,15 @@
 // Presence: which users are online, and whether this user is active on this device.
 //
-// In: `presence` frames, the users that the page shows, user input. Out: `watch` and `away` frames,
-// and a call when the view changes. Tests: test/core/sync/presence.test.ts
+// In: `presence` frames, the users that the page shows, user input. Out: `watch_changes` and `away`
+// frames, and a call when the view changes. Tests: test/core/sync/presence.test.ts
 
 import type { Cancel, Clock } from "../clock/clock.ts";
 import type { ClientFrame, Presence, ServerFrame, UserId } from "../../generated/api.ts";
 import { AWAY_AFTER_MS } from "./away.ts";
 
-/** Collects the changes of a whole list into one `watch` frame. */
+/** Collects the changes of a whole list into one frame. */
 export const WATCH_DELAY_MS = 200;
-/** The gateway's limit for one `watch` frame. */
+/** The gateway's limit for one connection. */
 export const WATCHED_MAX = 500;
 
 export type PresenceFrame = Extract<ServerFrame, { t: "presence" }>;
@@ -17,7 +17,7 @@ export type PresenceFrame = Extract<ServerFrame, { t: "presence" }>;
 export interface PresenceOptions {
   clock: Clock;
   /** Drops the frame without a connection. */
-  send(frame: Extract<ClientFrame, { t: "away" | "watch" | "watch_changes" }>): void;
+  send(frame: Extract<ClientFrame, { t: "away" | "watch_changes" }>): void;
   changed(): void;
 }
 
@@ -28,7 +28,6 @@ export class PresenceTracker {
   private readonly watched = new Map<UserId, number>();
   /** The watched users as the gateway knows them. */
   private sent = new Set<UserId>();
-  private isIncremental = false;
   private cancelWatch: Cancel | undefined;
   private cancelAway: Cancel | undefined;
   private is_away = false;
@@ -43,8 +42,7 @@ export class PresenceTracker {
   }
 
   /** The new gateway knows neither the state of this device nor the watched users. */
-  connected(isIncremental = false): void {
-    this.isIncremental = isIncremental;
+  connected(): void {
     this.sent.clear();
     if (this.is_away || this.stays_away) this.options.send({ t: "away", away: true });
     if (this.watched.size > 0) this.sendWatched();
@@ -114,7 +112,7 @@ export class PresenceTracker {
     const add = people.filter((user) => !before.has(user));
     const remove = [...before].filter((user) => !this.sent.has(user));
     if (add.length + remove.length === 0) return;
-    this.options.send(this.isIncremental ? { t: "watch_changes", add, remove } : { t: "watch", people });
+    this.options.send({ t: "watch_changes", add, remove });
   }
 
   private scheduleAway(): void {

@@ -4,36 +4,22 @@
 import type { Cluster } from "../../generated/api.ts";
 import type { Engine } from "./engine.ts";
 
-type Socket = Pick<Engine, "watchUser" | "sendIfConnected">;
-
 export class SlotNumbers {
-  private readonly engine: Socket;
-  private readonly stopWatching: () => void;
-  /** Whether the present connection was asked for them. */
-  private hasAsked = false;
+  private readonly engine: Pick<Engine, "sendIfConnected">;
 
-  constructor(engine: Socket) {
+  constructor(engine: Pick<Engine, "sendIfConnected">) {
     this.engine = engine;
-    this.stopWatching = engine.watchUser((frame) => {
-      if (frame.t === "ready") this.hasAsked = false;
-    });
   }
 
-  /**
-   * Call it with each state from the socket. A gateway that does not know `slots` would count the frame
-   * as malformed, but it never leaves the numbers out.
-   */
+  /** Call it with each state from the socket, because every new connection starts without the numbers. */
   received(cluster: Cluster | undefined): void {
     const lacksNumbers = cluster?.replicas.some(
       ({ role, decided }) => role !== "unreachable" && decided === undefined,
     );
-    if (!lacksNumbers) return;
-    this.hasAsked = true;
-    this.engine.sendIfConnected({ t: "slots", on: true });
+    if (lacksNumbers) this.engine.sendIfConnected({ t: "slots", on: true });
   }
 
   close(): void {
-    this.stopWatching();
-    if (this.hasAsked) this.engine.sendIfConnected({ t: "slots", on: false });
+    this.engine.sendIfConnected({ t: "slots", on: false });
   }
 }

@@ -18,12 +18,9 @@ import { useLoaded, useRequest } from "../../ui/use-request.ts";
 const DEFAULT_ROOMS_MAX = 20;
 
 export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
-  const { settings, defaultRooms: text } = administration.value;
+  const text = administration.value.defaultRooms;
   const loading = useLoaded(api.rooms);
-  const { busy, failure, send, refuse } = useRequest({
-    bad_request: text.refused,
-    overloaded: settings.upgrading,
-  });
+  const { busy, failure, send, refuse } = useRequest({ bad_request: text.refused });
   const heading = useRef<HTMLHeadingElement>(null);
   const rooms = loading.found.value?.filter(({ kind, archived }) => kind === "public" && !archived) ?? [];
   const joined = rooms.filter(({ id }) => id === FIRST_ROOM || chosen.includes(id));

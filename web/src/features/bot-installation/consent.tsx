@@ -63,7 +63,6 @@ function ConsentForm({ asked, consent }: { asked: AuthorizationRequest; consent:
     not_found: text.unknown,
     bad_request: text.mismatch,
     forbidden: text.needsOwner,
-    overloaded: administration.value.settings.upgrading,
   });
   const allow = (event: SubmitEvent): void => {
     event.preventDefault();

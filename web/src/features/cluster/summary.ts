@@ -16,9 +16,7 @@ export function stateOf(cluster: Cluster | undefined): "unknown" | "good" | "deg
 
 /** How many more replicas can fail; negative while users cannot send. */
 export function spareReplicas(cluster: Cluster): number {
-  const majority = Math.floor(cluster.voters / 2) + 1;
-  // During an upgrade, the gateway may not report the number yet.
-  return canSend(cluster) ? (cluster.may_fail ?? Math.max(0, cluster.up - majority)) : -1;
+  return canSend(cluster) ? cluster.may_fail : -1;
 }
 
 export function summary(cluster: Cluster | undefined): string {

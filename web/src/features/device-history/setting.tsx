@@ -7,7 +7,6 @@ import { deviceHistoryWords } from "./texts/words.ts";
 export function DeviceHistorySetting() {
   const text = deviceHistoryWords.value;
   const isOn = teamSettings.value?.device_history;
-  // An older gateway does not have the setting.
   if (isOn === undefined) return null;
   const change = (device_history: boolean) => changeTeam({ device_history });
   return <SettingSwitch testid="device-history" text={text} hint={text.hint} isOn={isOn} change={change} />;

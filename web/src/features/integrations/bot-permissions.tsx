@@ -33,10 +33,7 @@ export function BotPermissions({ bot, close }: { bot: BotEntry; close(): void })
   const { account } = allWords.value.people;
   const granted = useSignal<readonly BotPermission[]>(bot.permissions ?? []);
   const { form, saved } = useUnsaved();
-  const { busy, failure, send } = useRequest({
-    not_found: botWords.value.gone,
-    overloaded: administration.value.settings.upgrading,
-  });
+  const { busy, failure, send } = useRequest({ not_found: botWords.value.gone });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     void send(

@@ -8,7 +8,6 @@ import { BotShortcuts, checkShortcuts } from "./bot-shortcuts.tsx";
 import { refreshApps } from "../apps/app-list.ts";
 import type { BotEntry, BotEventKind, CommandEntry, ShortcutEntry } from "../../generated/api.ts";
 import { configureBot } from "../../core/http/administration.ts";
-import { administration } from "../../core/i18n/administration/words.ts";
 import { botWords } from "./texts/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { known_commands } from "../slash-commands/integration-commands.ts";
@@ -48,7 +47,6 @@ export function BotSettings({ bot, close }: { bot: BotEntry; close(): void }) {
     bad_request: text.rejected,
     name_taken: text.taken,
     not_found: text.gone,
-    overloaded: administration.value.settings.upgrading,
   });
   const { commands, mistakes } = checkCommands(rows.value);
   const { shortcuts, errors } = checkShortcuts(shortcutRows.value);

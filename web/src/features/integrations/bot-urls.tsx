@@ -3,7 +3,6 @@
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 
-import { administration } from "../../core/i18n/administration/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import type { BotEntry, BotSecrets, BotUrls } from "../../generated/api.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";
@@ -44,7 +43,6 @@ export function BotUrlsForm({ bot, reload, close }: BotUrlsProps): VNode {
     bad_request: text.rejected,
     forbidden: text.needsOwner,
     not_found: botWords.value.gone,
-    overloaded: administration.value.settings.upgrading,
   });
   const urls = toUrls(fields.value);
   const isChanged = JSON.stringify(urls) !== JSON.stringify(stored.value);

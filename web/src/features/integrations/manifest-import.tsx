@@ -5,7 +5,6 @@ import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
 import { bots } from "../../core/http/administration.ts";
-import { administration } from "../../core/i18n/administration/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { makeSecret } from "../../core/store/secret.ts";
 import { newCid } from "../../core/store/session.ts";
@@ -51,7 +50,6 @@ export function ManifestImport({ bot, reload, close }: ManifestImportProps): VNo
     too_large: text.tooLarge,
     forbidden: botWords.value.urls.needsOwner,
     not_found: botWords.value.gone,
-    overloaded: administration.value.settings.upgrading,
   });
   const isDone = report.value?.applied === true;
   const name = typedName.value ?? report.value?.name ?? "";

@@ -24,11 +24,7 @@ export function NewLink({ created }: { created(link: OwnInvitation): void }) {
   const text = teamWords.value.invitations;
   const uses = useRef<HTMLInputElement>(null);
   const usesFailure = useSignal<string | undefined>(undefined);
-  // Terms that the user has chosen are never replaced by others that an older server accepts.
-  const { busy, failure, send, refuse } = useRequest({
-    bad_request: text.upgrading,
-    overloaded: text.upgrading,
-  });
+  const { busy, failure, send, refuse } = useRequest();
 
   const submit = (event: SubmitEvent) => {
     event.preventDefault();

@@ -3,7 +3,7 @@
 
 import type { InvitationEntry, UserId } from "../../generated/api.ts";
 import * as accounts from "../../core/http/accounts.ts";
-import { DEFAULT_TERMS, isFresh, mayBeUpgrading, requestFor, type Terms, UPGRADE_TERMS } from "./invitation-terms.ts";
+import { DEFAULT_TERMS, isFresh, requestFor, type Terms } from "./invitation-terms.ts";
 import { newCid } from "../../core/store/session.ts";
 import { makeSecret } from "../../core/store/secret.ts";
 import { accountName } from "../../core/store/stored-name.ts";
@@ -20,12 +20,7 @@ export async function ownInvitation(user: UserId): Promise<OwnInvitation> {
   const stored = read(user);
   const valid = stored && (await accounts.invitations()).find(({ id }) => id === stored.id);
   if (stored && valid && isFresh(valid, Date.now())) return { ...valid, address: invitationAddress(stored.secret) };
-  try {
-    return await createInvitation(user, DEFAULT_TERMS);
-  } catch (error) {
-    if (!mayBeUpgrading(error)) throw error;
-    return createInvitation(user, UPGRADE_TERMS);
-  }
+  return createInvitation(user, DEFAULT_TERMS);
 }
 
 /**

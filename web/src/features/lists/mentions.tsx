@@ -1,11 +1,11 @@
 // The messages that mention the user, newest first.
 
+import type { MessageEvent } from "../../core/protocol/event.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { mentions } from "./http.ts";
 import { threadWords } from "../../core/i18n/threads/words.ts";
 import { ROOM_MENTION } from "../../core/sync/unread.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { eventOf } from "../message-view/hit-event.ts";
 import { MessageView } from "../message-view/message-view.tsx";
 import { Pages } from "../../ui/pages.tsx";
 import { useListVersion } from "./use-version.ts";
@@ -33,7 +33,7 @@ export function Mentions() {
           <MessageView
             room={hit.room}
             roomName={hit.room_name}
-            event={eventOf(hit)}
+            event={hit.message as MessageEvent}
             unread={hit.unread === true && threadWords.value.unread}
             testid="mention-row"
           />

@@ -88,8 +88,6 @@ export function explain(
       return { sentence: text.alone };
     case "nobody-online":
       return { sentence: text.nobodyOnline, remedies: [everyone] };
-    case "unknown-keyword":
-      return { sentence: text.unknownKeyword(unreached.keyword), remedies: [everyone] };
     case "edited": {
       const { mentions } = unreached;
       return { sentence: text.edited(listOf(mentions)), remedies: [{ label: text.notify, mentions }] };

@@ -24,8 +24,6 @@ export type Unreached =
   /** No other active person is in the room. */
   | { kind: "alone" }
   | { kind: "nobody-online" }
-  /** A server of an older version does not know this keyword. */
-  | { kind: "unknown-keyword"; keyword: string }
   /** An edit has added these mentions, each with its `@`. Edits notify no one. */
   | { kind: "edited"; mentions: readonly string[] };
 
@@ -64,8 +62,6 @@ export function unreachedByMessage(
   const others = reachable([...audience.members], audience);
   if (others.length === 0) return [...found, { kind: "alone" }];
   if (notified.includes(ROOM_MENTION)) return found;
-  const forAll = keywords.find(({ keyword }) => keyword === "room");
-  if (forAll !== undefined) return [...found, { kind: "unknown-keyword", keyword: forAll.text }];
   // The server does not say which mention has notified a member, so any member counts for `@here`.
   return notified.some((id) => audience.members.has(id)) ? found : [...found, { kind: "nobody-online" }];
 }

@@ -18,16 +18,14 @@ export async function search(
   const page = cursor === undefined ? "" : `&cursor=${cursor}`;
   const size = limit === undefined ? "" : `&limit=${limit}`;
   const sort = order === "newest" ? "" : `&sort=${order}`;
-  const path = `api/v1/search?q=${encodeURIComponent(query)}${sort}${page}${size}&min_slot=${minSlot}`;
-  let locale = language.peek() === "en" ? "" : `&language=${language.peek()}`;
-  if (/(before|after|on|during)[:：]/i.test(query))
-    locale += `&time_zone=${encodeURIComponent(new Intl.DateTimeFormat().resolvedOptions().timeZone)}`;
-  if (locale === "") return get(path);
+  const forms = language.peek() === "en" ? "" : `&language=${language.peek()}`;
+  const path = `api/v1/search?q=${encodeURIComponent(query)}${sort}${page}${size}&min_slot=${minSlot}${forms}`;
+  if (!/(before|after|on|during)[:：]/i.test(query)) return get(path);
+  const zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
   try {
-    return await get(`${path}${locale}`);
+    return await get(`${path}&time_zone=${encodeURIComponent(zone)}`);
   } catch (error) {
-    // An older gateway rejects these parameters, and any gateway a zone that it does not know. English
-    // word forms and days in UTC are better than no search then.
+    // The gateway rejects a time zone that it does not know. Days in UTC are better than no search.
     if (error instanceof RequestFailed && error.code === "bad_request") return get(path);
     throw error;
   }

@@ -2,6 +2,7 @@
 
 import { useEffect, useLayoutEffect, useMemo } from "preact/hooks";
 
+import type { MessageEvent } from "../../core/protocol/event.ts";
 import { browserClock } from "../../core/clock/clock.ts";
 import { plainSnippet } from "../../core/markdown/snippet.ts";
 import type { SearchHit } from "../../generated/api.ts";
@@ -10,7 +11,6 @@ import { reasonOf } from "../../ui/attempt.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { shortDay } from "../../ui/dates.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { eventOf } from "../message-view/hit-event.ts";
 import { contentOf } from "../message-view/summary.ts";
 import { search } from "./http.ts";
 import { LiveSearch } from "./live-search.ts";
@@ -49,7 +49,7 @@ export function useLiveHits(query: string): { hits: readonly SearchHit[]; failur
 /** Has no links or buttons, because it is the content of an option. */
 export function LiveHit({ hit }: { hit: SearchHit }) {
   const workspace = useWorkspace();
-  const event = eventOf(hit);
+  const event = hit.message as MessageEvent;
   const author = workspace.authorOf(event);
   const room = workspace.readableRoom(hit.room);
   const snippet = event.huddle ? [] : plainSnippet(hit.snippet);

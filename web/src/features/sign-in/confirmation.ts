@@ -3,7 +3,6 @@
 import { effect, signal } from "@preact/signals";
 
 import { mySignIn } from "./http.ts";
-import { RequestFailed } from "../../core/protocol/history.ts";
 import { RequestCancelled } from "../../core/sync/requests.ts";
 import { session } from "../../core/store/session.ts";
 
@@ -20,11 +19,7 @@ export function askForConfirmation(): Promise<void> {
 
 /** For a route that does not refuse an unconfirmed session, but does less for it. */
 export async function confirmFirst(): Promise<void> {
-  const account = await mySignIn().catch((error: unknown) => {
-    // An older gateway knows no confirmations.
-    if (!(error instanceof RequestFailed && error.code === "not_found")) throw error;
-  });
-  if (account?.confirmed === false) await askForConfirmation();
+  if (!(await mySignIn()).confirmed) await askForConfirmation();
 }
 
 export function endConfirmation(isConfirmed: boolean): void {

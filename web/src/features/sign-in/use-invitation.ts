@@ -11,9 +11,6 @@ import { invitation } from "../../ui/navigation/route.ts";
 export type DeadReason = Exclude<InvitationCheck["state"], "valid"> | "refused";
 export type LinkState = "checking" | "member" | "guest" | DeadReason;
 
-/** An older gateway refuses a sign-up with any other secret as it refuses a bad name. */
-const SECRET = /^[\w-]{32,128}$/;
-
 export function isDead(state: LinkState | undefined): state is DeadReason {
   return state !== undefined && state !== "checking" && state !== "member" && state !== "guest";
 }
@@ -48,9 +45,8 @@ export function useInvitation() {
   return { state, refused: () => check(true) };
 }
 
-/** Undefined if the gateway is too old for the check, or does not answer. */
+/** Undefined if the gateway does not answer. */
 async function stateOf(secret: string): Promise<LinkState | undefined> {
-  if (!SECRET.test(secret)) return "unknown";
   const answer = await checkInvitation(secret).catch(() => undefined);
   if (answer?.state !== "valid") return answer?.state;
   return answer.role === "guest" ? "guest" : "member";

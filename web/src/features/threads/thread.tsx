@@ -73,9 +73,6 @@ export function Thread({ room, shown }: ThreadProps) {
   });
   const state = workspace.threads.value?.of(room.id, root);
   const alsoInRoom = useSignal(false);
-  // Stays through a reconnect, after which the state is unknown for a moment.
-  const canAlsoSend = useRef(false);
-  canAlsoSend.current ||= state?.following !== undefined;
   /** The last reply when the thread was loaded, or when the reader was last at its end. */
   const caughtUp = useRef<Seq | undefined>(undefined);
   if (isLoaded && (isAtEnd || caughtUp.current === undefined)) caughtUp.current = replies.at(-1)?.seq ?? root;
@@ -178,7 +175,7 @@ export function Thread({ room, shown }: ThreadProps) {
             }}
             alsoInRoom={alsoInRoom}
           />
-          {canAlsoSend.current && !room.archived && mayPost(workspace.me.value, room) && <AlsoSend room={room} root={root} isTicked={alsoInRoom} />}
+          {!room.archived && mayPost(workspace.me.value, room) && <AlsoSend room={room} root={root} isTicked={alsoInRoom} />}
         </div>
       )}
     </>

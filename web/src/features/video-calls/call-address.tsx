@@ -11,11 +11,11 @@ import { tell } from "../../ui/toast.tsx";
 import { useRequest } from "../../ui/use-request.ts";
 
 export function CallAddress({ saved }: { saved: string }) {
-  const { settings, calls: text } = administration.value;
+  const text = administration.value.calls;
   const { account } = allWords.value.people;
   // Until the user types, the field follows what other admins save.
   const typed = useSignal<string | undefined>(undefined);
-  const { busy, failure, send } = useRequest({ bad_request: text.refused, overloaded: settings.upgrading });
+  const { busy, failure, send } = useRequest({ bad_request: text.refused });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const sent = typed.value;

@@ -5,7 +5,7 @@ import test from "node:test";
 
 import { notificationOf, replacing } from "../../../src/app/service-worker/notification.ts";
 
-const message = { room: 3, seq: 9, title: "Ann · #ops", body: "The disk is full", count: 1 };
+const message = { room: 3, seq: 9, notification: { title: "Ann · #ops", body: "The disk is full" } };
 
 test("shows the texts that the gateway has translated", () => {
   const notification = { title: "3 nouveaux messages", body: "", lang: "fr" };
@@ -15,21 +15,19 @@ test("shows the texts that the gateway has translated", () => {
   assert.deepEqual(options.data, { room: 3, seq: 9 });
 });
 
-test("understands an older gateway, and survives nonsense", () => {
-  const { title, options } = notificationOf(message);
-  assert.deepEqual([title, options.body], ["Ann · #ops", "The disk is full"]);
-  for (const untitled of [{ ...message, title: "" }, undefined, null, {}, "text"])
+test("survives nonsense", () => {
+  for (const untitled of [{ ...message, notification: { title: "" } }, undefined, null, {}, "text"])
     assert.equal(notificationOf(untitled).title, "Chatterbox");
 });
 
 test("alerts for every test notification", () => {
-  const next = notificationOf({ title: "Test" });
+  const next = notificationOf({ notification: { title: "Test" } });
   assert.equal(replacing(next, [{ title: "Test", body: "", data: next.options.data }]).options.renotify, true);
 });
 
 test("calls for each message, but not for one that arrives again", () => {
   const shown = (seq: number) => {
-    const { title, options } = notificationOf({ ...message, seq, body: `number ${seq}` });
+    const { title, options } = notificationOf({ ...message, seq, notification: { title: "Ann", body: `number ${seq}` } });
     return { title, ...options } as Notification;
   };
   const next = notificationOf({ ...message, app_badge: 4 });
@@ -45,8 +43,8 @@ test("calls for each message, but not for one that arrives again", () => {
 
 test("a call stays on the screen until a missed call replaces it, and never the other way round", () => {
   const ringing = { user: 2, afterwards: { title: "Ann", body: "Started a huddle" } };
-  const call = notificationOf({ ...message, title: "Ann is calling", ringing });
-  const missed = notificationOf({ ...message, title: "Missed call" });
+  const call = notificationOf({ ...message, notification: { title: "Ann is calling" }, ringing });
+  const missed = notificationOf({ ...message, notification: { title: "Missed call" } });
   const shown = ({ title, options }: typeof call) => ({ title, ...options }) as Notification;
   assert.equal(call.options.requireInteraction, true);
   assert.equal(replacing(call, [shown(call)]).options.requireInteraction, true);

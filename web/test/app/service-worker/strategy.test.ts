@@ -46,8 +46,7 @@ test("leaves other chats of the same host alone", () => {
 });
 
 test("finds the files that a page refers to", () => {
-  // Gateways of the first release name absolute addresses.
-  const html = '<script type="module" src="./assets/a-1.js"></script><link href="/assets/b-2.css">';
+  const html = '<script type="module" src="./assets/a-1.js"></script><link href="./assets/b-2.css">';
   assert.deepEqual(filesOf(html), [
     "assets/a-1.js",
     "assets/b-2.css",

@@ -14,7 +14,7 @@ const FILE = { cid: "film", name: "film.mov", size: 9 };
 async function setUp() {
   const clock = new FakeClock();
   const device = new Device(clock);
-  device.engine.start();
+  device.startIn(1);
   await clock.advance(100);
   const send = async (body: string, files = [] as (typeof FILE)[]) => {
     await device.engine.send(1, body, undefined, files);

@@ -234,7 +234,15 @@ test("resumes with the highest slot and the last event of each room", async () =
   device.gateway.cut();
   await clock.advance(600);
   const start = device.gateway.received.findLast((frame) => frame.t === "start");
-  assert.deepEqual(start, { t: "start", useq: 0, min_slot: 3, rooms: { 1: 3 }, changes: true });
+  assert.deepEqual(start, {
+    t: "start",
+    useq: 0,
+    min_slot: 3,
+    rooms: { 1: 3 },
+    changes: true,
+    lazy: true,
+    changes_since: 0,
+  });
 });
 
 test("requires the slot of a loaded page from the next gateway", async () => {

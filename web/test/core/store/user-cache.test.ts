@@ -61,7 +61,7 @@ test("ignores an answer that a later one has overtaken, but not if that one fail
   assert.deepEqual(names(), ["new"]);
 });
 
-test("asks for an unknown author only if no frame brings them, as with an older gateway", async () => {
+test("asks for an unknown author only if no frame brings them, as for a guest", async () => {
   const { userCache, requests, wait } = setUp();
   userCache.expect([1]);
   userCache.changed({ people: [person(1, "Ann")] });

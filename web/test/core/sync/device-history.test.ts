@@ -26,7 +26,6 @@ import { Device, ME, OTHER } from "../../fakes/device.ts";
 
 async function connected(rooms = [1, 2]): Promise<Device> {
   const device = new Device(new FakeClock(), 1, rooms);
-  device.gateway.minor = 1;
   device.engine.start();
   await settle(device);
   return device;

@@ -15,7 +15,7 @@ async function connected(
 ): Promise<{ clock: FakeClock; device: Device; invariants: Invariants }> {
   const clock = new FakeClock();
   const device = new Device(clock, 1, rooms);
-  device.engine.start();
+  device.startIn(1);
   await clock.advance(100);
   return { clock, device, invariants: new Invariants(device) };
 }
@@ -115,6 +115,8 @@ test("keeps a gap that could not be loaded", async () => {
 
 test("counts missed messages after a reconnect, without those of this device", async () => {
   const { clock, device, invariants } = await connected([1, 2]);
+  device.otherWrites(2, 1);
+  await clock.advance(50);
   device.gateway.reachable = false;
   device.gateway.cut();
   await device.engine.send(1, "written offline");

@@ -7,11 +7,10 @@ import { hasOnlyMovements } from "../../../src/core/store/room-members.ts";
 import { FakeClock } from "../../fakes/clock.ts";
 import { Device, OTHER } from "../../fakes/device.ts";
 
-async function start(minor = 1) {
+async function start() {
   const clock = new FakeClock();
   const device = new Device(clock, 1, [1, 2]);
   const { engine, gateway } = device;
-  gateway.minor = minor;
   device.otherWrites(1, 3);
   device.otherWrites(2, 80);
   engine.setFocus(1);
@@ -53,16 +52,6 @@ test("sends the open room once, also if it changes during the handshake", async 
     gateway.received.filter(({ t }) => t === "focus"),
     [{ t: "focus", room: 2 }, { t: "focus" }],
   );
-});
-
-test("sends an older gateway nothing that it does not know", async () => {
-  const { clock, engine, gateway, closed } = await start(0);
-  engine.setFocus(2);
-  await clock.advance(100);
-  assert.deepEqual(gateway.received, [
-    { t: "start", useq: 0, min_slot: 0, rooms: {}, changes: true, focus: 1 },
-  ]);
-  assert.equal(closed.missingLatest, undefined);
 });
 
 test("asks for the changes since the last frame, and for all of them after a restore", async () => {

@@ -15,7 +15,6 @@ async function start(count: number) {
   const ids = Array.from({ length: count }, (_, index) => index + 1);
   const device = new Device(clock, 1, ids);
   const { engine, gateway } = device;
-  gateway.minor = 1;
   gateway.maxFrame = MAX_FRAME;
   for (const id of ids) device.otherWrites(id);
   engine.setFocus(count);

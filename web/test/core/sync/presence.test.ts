@@ -31,7 +31,7 @@ test("watches each shown person once, and again after a reconnect", async () => 
   const unwatchBoth = presence.watch([7, 8]);
   const unwatchOne = presence.watch([8]);
   await clock.advance(WATCH_DELAY_MS);
-  assert.deepEqual(sent, [{ t: "watch", people: [7, 8] }]);
+  assert.deepEqual(sent, [{ t: "watch_changes", add: [7, 8], remove: [] }]);
   presence.received({ t: "presence", people: [{ id: 7, presence: "away" }] });
   assert.equal(presence.of(7), "away");
   assert.equal(presence.of(8), undefined);
@@ -44,15 +44,15 @@ test("watches each shown person once, and again after a reconnect", async () => 
   unwatchOne();
   await clock.advance(WATCH_DELAY_MS);
   assert.deepEqual(sent.slice(1), [
-    { t: "watch", people: [7, 8] },
-    { t: "watch", people: [8] },
-    { t: "watch", people: [] },
+    { t: "watch_changes", add: [7, 8], remove: [] },
+    { t: "watch_changes", add: [], remove: [7] },
+    { t: "watch_changes", add: [], remove: [8] },
   ]);
 });
 
 test("sends only differences, and everyone again after a reconnect", async () => {
   const { clock, sent, presence } = start();
-  presence.connected(true);
+  presence.connected();
   const unwatch = presence.watch([7, 8]);
   await clock.advance(WATCH_DELAY_MS);
   presence.watch([8]);
@@ -60,7 +60,7 @@ test("sends only differences, and everyone again after a reconnect", async () =>
   unwatch();
   presence.watch([9]);
   await clock.advance(WATCH_DELAY_MS);
-  presence.connected(true);
+  presence.connected();
   assert.deepEqual(sent, [
     { t: "watch_changes", add: [7, 8], remove: [] },
     { t: "watch_changes", add: [9], remove: [7] },
@@ -73,7 +73,7 @@ test("watches at most as many people as the gateway allows", async () => {
   presence.watch(Array.from({ length: WATCHED_MAX + 1 }, (_, index) => index));
   await clock.advance(WATCH_DELAY_MS);
   const [watch] = sent;
-  assert.ok(watch?.t === "watch" && watch.people.length === WATCHED_MAX);
+  assert.ok(watch?.t === "watch_changes" && watch.add.length === WATCHED_MAX);
 });
 
 test("reports the user as away without input, and as active with the next input", async () => {

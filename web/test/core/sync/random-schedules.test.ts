@@ -158,7 +158,7 @@ test("property: the invariants hold at every step, and each message is committed
         device.gateway.mangle = mangler(seed, rate);
         const invariants = new Invariants(device);
         const written = new Map<number, string[]>();
-        device.engine.start();
+        device.startIn(1);
         for (const step of schedule) {
           await play(device, step, written);
           invariants.check();

@@ -1,4 +1,4 @@
-// The page asks for slot numbers only while it shows them, and only a gateway that knows the frame.
+// The page asks for slot numbers only while it shows them.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -23,7 +23,7 @@ async function opened() {
     await clock.advance(100);
     return device.gateway.received.flatMap((frame) => (frame.t === "slots" ? [frame.on] : []));
   };
-  return { clock, device, numbers: new SlotNumbers(device.engine), asked };
+  return { numbers: new SlotNumbers(device.engine), asked };
 }
 
 test("switches the numbers on when they are missing, and off at the end", async () => {
@@ -34,21 +34,9 @@ test("switches the numbers on when they are missing, and off at the end", async 
   assert.deepEqual(await asked(), [true, false]);
 });
 
-test("sends nothing to a gateway that always has the numbers", async () => {
+test("does not ask for numbers that it has, or that an unreachable replica cannot report", async () => {
   const { numbers, asked } = await opened();
   for (const state of [undefined, stateWith({ decided: 7 }), stateWith({ role: "unreachable" })])
     numbers.received(state);
-  numbers.close();
   assert.deepEqual(await asked(), []);
-});
-
-test("does not switch off on a later connection, which may lead to an older gateway", async () => {
-  const { clock, device, numbers, asked } = await opened();
-  numbers.received(stateWith({}));
-  assert.deepEqual(await asked(), [true]);
-  device.gateway.cut();
-  await clock.advance(10_000);
-  assert.equal(device.engine.status.kind, "ready");
-  numbers.close();
-  assert.deepEqual(await asked(), [true]);
 });

@@ -170,7 +170,6 @@ test("property: counts the threads and the room as a recount does, without a new
         const page = new Page(seed);
         const { device, model } = page;
         const random = seededRandom(seed);
-        device.gateway.minor = seed % 3 === 0 ? 0 : 1;
         let faultRate: number = rate;
         // Events are lost or late, so that they and the states overtake each other.
         device.gateway.mangle = (frame) => {
@@ -306,9 +305,8 @@ test("sends a reply to the room too after a reload", async () => {
   );
 });
 
-test("counts replies for the room with a released gateway, and offers no following", async () => {
+test("counts a reply that was stored before threads had read markers for its room", async () => {
   const page = new Page();
-  page.device.cluster.threads = undefined;
   await page.load(100);
   page.reply(1, { thread_only: false, mentions: [ME.id] });
   await page.device.engine.send(ROOM, "mine");

@@ -3,12 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import {
-  DEFAULT_TERMS,
-  isFresh,
-  requestFor,
-  UPGRADE_TERMS,
-} from "../../../src/features/invitations/invitation-terms.ts";
+import { DEFAULT_TERMS, isFresh, requestFor } from "../../../src/features/invitations/invitation-terms.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -16,8 +11,8 @@ test("asks for seven days and any number of people by default", () => {
   assert.deepEqual(requestFor(DEFAULT_TERMS, 5), { role: "member", max_uses: 0, until_ms: 5 + 7 * DAY_MS });
 });
 
-test("sends the field of older gateways only for terms that they keep", () => {
-  assert.deepEqual(requestFor(UPGRADE_TERMS, 0), { role: "member", uses: 50 });
+test("sends the chosen limits, and no others", () => {
+  assert.deepEqual(requestFor({ role: "member", uses: 50 }, 0), { role: "member", max_uses: 50 });
   assert.deepEqual(requestFor({ role: "member" }, 0), { role: "member", max_uses: 0 });
   assert.deepEqual(requestFor({ role: "guest", room: 4, uses: 1, days: 1 }, 0), {
     role: "guest",

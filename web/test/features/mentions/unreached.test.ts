@@ -44,7 +44,6 @@ test("reports a keyword that has called no one, with the reason", () => {
   assert.deepEqual(sent("@HERE", []), [{ kind: "nobody-online" }]);
   assert.deepEqual(sent("@here @Carl", [CARL]).at(-1), { kind: "nobody-online" });
   assert.deepEqual(sent("@room", [0], { members: new Set([ANN, DORA]) }), [{ kind: "alone" }]);
-  assert.deepEqual(sent("@channel", []), [{ kind: "unknown-keyword", keyword: "@channel" }]);
 });
 
 test("reports a member who is called by a former name", () => {

@@ -44,11 +44,10 @@ function Losses({ held }: { held: HeldSync }) {
   const text = providerWords.value.sync;
   const roleNames = allWords.value.people.account.roles;
   const groupName = (id: number) => `@${groups.value?.find((one) => one.id === id)?.name ?? id}`;
-  // During an upgrade, an older gateway may answer without these fields.
   const lines = [
     ...(held.removed ? [text.losesAccess(held.removed)] : []),
-    ...(held.roles ?? []).map(({ role, ...share }) => text.losesRole({ role: roleNames[role], ...share })),
-    ...(held.groups ?? []).map(({ id, ...share }) => text.losesGroup({ group: groupName(id), ...share })),
+    ...held.roles.map(({ role, ...share }) => text.losesRole({ role: roleNames[role], ...share })),
+    ...held.groups.map(({ id, ...share }) => text.losesGroup({ group: groupName(id), ...share })),
   ];
   return (
     <ul class="provider-losses" data-testid="provider-losses">
