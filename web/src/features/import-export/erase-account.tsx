@@ -15,7 +15,7 @@ import { ConfirmActions } from "../../ui/confirm.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Failure } from "../../ui/failure.tsx";
 import { useRequest } from "../../ui/use-request.ts";
-import { Choices } from "./choices.tsx";
+import { Choices } from "../../ui/choices.tsx";
 
 type Extent = "keep" | "remove" | "purge";
 

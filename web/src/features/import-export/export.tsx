@@ -9,7 +9,7 @@ import { SubmitButton } from "../../ui/buttons.tsx";
 import { download } from "../../ui/download.ts";
 import { CheckField } from "../../ui/labelled-controls.tsx";
 import { tell } from "../../ui/toast.tsx";
-import "./import-export.css";
+import "../../ui/styles/data-pages.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Failure } from "../../ui/failure.tsx";
 import { useRequest } from "../../ui/use-request.ts";
@@ -30,7 +30,7 @@ export function Export(): VNode {
     );
   };
   return (
-    <form class="import-export" onSubmit={submit}>
+    <form class="data-page" onSubmit={submit}>
       <p class="hint">{text.lead}</p>
       {isOwner ? (
         <CheckField

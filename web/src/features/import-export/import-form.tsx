@@ -142,7 +142,7 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
         isChecked={isLatest}
         change={(isChecked) => change({ isLatest: isChecked })}
       />
-      <div class="import-export-actions">
+      <div class="data-actions">
         {MODES.map((mode) => (
           <button
             key={mode}

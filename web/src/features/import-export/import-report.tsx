@@ -52,7 +52,7 @@ export function Report({ mode, fileName, report }: ReportProps): VNode {
           <Entry title={text.accessKinds[kind] ?? kind} room={room} entry={person} detail={detail} />
         )}
       </Part>
-      <table class="import-export-counts" data-testid="import-counts">
+      <table class="data-counts" data-testid="import-counts">
         <thead>
           <tr>
             <th scope="col">{text.contents}</th>

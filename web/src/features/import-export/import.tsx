@@ -13,6 +13,7 @@ import { type ImportRun, importRun, type RunningImport, startImport, stopImport 
 import { RequestFailed } from "../../core/protocol/history.ts";
 import { tell } from "../../ui/toast.tsx";
 import { reasonOf } from "../../ui/attempt.ts";
+import "../../ui/styles/data-pages.css";
 import "./import-export.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { ImportForm } from "./import-form.tsx";
@@ -42,7 +43,7 @@ export function Import(): VNode {
     if (state?.kind === "failed" && result.current === null) tell(failureOf(state.error), "failed");
   };
   return (
-    <div class="import-export">
+    <div class="data-page">
       <section class="dialog-part">
         <p class="hint">{isOwner ? text.lead : text.onlyOwners}</p>
         {isOwner && (
@@ -52,7 +53,7 @@ export function Import(): VNode {
       {isOwner && run !== undefined && (
         <div
           ref={result}
-          class="dialog-part import-export-result"
+          class="dialog-part data-result"
           tabIndex={-1}
           data-testid="import-run"
           data-state={run.state.kind}

@@ -107,7 +107,7 @@ function Links({ people }: { people: People }): VNode {
               }}
             />
           )}
-          <div class="import-export-actions">
+          <div class="data-actions">
             {canMail && button("unclaimed-mail", text.mail(withAddress.length), withAddress, true)}
             {/* A link in the file would replace the one in the mail. */}
             {isOwner &&

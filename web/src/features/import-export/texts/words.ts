@@ -1,4 +1,4 @@
-// The texts of import, export, retention and erasure, in the language of the page.
+// The texts of import, export and erasure, in the language of the page.
 
 import { catalogue } from "../../../core/i18n/language.ts";
 

@@ -16,8 +16,8 @@ import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { ChoosePerson } from "../people/people.tsx";
 import { type HoldRoomFilter, heldPeople, holdRooms, setHold } from "./http.ts";
-import { importExportWords } from "./texts/words.ts";
-import "./import-export.css";
+import { retentionWords } from "./texts/words.ts";
+import "../../ui/styles/data-pages.css";
 
 const TYPING_DELAY_MS = 200;
 
@@ -29,7 +29,7 @@ interface Holds {
 }
 
 export function LegalHolds(): VNode {
-  const text = importExportWords.value.holds;
+  const text = retentionWords.value.holds;
   const isOwner = useWorkspace().me.value.role === "owner";
   const changes = useSignal(0);
   const busy = useSignal(false);
@@ -50,7 +50,7 @@ export function LegalHolds(): VNode {
     },
   };
   return (
-    <div class="import-export">
+    <div class="data-page">
       <p class="hint">{text.lead}</p>
       <RoomSearch holds={holds} />
       <HeldPeople holds={holds} />
@@ -63,11 +63,11 @@ export function LegalHolds(): VNode {
 }
 
 function HeldPeople({ holds }: { holds: Holds }): VNode {
-  const text = importExportWords.value.holds;
+  const text = retentionWords.value.holds;
   return (
     <section class="dialog-part" data-testid="held-people">
       <h4>{text.people}</h4>
-      <div class="import-export-actions">
+      <div class="data-actions">
         <PersonButton
           label={text.holdPerson}
           hint={text.holdPersonHint}
@@ -104,7 +104,7 @@ function HeldPeople({ holds }: { holds: Holds }): VNode {
 
 /** Searches by name or by person, since a direct conversation has no name of its own. */
 function RoomSearch({ holds }: { holds: Holds }): VNode {
-  const text = importExportWords.value.holds;
+  const text = retentionWords.value.holds;
   const typed = useSignal("");
   const [filter, setFilter] = useState<{ name: string } | { person: PersonEntry }>();
   useEffect(() => {
@@ -118,7 +118,7 @@ function RoomSearch({ holds }: { holds: Holds }): VNode {
     <section class="dialog-part" data-testid="hold-search">
       <h4>{text.find}</h4>
       <FindField typed={typed} label={text.findByName} testid="hold-find-room" keeps_focus />
-      <div class="import-export-actions">
+      <div class="data-actions">
         <PersonButton
           label={text.findByPerson}
           hint={text.findByPersonHint}
@@ -138,7 +138,7 @@ function RoomSearch({ holds }: { holds: Holds }): VNode {
 }
 
 function RoomList({ holds, filter, empty }: { holds: Holds; filter: HoldRoomFilter; empty: string }): VNode {
-  const text = importExportWords.value.holds;
+  const text = retentionWords.value.holds;
   const row = (room: HoldRoom): VNode => {
     const name = room.kind === "direct" ? room.name : `#${room.name}`;
     const facts = [text.kinds[room.kind], text.members(room.members)];
@@ -182,7 +182,7 @@ interface HoldButtonProps {
 
 /** Only lifting asks first, because it can delete messages. */
 function HoldButton({ name, isHeld, isBusy, run }: HoldButtonProps): VNode {
-  const text = importExportWords.value.holds;
+  const text = retentionWords.value.holds;
   const action = isHeld ? text.lift : text.place;
   return (
     <ConfirmButton

@@ -1,5 +1,5 @@
 // A rule of retention as its form holds it, and what a preview says about it.
-// Tests: test/features/import-export/retention-rule.test.ts
+// Tests: test/features/retention/retention-rule.test.ts
 
 import type { RetentionAnswer } from "../../generated/api.ts";
 import type { RetentionRule } from "./http.ts";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { dueIn, kindOf, ruleOf } from "../../../src/features/import-export/retention-rule.ts";
+import { dueIn, kindOf, ruleOf } from "../../../src/features/retention/retention-rule.ts";
 
 const BEFORE = { room: 4, days: 90, hold: false };
 

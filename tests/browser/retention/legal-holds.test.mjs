@@ -25,7 +25,7 @@ before(async () => {
 
 test("starts with the search, and shows a failed hold as a toast", async () => {
   await olga.id("open-holds").click();
-  await expect(olga.page.locator(".import-export > section").first()).toHaveAttribute(
+  await expect(olga.page.locator(".data-page > section").first()).toHaveAttribute(
     "data-testid",
     "hold-search",
   );

@@ -7,10 +7,11 @@ import { useRef } from "preact/hooks";
 import * as api from "../../core/http/api.ts";
 import { type RetentionRule, retention } from "./http.ts";
 import { language } from "../../core/i18n/language.ts";
-import { importExportWords } from "./texts/words.ts";
+import { retentionWords } from "./texts/words.ts";
 import { dueIn, kindOf } from "./retention-rule.ts";
 import { entered, SelectField } from "../../ui/field.tsx";
-import "./import-export.css";
+import "../../ui/styles/data-pages.css";
+import "./retention.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Failure } from "../../ui/failure.tsx";
 import { useLoaded } from "../../ui/use-request.ts";
@@ -23,7 +24,7 @@ interface Subject {
 
 export function Retention(): VNode {
   const workspace = useWorkspace();
-  const text = importExportWords.value.retention;
+  const text = retentionWords.value.retention;
   const { found, failure, reload } = useLoaded(retention);
   const rooms = useLoaded(api.rooms);
   const edited = useSignal<Subject | undefined>(undefined);
@@ -54,11 +55,11 @@ export function Retention(): VNode {
     edited.value = undefined;
   };
   return (
-    <div class="import-export">
+    <div class="data-page">
       <p class="hint">{text.lead}</p>
       {!isOwner && <p class="hint">{text.onlyOwners}</p>}
       <Failure of={failure} />
-      <ul ref={list} class="browse-list import-export-result" data-testid="retention-rules" tabIndex={-1}>
+      <ul ref={list} class="browse-list data-result" data-testid="retention-rules" tabIndex={-1}>
         {[team, ...withRule.sort(byTitle)].map((subject) => (
           <li key={subject.rule.room ?? "team"} data-subject={subject.title}>
             <span class="browse-name">
@@ -87,7 +88,7 @@ export function Retention(): VNode {
       )}
       <Failure of={rooms.failure} />
       {isOwner && others.length > 0 && (
-        <form class="import-export-add" onSubmit={add}>
+        <form class="retention-add" onSubmit={add}>
           <SelectField
             label={text.room}
             testid="retention-room"
@@ -116,7 +117,7 @@ export function Retention(): VNode {
 }
 
 function ruleText(rule: RetentionRule): string {
-  const text = importExportWords.value.retention;
+  const text = retentionWords.value.retention;
   if (rule.hold && rule.days > 0) return `${text.hold} · ${text.afterHold(rule.days)}`;
   return { none: text.forEver, days: text.after(rule.days), hold: text.hold }[kindOf(rule)];
 }

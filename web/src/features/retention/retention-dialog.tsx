@@ -6,7 +6,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { previewRetention, type RetentionRule, setRetention } from "./http.ts";
 import { language } from "../../core/i18n/language.ts";
-import { importExportWords } from "./texts/words.ts";
+import { retentionWords } from "./texts/words.ts";
 import { DAYS_MAX, type Due, dueIn, kindOf, type RuleKind, ruleOf } from "./retention-rule.ts";
 import { newCid } from "../../core/store/session.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
@@ -20,7 +20,7 @@ import { ConfirmActions } from "../../ui/confirm.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Failure } from "../../ui/failure.tsx";
 import { useRequest } from "../../ui/use-request.ts";
-import { Choices } from "./choices.tsx";
+import { Choices } from "../../ui/choices.tsx";
 
 /** The preview sums up further rooms, so that its buttons stay near. */
 const ROOMS_LISTED_MAX = 8;
@@ -39,7 +39,7 @@ interface RuleDialogProps {
 }
 
 export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProps): VNode {
-  const text = importExportWords.value.retention;
+  const text = retentionWords.value.retention;
   const kind = useSignal(kindOf({ days: before.days, hold: false }));
   const typed = useSignal(before.days > 0 ? String(before.days) : "");
   const daysFailure = useSignal<string | undefined>(undefined);
@@ -124,7 +124,7 @@ export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProp
 
 function Preview({ due, deletes, listsRooms }: { due: Due; deletes: boolean; listsRooms: boolean }): VNode {
   const workspace = useWorkspace();
-  const text = importExportWords.value.retention;
+  const text = retentionWords.value.retention;
   const box = useRef<HTMLDivElement>(null);
   // So that screen readers read it, and a small screen scrolls to it.
   useLayoutEffect(() => {
@@ -142,12 +142,12 @@ function Preview({ due, deletes, listsRooms }: { due: Due; deletes: boolean; lis
     [text.elsewhere, due.elsewhere],
   ];
   return (
-    <div ref={box} class="import-export-result" tabIndex={-1} data-testid="retention-due">
+    <div ref={box} class="data-result" tabIndex={-1} data-testid="retention-due">
       <p class={deletes ? "warning" : ""}>
         {deletes ? (due.hasMore ? text.dueAtLeast : text.due)(due.total) : text.nothing}
       </p>
       {listsRooms && due.total > 0 && (
-        <table class="import-export-counts">
+        <table class="data-counts">
           <tbody>
             {rows
               .filter(([, count]) => count > 0)
