@@ -93,6 +93,8 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
+    // The text preview's encoding detector has 1,140 kB, and loads at its first use.
+    chunkSizeWarningLimit: 1_200,
     // Most libraries ask that their licence goes with the page.
     license: { fileName: "licences.txt" },
     rollupOptions: {
