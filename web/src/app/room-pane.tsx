@@ -7,7 +7,7 @@ import { words } from "../core/i18n/language.ts";
 import { panel } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
 import { Composer } from "../features/composer/composer.tsx";
-import { History } from "../features/messages/history.tsx";
+import { History } from "../features/messages/history/history.tsx";
 import { useWorkspace } from "../ui/use-workspace.ts";
 import { panelCoversRoom } from "../ui/widths.ts";
 

@@ -3,7 +3,7 @@
 import { useRef } from "preact/hooks";
 
 import { words } from "../core/i18n/language.ts";
-import { History } from "../features/messages/history.tsx";
+import { History } from "../features/messages/history/history.tsx";
 import { JoinBar } from "../features/public-rooms/join-bar.tsx";
 import { usePreview } from "../features/public-rooms/use-preview.ts";
 import { RoomAbout } from "../features/rooms/room-about.tsx";

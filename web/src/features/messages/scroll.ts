@@ -1,6 +1,7 @@
 // Scrolls a list whose rows are added and removed at both ends. At the end of the list it follows
 // new rows; elsewhere the row that is being read keeps its position on the screen.
 
+import type { Signal } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
@@ -29,8 +30,8 @@ export interface ScrollOptions {
   /** Whether the last row is the last one of the room. Otherwise its end is not one to follow. */
   hasLast(): boolean;
   /** Whether the list is scrolled to the end of the room. */
-  isFollowing: { current: boolean };
-  scrolled(): void;
+  isFollowing: Signal<boolean>;
+  scrolled?(list: HTMLElement): void;
 }
 
 export function useScroll({ scroller, hasLast, isFollowing, scrolled }: ScrollOptions): Scroll {
@@ -45,10 +46,10 @@ export function useScroll({ scroller, hasLast, isFollowing, scrolled }: ScrollOp
   const savePosition = (element: HTMLElement) => {
     anchor.current = anchorOf(element);
     top.current = element.scrollTop;
-    end.current = isFollowing.current ? endOf(element) : undefined;
+    end.current = isFollowing.value ? endOf(element) : undefined;
   };
   const acceptPosition = (element: HTMLElement) => {
-    isFollowing.current = latest.current.hasLast() && distanceToEnd(element) < END_PX;
+    isFollowing.value = latest.current.hasLast() && distanceToEnd(element) < END_PX;
     savePosition(element);
   };
   const restorePosition = (element: HTMLElement) => {
@@ -59,8 +60,8 @@ export function useScroll({ scroller, hasLast, isFollowing, scrolled }: ScrollOp
       return;
     }
     // Without a new row, even a few pixels would move a button away under a click.
-    if (isFollowing.current && endOf(element) === end.current) return;
-    scrollToAnchor(element, isFollowing.current, anchor.current);
+    if (isFollowing.value && endOf(element) === end.current) return;
+    scrollToAnchor(element, isFollowing.value, anchor.current);
     savePosition(element);
   };
 
@@ -74,9 +75,9 @@ export function useScroll({ scroller, hasLast, isFollowing, scrolled }: ScrollOp
     if (element === null) return;
     const onScroll = () => {
       // The browser reports the page's own scrolling a frame later, when the rows may have grown again.
-      if (isFollowing.current && element.scrollTop === top.current) restorePosition(element);
+      if (isFollowing.value && element.scrollTop === top.current) restorePosition(element);
       else acceptPosition(element);
-      latest.current.scrolled();
+      latest.current.scrolled?.(element);
     };
     // The list shrinks when the composer grows, or when a phone shows its keyboard. Its rows grow
     // when parts of them are loaded later.

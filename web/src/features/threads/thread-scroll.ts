@@ -3,7 +3,7 @@
 
 import { useSignal } from "@preact/signals";
 import type { RefObject } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 
 import type { Seq } from "../../core/protocol/event.ts";
 import { isTyping } from "../../ui/typing-hand.ts";
@@ -35,23 +35,10 @@ interface ThreadScroll {
 }
 
 export function useThreadScroll({ scroller, target, isLoaded }: ThreadScrollOptions): ThreadScroll {
-  const isFollowing = useRef(true);
-  const isAtEnd = useSignal(true);
+  const isFollowing = useSignal(true);
   /** The last request that was carried out. */
   const reached = useSignal<object | undefined>(undefined);
-  const scrolled = () => {
-    isAtEnd.value = isFollowing.current;
-  };
-  const { keepPosition } = useScroll({
-    scroller,
-    hasLast: () => true,
-    isFollowing,
-    scrolled,
-  });
-  const moved = () => {
-    keepPosition();
-    scrolled();
-  };
+  const { keepPosition } = useScroll({ scroller, hasLast: () => true, isFollowing });
   const toLine = () => {
     const list = scroller.current;
     const line = list?.querySelector(".new-line");
@@ -59,10 +46,10 @@ export function useThreadScroll({ scroller, target, isLoaded }: ThreadScrollOpti
     const distance = line.getBoundingClientRect().top - list.getBoundingClientRect().top;
     if (distance >= 0) return;
     list.scrollTop += distance - NEWS_TOP_PX;
-    moved();
+    keepPosition();
   };
   const toNews = () => {
-    if (isFollowing.current) toLine();
+    if (isFollowing.peek()) toLine();
   };
   useLayoutEffect(() => {
     if (!isLoaded) return;
@@ -70,17 +57,17 @@ export function useThreadScroll({ scroller, target, isLoaded }: ThreadScrollOpti
     if (row) row.scrollIntoView({ block: "center" });
     else toNews();
     if (!isTyping()) row?.focus({ preventScroll: true });
-    moved();
+    keepPosition();
     reached.value = target;
   }, [target, isLoaded]);
   return {
     // The end that the list passes on its way to a reply does not count.
-    isAtEnd: isAtEnd.value && (target.reply === undefined || reached.value === target),
-    isAtEndNow: () => isFollowing.current,
+    isAtEnd: isFollowing.value && (target.reply === undefined || reached.value === target),
+    isAtEndNow: () => isFollowing.peek(),
     arrival: () => (isLoaded && reached.value === target ? target : undefined),
     toLatest: () => {
       scroller.current?.scrollTo({ top: scroller.current.scrollHeight });
-      moved();
+      keepPosition();
     },
     toLine,
     toNews,
