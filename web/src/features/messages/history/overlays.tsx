@@ -23,7 +23,7 @@ export function Overlays({ room }: { room: RoomSync }): VNode {
 
 /** Returns false if the row has no menu, like an unsent message, whose buttons are in the row. */
 export function openMenu(room: RoomSync, row: HTMLElement | null): boolean {
-  const seq = Number(row?.dataset.seq);
+  const seq = Number(row?.dataset["seq"]);
   if (room.log.find(seq)?.kind !== "message") return false;
   menu.value = { room: room.id, seq };
   return true;

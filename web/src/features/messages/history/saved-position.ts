@@ -25,7 +25,7 @@ export function useSaveOnLeave({ room, window, anchor }: Viewport): void {
   useLayoutEffect(
     () => () => {
       const { element, top } = anchor.current ?? {};
-      const seq = element?.dataset.seq;
+      const seq = element?.dataset["seq"];
       if (window.isAtEnd || window.current === undefined || seq === undefined || top === undefined)
         positions.delete(room);
       else positions.set(room, { window: window.current, seq, top });
