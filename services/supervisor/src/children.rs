@@ -35,9 +35,7 @@ impl Child {
         };
         let found = running::environment(pid).unwrap_or_default();
         let has = |(name, value): (&String, &String)| found.get(name) == Some(value);
-        // An older gateway works with newer replicas, and its restart would disconnect its users.
-        let has_program = spec.process.kind == Kind::Gateway || running::runs_this_program(pid);
-        has_program && spec.env.iter().all(has)
+        running::runs_this_program(pid) && spec.env.iter().all(has)
     }
 }
 

@@ -32,7 +32,6 @@ use tokio::time::{sleep, timeout};
 use crate::archiving::CheckArchive;
 use crate::args::JoinArgs;
 use crate::server_ready::SERVER_PORT;
-use crate::takeover::OldSupervisor;
 use crate::{server_setup, slots, trial, up};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -150,7 +149,7 @@ async fn enter(
     let state = State::load(data)?;
     let plan = match &state {
         Some(state) if Lock::is_held(data)? => {
-            OldSupervisor::find(state, data)?;
+            state.require_roster_support()?;
             state.plan.clone()
         }
         _ => up::plan(&args.up, state.as_ref().map(|state| &state.plan))?,

@@ -29,7 +29,6 @@ pub mod signal;
 mod slots;
 mod spec;
 pub mod supervise;
-mod takeover;
 mod trial;
 pub mod up;
 

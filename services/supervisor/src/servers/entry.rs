@@ -14,17 +14,17 @@ const HOST_BYTES_MAX: usize = 200;
 const AUTHORITY_BYTES_MAX: usize = 8 * 1024;
 
 /// The id of a server whose CA has this pin.
-pub fn id(pin: Pin) -> String {
+pub(crate) fn id(pin: Pin) -> String {
     roster::hex(pin.0.get(..16).unwrap_or_default())
 }
 
-pub fn zone(text: &str) -> anyhow::Result<String> {
+pub(crate) fn zone(text: &str) -> anyhow::Result<String> {
     proto::placement::check_zone(text).map_err(anyhow::Error::msg)?;
     Ok(text.to_owned())
 }
 
 /// Parses the name of a server.
-pub fn name(text: &str) -> anyhow::Result<String> {
+pub(crate) fn name(text: &str) -> anyhow::Result<String> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || ".-_".contains(c);
     ensure!(
         text.len() <= NAME_BYTES_MAX && text.chars().all(is_allowed),
@@ -34,7 +34,7 @@ pub fn name(text: &str) -> anyhow::Result<String> {
 }
 
 /// Parses a host name or an IP address. An IPv6 address gets brackets, so that a port can follow.
-pub fn host(text: &str) -> anyhow::Result<String> {
+pub(crate) fn host(text: &str) -> anyhow::Result<String> {
     let bare = text.trim_start_matches('[').trim_end_matches(']');
     match bare.parse::<IpAddr>().map(|address| address.to_canonical()) {
         Ok(address) if address.is_unspecified() => bail!("other servers cannot connect to {text}"),
@@ -45,7 +45,7 @@ pub fn host(text: &str) -> anyhow::Result<String> {
 }
 
 /// Parses a DNS name.
-pub fn dns_name(text: &str) -> anyhow::Result<String> {
+pub(crate) fn dns_name(text: &str) -> anyhow::Result<String> {
     let name = text.strip_suffix('.').unwrap_or(text).to_ascii_lowercase();
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-';
     let is_label = |label: &str| (1..=63).contains(&label.len()) && label.chars().all(is_allowed);
@@ -58,7 +58,7 @@ pub fn dns_name(text: &str) -> anyhow::Result<String> {
 }
 
 /// Parses `HOST` or `HOST:PORT` into `host:port`.
-pub fn address(text: &str, default_port: u16) -> anyhow::Result<String> {
+pub(crate) fn address(text: &str, default_port: u16) -> anyhow::Result<String> {
     let with_port = ops::net::host_and_port(text).filter(|_| text.parse::<Ipv6Addr>().is_err());
     let (name, port) = with_port.unwrap_or((text, default_port));
     Ok(format!("{}:{port}", host(name)?))

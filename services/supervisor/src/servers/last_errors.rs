@@ -4,11 +4,15 @@ use std::collections::HashMap;
 
 /// The last error of each task, by the task's name.
 #[derive(Debug, Default)]
-pub struct LastErrors(HashMap<&'static str, String>);
+pub(crate) struct LastErrors(HashMap<&'static str, String>);
 
 impl LastErrors {
     /// Records the result of an attempt. Returns its error, unless the previous attempt had the same one.
-    pub fn record(&mut self, task: &'static str, result: anyhow::Result<()>) -> Option<String> {
+    pub(crate) fn record(
+        &mut self,
+        task: &'static str,
+        result: anyhow::Result<()>,
+    ) -> Option<String> {
         let error = result.err().map(|error| format!("{error:#}"));
         let error = error.unwrap_or_default();
         let before = self.0.insert(task, error.clone());

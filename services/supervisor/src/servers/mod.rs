@@ -12,7 +12,7 @@
 
 mod admission;
 mod audit;
-pub mod entry;
+pub(crate) mod entry;
 mod files;
 mod forwarder;
 mod https;
@@ -22,9 +22,9 @@ mod peers;
 mod rpc;
 mod server;
 mod shared;
-pub mod token;
+pub(crate) mod token;
 
-pub use https::port::describe_port_error;
-pub use last_errors::LastErrors;
-pub use server::{Options, Server, any_address, public_host};
-pub use shared::Processes;
+pub(crate) use https::port::describe_port_error;
+pub(crate) use last_errors::LastErrors;
+pub(crate) use server::{Options, Server, any_address, public_host};
+pub(crate) use shared::Processes;

@@ -16,7 +16,7 @@ use crate::servers::shared::{Processes, Shared};
 use crate::servers::{files, forwarder, https, peers, rpc};
 
 #[derive(Debug)]
-pub struct Options {
+pub(crate) struct Options {
     pub data: PathBuf,
     /// The loopback address at which the local services expect the membership service.
     pub membership: String,
@@ -28,7 +28,7 @@ pub struct Options {
 
 /// Dropping it stops the tasks and closes their ports.
 #[derive(Debug)]
-pub struct Server {
+pub(crate) struct Server {
     shared: Arc<Shared>,
     /// The roster, once the files that the services need from it are written.
     written: watch::Receiver<Local>,
@@ -37,7 +37,7 @@ pub struct Server {
 
 impl Server {
     /// Call it inside a runtime.
-    pub fn start(options: Options, local: Local) -> anyhow::Result<Self> {
+    pub(crate) fn start(options: Options, local: Local) -> anyhow::Result<Self> {
         files::write(&options.data, &local)?;
         let certificate = ca::role_directory(&certificates(&options.data), Role::Operator);
         let tls = tls::Mutual::load(&certificate, &[Role::Operator])?;
@@ -59,34 +59,34 @@ impl Server {
         })
     }
 
-    pub fn local(&mut self) -> Local {
+    pub(crate) fn local(&mut self) -> Local {
         self.written.borrow_and_update().clone()
     }
 
     /// Waits until [`Self::local`] has changed.
-    pub async fn changed(&mut self) {
+    pub(crate) async fn changed(&mut self) {
         // The sender lives as long as the tasks.
         let _ = self.written.changed().await;
     }
 
-    pub fn set_processes(&self, processes: Processes) {
+    pub(crate) fn set_processes(&self, processes: Processes) {
         self.shared.observed().processes = processes;
     }
 
     /// Whether the archiver belongs on this server now.
-    pub fn should_archive(&self) -> bool {
+    pub(crate) fn should_archive(&self) -> bool {
         let chosen = self.shared.archiving_server();
         let is_chosen = chosen.is_some_and(|one| one.id == self.shared.local.borrow().own);
         self.shared.options.can_archive && is_chosen
     }
 
-    pub async fn leader(&self) -> Option<Leader> {
+    pub(crate) async fn leader(&self) -> Option<Leader> {
         self.shared.leader().await
     }
 }
 
 /// The address on which a listener accepts all connections, by IPv6 too if the machine has it.
-pub fn any_address() -> IpAddr {
+pub(crate) fn any_address() -> IpAddr {
     let is_ipv6_only = std::fs::read_to_string("/proc/sys/net/ipv6/bindv6only");
     let is_ipv6_only = is_ipv6_only.is_ok_and(|value| value.trim() == "1");
     match !is_ipv6_only && std::net::UdpSocket::bind((Ipv6Addr::UNSPECIFIED, 0)).is_ok() {
@@ -96,7 +96,7 @@ pub fn any_address() -> IpAddr {
 }
 
 /// Where ports 80 and 443 listen: on `any` address, unless `--host` names another than its default.
-pub fn public_host(local: &Local, any: IpAddr) -> IpAddr {
+pub(crate) fn public_host(local: &Local, any: IpAddr) -> IpAddr {
     let chosen = local.server().public_host.parse::<IpAddr>().ok();
     chosen
         .filter(|host| *host != Ipv4Addr::LOCALHOST)

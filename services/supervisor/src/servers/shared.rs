@@ -26,7 +26,7 @@ pub(crate) struct Shared {
 
 /// What the supervisor runs.
 #[derive(Clone, Debug, Default)]
-pub struct Processes {
+pub(crate) struct Processes {
     pub replica_ports: Vec<u16>,
     pub archives: bool,
     /// Why the gateway cannot move to port 443.

@@ -14,18 +14,18 @@ use tls::Pin;
 
 const PREFIX: &str = "cbjoin1.";
 /// Long enough to set up the other servers, and short enough to be useless in an old log.
-pub const LIFETIME: Duration = Duration::from_hours(1);
+pub(crate) const LIFETIME: Duration = Duration::from_hours(1);
 
 /// It has no `Debug`, so that it cannot end up in a log.
 #[derive(Clone)]
-pub struct Token {
+pub(crate) struct Token {
     pub pin: Pin,
     pub secret: [u8; 16],
 }
 
 impl Token {
     /// Adds a token to the roster. `pin` is that of this server's CA.
-    pub fn create(local: &mut Local, pin: Pin, lifetime: Duration) -> anyhow::Result<Self> {
+    pub(crate) fn create(local: &mut Local, pin: Pin, lifetime: Duration) -> anyhow::Result<Self> {
         let secret: [u8; 16] = rand::random();
         let hash = roster::sha256(&secret);
         let expires_ms = ops::clock::now_ms().saturating_add(u64::try_from(lifetime.as_millis())?);
@@ -42,7 +42,7 @@ impl Token {
         Ok(Self { pin, secret })
     }
 
-    pub fn encode(&self) -> String {
+    pub(crate) fn encode(&self) -> String {
         let bytes = [&self.pin.0[..], &self.secret].concat();
         format!("{PREFIX}{}", URL_SAFE_NO_PAD.encode(bytes))
     }

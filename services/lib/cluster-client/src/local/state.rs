@@ -118,6 +118,16 @@ impl State {
         self.version == SERVER_VERSION
     }
 
+    /// Fails if the running supervisor is too old to read a roster.
+    pub fn require_roster_support(&self) -> anyhow::Result<()> {
+        anyhow::ensure!(
+            self.applied_roster.is_some(),
+            "a version before 1.1.0 runs this cluster: stop it with `chatterbox down` or systemd, and \
+             start it with this version"
+        );
+        Ok(())
+    }
+
     /// Records that all processes run with this roster, and serve `url`.
     pub fn follow_roster(&mut self, roster: &Roster, url: &str) {
         self.version = SERVER_VERSION;

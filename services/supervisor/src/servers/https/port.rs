@@ -60,7 +60,7 @@ async fn listen_with_retries(shared: &Arc<Shared>, address: SocketAddr) {
 }
 
 /// Completes the sentence "SERVER …".
-pub fn describe_port_error(address: SocketAddr, error: &std::io::Error) -> String {
+pub(crate) fn describe_port_error(address: SocketAddr, error: &std::io::Error) -> String {
     let why = match error.kind() {
         ErrorKind::PermissionDenied => {
             "it needs root or the capability CAP_NET_BIND_SERVICE".into()
