@@ -9,7 +9,7 @@
 ARG NODE_IMAGE=node:24-bookworm-slim
 ARG RUST_IMAGE=rust:1.95-slim-bookworm
 # Distroless: glibc, libgcc and the CA bundle, but no shell and no package manager, so there is
-# little to patch and nothing for an intruder to run. Probes use `chatterctl health`, and SQLite is
+# little to patch and nothing for an intruder to run. Probes use `chatterbox health`, and SQLite is
 # linked statically. The Debian release must match that of the Rust image, because the programs link
 # to its glibc.
 ARG RUNTIME_IMAGE=gcr.io/distroless/cc-debian12:nonroot

@@ -106,14 +106,14 @@ x-replica-environment: &replica-environment
 
 x-replica: &replica
   <<: *service
-  command: ["/usr/local/bin/replica"]
+  command: ["/usr/local/bin/chatterbox", "replica"]
   healthcheck:
     <<: *probe
     test: ["CMD", "/usr/local/bin/chatterbox", "health", "grpc://127.0.0.1:1061"]
 
 x-gateway: &gateway
   <<: *service
-  command: ["/usr/local/bin/gateway"]
+  command: ["/usr/local/bin/chatterbox", "gateway"]
   # /data has nothing but an export while the page imports it.
   volumes: ["tls-gateway:/tls/own:ro", "/data"]
   healthcheck:
@@ -205,7 +205,7 @@ services:
 
   membership:
     <<: *service
-    command: ["/usr/local/bin/membership"]
+    command: ["/usr/local/bin/chatterbox", "membership"]
     environment:
       <<: *environment
       CHATTERBOX_MEMBERSHIP_LISTEN: 0.0.0.0:1051

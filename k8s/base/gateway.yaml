@@ -57,7 +57,7 @@ spec:
           matchLabelKeys: [pod-template-hash]
       containers:
         - name: gateway
-          command: [/usr/local/bin/gateway]
+          command: [/usr/local/bin/chatterbox, gateway]
           image: chatterbox
           imagePullPolicy: IfNotPresent
           resources:

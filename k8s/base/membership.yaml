@@ -53,7 +53,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: membership
-          command: [/usr/local/bin/membership]
+          command: [/usr/local/bin/chatterbox, membership]
           image: chatterbox
           imagePullPolicy: IfNotPresent
           resources:

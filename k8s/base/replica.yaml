@@ -64,7 +64,7 @@ spec:
             matchLabels: {app.kubernetes.io/component: replica}
       containers:
         - name: replica
-          command: [/usr/local/bin/replica]
+          command: [/usr/local/bin/chatterbox, replica]
           image: chatterbox
           imagePullPolicy: IfNotPresent
           resources:

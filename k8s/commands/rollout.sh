@@ -67,10 +67,6 @@ image or setting is the cause, roll back that change."
 roll() {
     require_installation
     refuse_during_restore
-    for name in membership replica; do
-        [ "$(field "statefulset/$name" '{.spec.updateStrategy.type}')" != OnDelete ] || fail "the $name manifest is \
-from an earlier version and does not support rolling restarts. Run make k8s-up with your OVERLAY first."
-    done
     require_all_ready
     kube rollout restart statefulset/membership statefulset/replica deployment/gateway
     ! has_archiver || kube rollout restart "$ARCHIVER"

@@ -146,8 +146,8 @@ def templates(objects, programs):
         container = spec["containers"][0]
         for probe in ("startupProbe", "readinessProbe", "livenessProbe"):
             assert probe in container, f"{name}: no {probe}"
-        (command,) = container["command"]
-        program = command.removeprefix("/usr/local/bin/")
+        binary, program = container["command"]
+        assert binary == "/usr/local/bin/chatterbox", f"{name}: {binary}"
         known = settings(program, programs)
         given = environment(objects, container, f"{name}-0")
         unknown = given.keys() - known

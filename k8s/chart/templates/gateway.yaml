@@ -51,7 +51,7 @@ spec:
           matchLabelKeys: [pod-template-hash]
       containers:
         - name: gateway
-          command: [/usr/local/bin/gateway]
+          command: [/usr/local/bin/chatterbox, gateway]
           {{- include "chatterbox.container" (list . $own) | nindent 10 }}
           {{- include "chatterbox.envFrom" (list . "gateway") | nindent 10 }}
           env:

@@ -34,7 +34,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: membership
-          command: [/usr/local/bin/membership]
+          command: [/usr/local/bin/chatterbox, membership]
           {{- include "chatterbox.container" (list . $own) | nindent 10 }}
           {{- include "chatterbox.envFrom" (list . "membership") | nindent 10 }}
           env:

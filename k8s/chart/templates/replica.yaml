@@ -56,7 +56,7 @@ spec:
             matchLabels: {app.kubernetes.io/component: replica}
       containers:
         - name: replica
-          command: [/usr/local/bin/replica]
+          command: [/usr/local/bin/chatterbox, replica]
           {{- include "chatterbox.container" (list . $own) | nindent 10 }}
           {{- include "chatterbox.envFrom" (list . "replica") | nindent 10 }}
           env:

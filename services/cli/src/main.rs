@@ -1,8 +1,6 @@
 //! `chatterbox`: all services and operators' commands in one program.
 //!
-//! The first argument selects a service. Links with the names of the separate programs (`replica`,
-//! `gateway`, `membership`, `chatterctl`) work like those, so scripts and units that use them keep
-//! working.
+//! The first argument selects a service. So does the name of a link to the program, such as `replica`.
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -12,6 +10,8 @@ fn main() -> ExitCode {
     chatterbox::abort_on_panic();
     ops::version::set_commit(commit::hash!());
     let args: Vec<OsString> = std::env::args_os().collect();
+    // COMPAT(1.1): the manifests of 1.1.0 start services through the links `replica`, `gateway` and
+    // `membership`. Delete the links from the image, the packages and the build directories.
     let called_as = args.first().and_then(|path| Path::new(path).file_name());
     if let Some(service) = called_as.and_then(service) {
         return service(args);

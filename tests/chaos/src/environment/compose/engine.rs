@@ -215,7 +215,8 @@ impl Engine {
             "-e",
             &advertise,
             &self.image,
-            "/usr/local/bin/replica",
+            "/usr/local/bin/chatterbox",
+            "replica",
         ];
         run("docker", &args, "").await.map(drop)
     }
