@@ -49,7 +49,7 @@ pub(crate) async fn send_heartbeats(cluster: Cluster, health: Health) {
                     verified_ago_ms,
                     ..report.clone()
                 };
-                // The next heartbeat replaces one that fails. Replicas of version 1.0.0 reject all.
+                // The next heartbeat replaces one that fails.
                 tokio::spawn(async move {
                     let _ = timeout(HEARTBEAT_INTERVAL, admin.report_archiver(heartbeat)).await;
                 });
@@ -83,7 +83,7 @@ pub(crate) async fn record_progress(args: ClusterArgs, cluster: Cluster, health:
     }
 }
 
-/// Retries until it succeeds. During a rolling upgrade, that is when the last voter has been upgraded.
+/// Retries until it succeeds.
 pub(crate) async fn record_settings(
     args: ClusterArgs,
     cluster: Cluster,

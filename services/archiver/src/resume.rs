@@ -13,7 +13,6 @@ use cluster_client::remote;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{ArchiveProblem, BackupStatus, GetBackupStatusRequest};
 use tokio::time::timeout;
-use tonic::Code;
 
 use crate::health::Health;
 use crate::inventory::{self, Inventory};
@@ -170,12 +169,6 @@ async fn remembered(cluster: &Cluster) -> anyhow::Result<BackupStatus> {
         .await
         {
             Ok(Ok(status)) => return Ok(status.into_inner()),
-            // Releases before 1.0.0 lack the method, and with TLS they deny unknown methods.
-            Ok(Err(status))
-                if matches!(status.code(), Code::Unimplemented | Code::PermissionDenied) =>
-            {
-                return Ok(BackupStatus::default());
-            }
             Ok(Err(status)) => failure = remote::describe(status),
             Err(_) => {}
         }

@@ -62,8 +62,7 @@ impl Gateways {
     }
 
     /// The gateways that have crashed or are cut off. A silent gateway counts as replaced if a new
-    /// gateway has started since, because Kubernetes gives each pod a new name. Gateways of older
-    /// versions are never listed, because they do not announce a normal stop.
+    /// gateway has started since, because Kubernetes gives each pod a new name.
     #[must_use]
     pub fn silent(&self, now: Uptime) -> Vec<v1::GatewayInfo> {
         let newest = self.0.values().map(|one| one.first_heartbeat).max();

@@ -14,7 +14,6 @@ use proto::v1::{
     GetStatusResponse,
 };
 use tls::{Mutual, Role};
-use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
 
 /// For a call to a nearby service. A status request may wait briefly for the replica's disk.
@@ -167,20 +166,14 @@ pub(crate) async fn status_with(
     Ok(answer.map_err(describe)?.into_inner())
 }
 
-/// Requests the recorded backups and the archive's lag from a replica. `None`: its release cannot tell.
-pub(crate) async fn backup_status(address: &str) -> anyhow::Result<Option<BackupStatus>> {
+/// Requests the recorded backups and the archive's lag from a replica.
+pub(crate) async fn backup_status(address: &str) -> anyhow::Result<BackupStatus> {
     let (channel, limit) = channel_for_call(address).await?;
     let mut client = AdminClient::new(channel);
     let request = client.get_backup_status(GetBackupStatusRequest {});
     let answer = tokio::time::timeout(limit, request).await;
     let answer = answer.with_context(|| format!("{} does not respond", host_and_port(address)))?;
-    match answer {
-        // A release denies access to a method that it does not know.
-        Err(status) if matches!(status.code(), Code::Unimplemented | Code::PermissionDenied) => {
-            Ok(None)
-        }
-        answer => Ok(Some(answer.map_err(describe)?.into_inner())),
-    }
+    Ok(answer.map_err(describe)?.into_inner())
 }
 
 /// Requests the nodes and gateways that membership knows.

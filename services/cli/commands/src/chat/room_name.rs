@@ -2,7 +2,7 @@
 
 use proto::names::{Target, number};
 
-/// Finds the room for a name, or for an id such as `id:7`. Bare digits are a name, as released scripts expect.
+/// Finds the room for a name, or for an id such as `id:7`. Bare digits are a name.
 pub(super) fn find_room<T>(
     text: &str,
     rooms: impl IntoIterator<Item = T>,

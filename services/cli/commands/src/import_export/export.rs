@@ -83,7 +83,7 @@ fn find_room<'o>(
         .iter()
         .filter(|room| with_private || room.kind() == RoomKind::Public);
     let target = match Target::room(wanted) {
-        // Released scripts pass a name such as 2026 without `#`.
+        // A name such as 2026 works without `#`.
         Target::Id(id) if outline.rooms.iter().all(|room| room.room != id) => Target::Name(wanted),
         target => target,
     };

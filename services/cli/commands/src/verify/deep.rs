@@ -4,9 +4,7 @@ use cluster_client::remote;
 use cluster_client::terminal::{Output, counted, table};
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{DeepCheckRequest, DeepCheckResponse, GetStatusResponse};
-use tonic::{Code, Status};
 
-const TOO_OLD: &str = "its version has no deep check; upgrade it";
 const RESUMED: &str = "To check everything again, repeat this command after it ends.";
 const SHARED_FINDING: &str = "Most replicas report the same problem, which points to a bug rather than a disk failure. Do \
  not move any files; see docs/runbooks/bug.md";
@@ -33,7 +31,7 @@ impl Checked {
             }
             let answer = admin.deep_check(DeepCheckRequest {});
             let found = super::wait_for(name, address, answer, progress).await;
-            anyhow::Ok(found.map_err(refusal)?.into_inner())
+            anyhow::Ok(found.map_err(remote::describe)?.into_inner())
         };
         Self {
             name: name.to_owned(),
@@ -83,18 +81,6 @@ fn progress(status: &GetStatusResponse) -> String {
             "has checked its state and {}",
             counted(done.chunks, "file chunk", "file chunks")
         ),
-    }
-}
-
-fn refusal(status: Status) -> anyhow::Error {
-    match status.code() {
-        Code::Unimplemented => anyhow::anyhow!(TOO_OLD),
-        // With TLS a replica refuses a method that it does not know, as it refuses a wrong role.
-        Code::PermissionDenied => anyhow::anyhow!(
-            "{TOO_OLD}. If it is up to date, check that you are using an operator certificate: {}",
-            status.message()
-        ),
-        _ => remote::describe(status),
     }
 }
 
@@ -216,17 +202,15 @@ mod tests {
     }
 
     #[test]
-    fn names_an_old_replica_and_does_not_count_it_as_clean() {
-        for status in [Status::unimplemented(""), Status::permission_denied("no")] {
-            let old = Checked {
-                result: Err(refusal(status).to_string()),
-                ..whole("r2")
-            };
-            let all = [whole("r1"), old];
-            let text = report(&all);
-            assert!(!is_clean(&all));
-            assert!(text.contains(TOO_OLD), "{text}");
-            assert!(text.ends_with("NOT CHECKED: r2"), "{text}");
-        }
+    fn does_not_count_an_unchecked_replica_as_clean() {
+        let unchecked = Checked {
+            result: Err("timeout".to_owned()),
+            ..whole("r2")
+        };
+        let all = [whole("r1"), unchecked];
+        let text = report(&all);
+        assert!(!is_clean(&all));
+        assert!(text.contains("not checked: timeout"), "{text}");
+        assert!(text.ends_with("NOT CHECKED: r2"), "{text}");
     }
 }

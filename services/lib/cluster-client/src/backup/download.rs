@@ -15,8 +15,6 @@ use tonic::{Code, Streaming};
 
 use crate::remote;
 
-/// How long a replica of version 1.0 may take to copy its state. It reports no progress.
-const SILENT_COPY: Duration = Duration::from_secs(300);
 /// Timeout between two pieces. A replica that is copying its state sends one every two seconds.
 const NEXT_PIECE: Duration = Duration::from_secs(20);
 /// How often the progress of the copy is passed on.
@@ -60,7 +58,7 @@ impl Download {
     ) -> anyhow::Result<Self> {
         let channel = remote::channel(address).await?;
         let mut admin = AdminClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-        let response = tokio::time::timeout(SILENT_COPY, admin.backup(request)).await;
+        let response = tokio::time::timeout(NEXT_PIECE, admin.backup(request)).await;
         let response = response.context("timed out waiting for the copy")?;
         let mut pieces = response.map_err(remote::describe)?.into_inner();
         let mut reported = None::<Instant>;
@@ -102,8 +100,6 @@ impl Download {
             && arrived < total
         {
             match next(&mut self.pieces).await {
-                // A replica of version 1.0 resumes by sending everything again.
-                Ok(backup_piece::Kind::Chunk(chunk)) if chunk.offset < arrived => {}
                 Ok(backup_piece::Kind::Chunk(chunk)) => {
                     draft.append(chunk)?;
                     last_chunk = Instant::now();

@@ -4,13 +4,12 @@
 use std::time::Duration;
 
 use crate::terminal::Output;
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, ensure};
 use bytes::Bytes;
 use proto::v1::record_backup::Kind;
 use proto::v1::{Command, RecordBackup, command};
 use serde_json::{Value, json};
 use tokio::time::timeout;
-use tonic::Code;
 use uuid::Uuid;
 
 use crate::args::ClusterArgs;
@@ -87,13 +86,8 @@ pub async fn submit(
             anyhow::Ok(leader.submit_transfer(command).await)
         }),
     );
-    match submitted.await.context("the leader did not respond")?? {
-        Ok(outcome) => _ = transfer::accepted(outcome.into_inner())?,
-        Err(status) if matches!(status.code(), Code::InvalidArgument | Code::Unimplemented) => {
-            bail!("the leader runs an earlier release")
-        }
-        Err(status) => return Err(remote::describe(status)),
-    }
+    let outcome = submitted.await.context("the leader did not respond")??;
+    transfer::accepted(outcome.map_err(remote::describe)?.into_inner())?;
     Ok(())
 }
 

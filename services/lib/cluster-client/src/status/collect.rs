@@ -455,8 +455,7 @@ async fn gateways(
 }
 
 /// Adds the status of backups from the leader, as the alerts do. Without a leader, it asks the replica
-/// that has applied the most. A replica of an earlier release cannot answer, and the view then stays as
-/// it is.
+/// that has applied the most.
 async fn add_backups(view: &mut View) {
     let members = view.replicas.iter().filter(|one| one.applied.is_some());
     let leads = |one: &Replica| view.leader.as_ref() == Some(&one.name);
@@ -464,12 +463,11 @@ async fn add_backups(view: &mut View) {
         return;
     };
     match remote::backup_status(&newest.address).await {
-        Ok(Some(status)) => {
+        Ok(status) => {
             let backups = Backups::new(status);
             view.issues.extend(backups.issues());
             view.backups = Some(backups);
         }
-        Ok(None) => {}
         Err(error) => view
             .issues
             .push(half_broken::unknown_backups(&newest.name, &error)),

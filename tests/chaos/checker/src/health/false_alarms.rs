@@ -91,7 +91,7 @@ fn alarms(observed: &Observations, sample: &Sample, quiet: Span) -> Vec<(String,
 
 fn status_alarms(status: &Status) -> Vec<(String, String)> {
     let mut alarms = Vec::new();
-    let lacks_redundancy = status.spare_voters() < status.voters.saturating_sub(1) / 2;
+    let lacks_redundancy = status.may_fail < status.voters.saturating_sub(1) / 2;
     if !status.quorum || !status.writable || status.up < status.voters || lacks_redundancy {
         alarms.push((
             "voters".to_owned(),

@@ -81,8 +81,7 @@ pub struct Sample {
     pub alerts: Option<Vec<Alert>>,
 }
 
-/// The judged fields of `chatterbox status --json`. Release 1.0.0 lacks `healthy`, `may_fail`,
-/// `can_send` and `problem`.
+/// The judged fields of `chatterbox status --json`.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct Status {
     pub words: String,
@@ -91,19 +90,13 @@ pub struct Status {
     pub healthy: Option<bool>,
     pub voters: usize,
     pub up: usize,
-    pub may_fail: Option<usize>,
+    pub may_fail: usize,
     pub gateways: Vec<Gateway>,
     pub backups: Option<Backups>,
     pub issues: Vec<Issue>,
 }
 
 impl Status {
-    /// How many more voters may fail, according to the status.
-    pub(super) fn spare_voters(&self) -> usize {
-        let beyond_majority = self.up.saturating_sub(self.voters / 2 + 1);
-        self.may_fail.unwrap_or(beyond_majority)
-    }
-
     #[must_use]
     pub fn archive(&self) -> Option<&Archive> {
         self.backups.as_ref()?.archive.as_ref()

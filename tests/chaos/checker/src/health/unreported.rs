@@ -1,19 +1,12 @@
 //! Do `status` and an alert report every problem that outlasts its deadline (C8)?
 
 use super::episodes::{self, Episode, Problem};
-use super::observations::{Alert, Archive, Observations, Rule, Sample, Status};
+use super::observations::{Alert, Archive, Observations, Sample, Status};
 use super::{Exercise, Part};
 use crate::limits::{ARCHIVE_DEADLINE_MS, REPORT_DEADLINE_MS};
 use crate::violation::{Findings, Kind};
 
 const NO_REDUNDANCY: &str = "ChatterboxNoRedundancy";
-/// Alerts that name a replica that cannot vote.
-const REPLICA_ALERTS: [&str; 4] = [
-    "ChatterboxReplicaDown",
-    "ChatterboxReplicaQuarantined",
-    "ChatterboxReplicaInTrouble",
-    "ChatterboxDiskFull",
-];
 
 pub(super) fn judge(observed: &Observations, findings: &mut Findings) -> Vec<Exercise> {
     let episodes = episodes::find(observed);
@@ -129,7 +122,7 @@ fn status_reports(sample: &Sample, problem: &Problem) -> bool {
                     .any(|issue| issue.message.contains(name))
         }
         Problem::NobodyCanSend => !status.writable,
-        Problem::NoRedundancy(_) => !status.writable || status.spare_voters() == 0,
+        Problem::NoRedundancy(_) => !status.writable || status.may_fail == 0,
         Problem::ArchiveBroken(_) => status.archive().is_some_and(Archive::is_failing),
     };
     names_it && status.healthy != Some(true)
@@ -137,7 +130,7 @@ fn status_reports(sample: &Sample, problem: &Problem) -> bool {
 
 /// Also true if the run has no alerts, which its [`super::Coverage`] reports.
 fn alert_reports(observed: &Observations, sample: &Sample, problem: &Problem) -> bool {
-    let (Some(rules), Some(alerts)) = (&observed.rules, &sample.alerts) else {
+    let Some(alerts) = &sample.alerts else {
         return true;
     };
     let is_active = |name: &str| alerts.iter().any(|alert| alert.name == name);
@@ -161,23 +154,11 @@ fn alert_reports(observed: &Observations, sample: &Sample, problem: &Problem) ->
                     .iter()
                     .all(|send| cannot_send_at(&send.gateway))
         }
-        Problem::NoRedundancy(_) if has_rule(rules, NO_REDUNDANCY) => {
-            no_leader || is_active(NO_REDUNDANCY)
-        }
-        // Release 1.0.0 has only alerts about single replicas.
-        Problem::NoRedundancy(failed) => {
-            let is_named =
-                |voter: &String| REPLICA_ALERTS.iter().any(|name| is_active_for(name, voter));
-            no_leader || failed.iter().all(is_named)
-        }
+        Problem::NoRedundancy(_) => no_leader || is_active(NO_REDUNDANCY),
         Problem::ArchiveBroken(_) => {
             is_active("ChatterboxArchiveBroken") || is_active("ChatterboxArchiveBehind")
         }
     }
-}
-
-fn has_rule(rules: &[Rule], name: &str) -> bool {
-    rules.iter().any(|rule| rule.name == name)
 }
 
 fn describe(problem: &Problem) -> String {

@@ -45,6 +45,7 @@ impl Run {
             writable: true,
             voters: 5,
             up: 5,
+            may_fail: 2,
             gateways: GATEWAYS.map(gateway).into(),
             ..Status::default()
         };
@@ -236,31 +237,14 @@ fn two_voters_fail() -> Run {
 
 #[test]
 fn a_bare_majority_must_be_reported() {
-    let run = |up| {
-        let run = two_voters_fail().status(130..151, |status| status.up = up);
+    let run = |count| {
+        let run = two_voters_fail().status(130..151, |status| status.may_fail = count);
         run.alert(130..151, "NoRedundancy", None)
     };
-    assert_eq!(run(3).violations(), (0, 0));
-    assert_eq!(run(3).exercised(Part::NoRedundancy), 1);
-    assert_eq!(run(4).violations(), (1, 0));
-    let may_fail = |up, count| run(up).status(130..151, |status| status.may_fail = Some(count));
-    assert_eq!(may_fail(5, 0).violations(), (0, 0));
-    assert_eq!(may_fail(3, 1).violations(), (1, 0));
+    assert_eq!(run(0).violations(), (0, 0));
+    assert_eq!(run(0).exercised(Part::NoRedundancy), 1);
+    assert_eq!(run(1).violations(), (1, 0));
     assert_eq!(two_voters_fail().violations(), (2, 0));
-}
-
-#[test]
-fn alerts_about_each_failed_voter_count_only_without_a_rule_for_redundancy() {
-    let mut run = two_voters_fail()
-        .status(100..151, |status| status.up = 3)
-        .alert(100..151, "ReplicaDown", Some("replica1"))
-        .alert(100..151, "ReplicaDown", Some("replica6"));
-    let rules = run.0.rules.replace(Vec::new());
-    assert_eq!(run.violations(), (1, 0), "replica2 is not named");
-    run = run.alert(100..151, "ReplicaDown", Some("replica2"));
-    assert_eq!(run.violations(), (0, 0));
-    run.0.rules = rules;
-    assert_eq!(run.violations(), (1, 0));
 }
 
 #[test]
@@ -300,7 +284,7 @@ fn a_healthy_cluster_must_be_clear_by_the_deadline() {
     let quiet = || Run::healthy().quiet(100..150);
     let alarms: [fn(&mut Status); 7] = [
         |status| status.up = 4,
-        |status| status.may_fail = Some(1),
+        |status| status.may_fail = 1,
         |status| status.writable = false,
         |status| status.healthy = Some(false),
         |status| archive(status).behind = true,
