@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ops::backoff::Backoff;
 use tokio::time::Instant;
 
 use crate::health::Health;
@@ -11,8 +12,7 @@ const WARNING_INTERVAL: Duration = Duration::from_mins(1);
 
 pub(crate) struct Retry {
     operation: &'static str,
-    pause: Duration,
-    pause_max: Duration,
+    backoff: Backoff,
     due: Instant,
     warned: Option<Instant>,
     health: Option<Health>,
@@ -27,8 +27,7 @@ impl Retry {
     ) -> Self {
         Self {
             operation,
-            pause: Duration::ZERO,
-            pause_max,
+            backoff: Backoff::new(PAUSE_MIN, pause_max),
             due: Instant::now(),
             warned: None,
             health: health.cloned(),
@@ -41,8 +40,7 @@ impl Retry {
 
     pub(crate) fn note<T>(&mut self, result: anyhow::Result<T>) -> Option<T> {
         if let Err(error) = &result {
-            self.pause = (self.pause * 2).max(PAUSE_MIN).min(self.pause_max);
-            self.due = Instant::now() + self.pause;
+            self.due = Instant::now() + self.backoff.next_pause();
             if let Some(health) = &self.health {
                 health.failed(self.operation, error);
             }
@@ -54,7 +52,7 @@ impl Retry {
                 tracing::warn!("cannot {}, will retry: {error:#}", self.operation);
             }
         } else {
-            self.pause = Duration::ZERO;
+            self.backoff.reset();
             if let Some(health) = &self.health {
                 health.succeeded(self.operation);
             }

@@ -13,6 +13,7 @@ use cluster_client::local::plan::LOCAL_CLUSTER;
 use cluster_client::local::running::is_service;
 use cluster_client::local::state::State;
 use cluster_client::local::{ca, lost_data};
+use ops::backoff::Backoff;
 use ops::shutdown::Token;
 use rustix::process::{Pid, Signal, kill_process};
 use tls::authority::CERTIFICATE_LIFETIME;
@@ -32,21 +33,12 @@ const STABLE_AFTER: Duration = Duration::from_secs(10);
 /// How long a process may take to stop before it is killed.
 pub(crate) const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 
-#[derive(Debug, Default)]
-pub(crate) struct Backoff {
-    pause: Option<Duration>,
-}
-
-impl Backoff {
-    /// The next pause after a process that ran for `ran_for`.
-    pub(crate) fn next_pause(&mut self, ran_for: Duration) -> Duration {
-        let pause = match self.pause {
-            Some(pause) if ran_for < STABLE_AFTER => (pause * 2).min(PAUSE_MAX),
-            _ => PAUSE_MIN,
-        };
-        self.pause = Some(pause);
-        pause
+/// The pause before the restart of a process that ran for `ran_for`.
+fn restart_pause(backoff: &mut Backoff, ran_for: Duration) -> Duration {
+    if ran_for >= STABLE_AFTER {
+        backoff.reset();
     }
+    backoff.next_pause()
 }
 
 /// The state in `cluster.json`, shared by the tasks of all processes.
@@ -198,7 +190,7 @@ pub(crate) async fn run_process(
     shutdown: Token,
 ) {
     let name = &spec.process.name;
-    let mut backoff = Backoff::default();
+    let mut backoff = Backoff::new(PAUSE_MIN, PAUSE_MAX);
     let mut restarted = false;
     loop {
         let started = Instant::now();
@@ -232,7 +224,7 @@ pub(crate) async fn run_process(
             }
         }
         restarted = true;
-        let pause = sleep(backoff.next_pause(started.elapsed()));
+        let pause = sleep(restart_pause(&mut backoff, started.elapsed()));
         if shutdown.run_until_cancelled(pause).await.is_none() {
             return;
         }
@@ -330,13 +322,13 @@ mod tests {
 
     #[test]
     fn doubles_the_pause_until_a_process_is_stable() {
-        let mut backoff = Backoff::default();
+        let mut backoff = Backoff::new(PAUSE_MIN, PAUSE_MAX);
         let short = Duration::from_millis(1);
         let pauses: Vec<u128> = (0..8)
-            .map(|_| backoff.next_pause(short).as_millis())
+            .map(|_| restart_pause(&mut backoff, short).as_millis())
             .collect();
         assert_eq!(pauses, [100, 200, 400, 800, 1600, 3200, 5000, 5000]);
-        assert_eq!(backoff.next_pause(STABLE_AFTER), PAUSE_MIN);
+        assert_eq!(restart_pause(&mut backoff, STABLE_AFTER), PAUSE_MIN);
     }
 
     #[tokio::test]

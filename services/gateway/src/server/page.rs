@@ -136,11 +136,7 @@ fn cache(how: &'static str) -> (HeaderName, HeaderValue) {
 
 /// A weak tag, since the same file is also sent compressed.
 fn etag(hash: &[u8; 32]) -> HeaderValue {
-    let hex: String = hash
-        .iter()
-        .take(16)
-        .map(|byte| format!("{byte:02x}"))
-        .collect();
+    let hex = data_encoding::HEXLOWER.encode(&hash[..16]);
     HeaderValue::from_str(&format!("W/\"{hex}\"")).unwrap_or(HeaderValue::from_static("W/\"\""))
 }
 

@@ -100,7 +100,10 @@ async fn signs_in_behind_two_proxies() {
     let (status, answer) = post(&gateway, "/api/v1/sign-in", &headers, &body()).await;
     assert_eq!(status, 200);
     let cookie = answer["set-cookie"].to_str().unwrap();
-    assert!(cookie.ends_with("; Secure"), "{cookie}");
+    assert!(
+        cookie.split("; ").any(|attribute| attribute == "Secure"),
+        "{cookie}"
+    );
 }
 
 /// Load balancers keep idle connections for minutes. If the gateway closed one first, the next

@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::os::unix::fs::FileExt as _;
 
+use backon::BackoffBuilder as _;
 use reqwest::StatusCode;
 use rusty_s3::Method;
 
@@ -14,16 +15,16 @@ impl Bucket {
     /// # Errors
     /// As [`Bucket::put`]; when there is no such object; when the file cannot be written.
     pub async fn get_file(&self, name: &str, file: &File) -> Result<(), Error> {
-        let (mut written, mut furthest, mut failures) = (0, 0, 0);
+        let (mut written, mut furthest, mut pauses) = (0, 0, self.backoff.build());
         loop {
             let Err(error) = self.get_rest(name, file, &mut written).await else {
                 return Ok(file.set_len(written)?);
             };
             // A large download may break any number of times, as long as it advances.
             if written > furthest {
-                (furthest, failures) = (written, 0);
+                (furthest, pauses) = (written, self.backoff.build());
             }
-            self.prepare_retry(&mut failures, error).await?;
+            self.prepare_retry(&mut pauses, error).await?;
         }
     }
 

@@ -17,6 +17,7 @@ mod upload;
 use std::sync::Arc;
 use std::time::Duration;
 
+use backon::ExponentialBuilder;
 use bytes::Bytes;
 use reqwest::Client;
 use rusty_s3::Method;
@@ -37,7 +38,7 @@ pub struct Bucket {
     folder: String,
     url: String,
     /// The constants of these names in [`limits`], which tests make smaller.
-    first_pause: Duration,
+    backoff: ExponentialBuilder,
     stall_timeout: Duration,
     part_bytes: u64,
 }
@@ -64,7 +65,9 @@ impl Bucket {
                 .build()?,
             folder,
             url: url.trim_end_matches('/').to_owned(),
-            first_pause: limits::FIRST_PAUSE,
+            backoff: ExponentialBuilder::new()
+                .with_min_delay(limits::FIRST_PAUSE)
+                .with_max_times(limits::ATTEMPTS_MAX as usize - 1),
             stall_timeout: limits::STALL_TIMEOUT,
             part_bytes: limits::PART_BYTES,
         })

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
+use backon::{BackoffBuilder as _, ExponentialBackoff};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
@@ -12,7 +13,7 @@ use reqwest::header::{CONTENT_LENGTH, HeaderMap};
 use reqwest::{Response, Url};
 use rusty_s3::Method;
 
-use crate::limits::{ATTEMPTS_MAX, SIGNATURE_VALIDITY_SECONDS};
+use crate::limits::SIGNATURE_VALIDITY_SECONDS;
 use crate::{Bucket, Error};
 
 /// A request before its signature. Each attempt is signed anew, because the key may have changed.
@@ -111,11 +112,11 @@ impl Bucket {
 
     /// Sends a request until it succeeds or fails for good.
     pub(crate) async fn call(&self, request: &Request) -> Result<Answer, Error> {
-        let mut failures = 0;
+        let mut pauses = self.backoff.build();
         loop {
             match self.call_once(request).await {
                 Ok(answer) => return Ok(answer),
-                Err(error) => self.prepare_retry(&mut failures, error).await?,
+                Err(error) => self.prepare_retry(&mut pauses, error).await?,
             }
         }
     }
@@ -153,21 +154,18 @@ impl Bucket {
         Ok(read.map_err(|_| Error::Stalled)??)
     }
 
-    /// Counts a failure and waits for the next attempt. Returns the error if there will be none.
+    /// Waits for the next attempt. Returns the error if there will be none.
     pub(crate) async fn prepare_retry(
         &self,
-        failures: &mut u32,
+        pauses: &mut ExponentialBackoff,
         error: Error,
     ) -> Result<(), Error> {
         let may_pass = match error.is_stale_key() {
             true => self.keys.discard().await,
             false => error.is_temporary(),
         };
-        *failures += 1;
-        if !may_pass || *failures >= ATTEMPTS_MAX {
-            return Err(error);
-        }
-        tokio::time::sleep(self.first_pause * 2_u32.pow(*failures - 1)).await;
+        let pause = pauses.next().filter(|_| may_pass).ok_or(error)?;
+        tokio::time::sleep(pause).await;
         Ok(())
     }
 

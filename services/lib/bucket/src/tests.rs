@@ -34,7 +34,7 @@ fn open(endpoint: &str, pairs: &[(&str, &str)]) -> Bucket {
     let mut variables = variables(pairs);
     variables.set("AWS_ENDPOINT_URL_S3", endpoint);
     let mut bucket = Bucket::open_with("s3://bucket/chat", variables).unwrap();
-    bucket.first_pause = Duration::ZERO;
+    bucket.backoff = bucket.backoff.with_min_delay(Duration::ZERO);
     bucket.part_bytes = 10;
     bucket
 }

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
+use backon::BackoffBuilder as _;
 use bytes::Bytes;
 use rusty_s3::Method;
 use rusty_s3::actions::CreateMultipartUpload;
@@ -83,20 +84,21 @@ impl Bucket {
         let request = request
             .body(parts)
             .expecting(Proof::Element("CompleteMultipartUploadResult"));
-        let mut failures = 0;
+        let (mut pauses, mut is_retry) = (self.backoff.build(), false);
         loop {
             let Err(error) = self.call_once(&request).await else {
                 return Ok(());
             };
             // An earlier attempt, whose answer was lost, may have completed the upload.
-            if failures > 0 && error.has_code("NoSuchUpload") {
+            if is_retry && error.has_code("NoSuchUpload") {
                 let head = self.call(&self.request(Method::Head, name)).await;
                 let length = length.to_string();
                 if head.is_ok_and(|head| head.header("content-length") == Some(length.as_str())) {
                     return Ok(());
                 }
             }
-            self.prepare_retry(&mut failures, error).await?;
+            self.prepare_retry(&mut pauses, error).await?;
+            is_retry = true;
         }
     }
 }

@@ -1,39 +1,67 @@
 //! The JSON in the body of a request, which senders pack in several ways.
 
-use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
+use std::convert::Infallible;
+
+use encoding_rs::{UTF_8, WINDOWS_1252};
+use futures_util::{FutureExt as _, stream};
+use percent_encoding::percent_decode_str;
 use serde_json::Value;
+
+use crate::encoding;
+
+/// The form field that contains the JSON.
+const FIELD: &str = "payload";
 
 /// `None`: there is no JSON object in it.
 pub fn json(content_type: &str, body: &[u8]) -> Option<Value> {
-    let body = text(content_type, body);
-    let body = body.trim();
-    // What `curl -d` sends is called a form, whatever it is.
-    if body.starts_with('{') {
-        return parsed(body);
+    let decoded = text(content_type, body);
+    let decoded = decoded.trim();
+    // `curl -d` labels every body as a form, including JSON.
+    if decoded.starts_with('{') {
+        return parsed(decoded);
     }
-    if content_type.to_ascii_lowercase().starts_with("multipart/") {
-        return parsed(part(body, "payload")?);
+    if let Ok(boundary) = multer::parse_boundary(content_type) {
+        // The whole body is in memory, so the future never waits.
+        let field = multipart_field(body, boundary).now_or_never()??;
+        return parsed(&text(content_type, &field));
     }
-    // A form in which nothing is escaped ends at the first `&` of a text.
-    let raw = || parsed(body.strip_prefix("payload=")?);
-    parsed(&text(content_type, &form_field(body, "payload")?)).or_else(raw)
+    let (_, field) = form(content_type, decoded).find(|(name, _)| name == FIELD)?;
+    // If the sender escaped nothing, an `&` in a text cuts the field short.
+    parsed(&field).or_else(|| parsed(decoded.strip_prefix("payload=")?))
+}
+
+async fn multipart_field(body: &[u8], boundary: String) -> Option<Vec<u8>> {
+    let body = stream::iter([Ok::<_, Infallible>(body.to_vec())]);
+    let mut fields = multer::Multipart::new(body, boundary);
+    loop {
+        let field = fields.next_field().await.ok()??;
+        if field.name() == Some(FIELD) {
+            return Some(field.bytes().await.ok()?.into());
+        }
+    }
+}
+
+/// The fields of a URL-encoded form. Escaped bytes are decoded by [`text`], whereas `form_urlencoded` would
+/// accept only UTF-8.
+pub fn form(content_type: &str, form: &str) -> impl Iterator<Item = (String, String)> {
+    let decoded = move |part: &str| {
+        let bytes: Vec<u8> = percent_decode_str(&part.replace('+', " ")).collect();
+        text(content_type, &bytes)
+    };
+    let fields = form.split('&').filter_map(|field| field.split_once('='));
+    fields.map(move |(name, value)| (decoded(name), decoded(value)))
 }
 
 /// Decodes a body. A byte order mark decides first. Valid UTF-8 counts before the declared character
-/// set, because some clients declare Latin-1 whatever they send.
+/// set, because some clients declare Latin-1 whatever they send. The manual promises Windows-1252 as
+/// the default, so nothing is guessed.
 pub fn text(content_type: &str, body: &[u8]) -> String {
-    let encoding = match declared_encoding(content_type) {
+    let encoding = match encoding::declared(content_type) {
         Some(declared) if declared != UTF_8 && str::from_utf8(body).is_err() => declared,
         _ if is_mostly_utf8(body) => UTF_8,
         _ => WINDOWS_1252,
     };
     encoding.decode(body).0.into_owned()
-}
-
-fn declared_encoding(content_type: &str) -> Option<&'static Encoding> {
-    let content_type = content_type.to_ascii_lowercase();
-    let label = content_type.split_once("charset=")?.1.split(';').next()?;
-    Encoding::for_label_no_replacement(label.trim_matches(['"', ' ']).as_bytes())
 }
 
 /// Distinguishes UTF-8 that a script has cut within a character from the code page of Windows, in
@@ -59,27 +87,14 @@ fn parsed(json: &str) -> Option<Value> {
 
 /// Parses JSON, and tolerates unescaped characters and unpaired surrogates in its strings.
 pub fn lenient_json(json: &str) -> serde_json::Result<Value> {
-    serde_json::from_str(json).or_else(|_| serde_json::from_str(&mended(json)))
-}
-
-/// A field of `multipart/form-data`, as `curl -F` and PHP send it.
-fn part<'b>(body: &'b str, wanted: &str) -> Option<&'b str> {
-    let (_, field) = body.split_once(&format!("name=\"{wanted}\""))?;
-    let (_, content) = field.split_once("\r\n\r\n")?;
-    Some(content.split_once("\r\n--")?.0)
-}
-
-fn form_field(body: &str, wanted: &str) -> Option<Vec<u8>> {
-    let mut fields = body.split('&').filter_map(|field| field.split_once('='));
-    let (_, value) = fields.find(|(name, _)| *name == wanted)?;
-    Some(percent_encoding::percent_decode_str(&value.replace('+', " ")).collect())
+    serde_json::from_str(json).or_else(|_| serde_json::from_str(&repaired(json)))
 }
 
 /// Escapes what shell scripts leave as it is in strings: line breaks, tabs and single backslashes.
 /// Replaces half a surrogate pair, which JavaScript writes for a cut emoji and serde_json refuses.
-fn mended(json: &str) -> String {
+fn repaired(json: &str) -> String {
     const UNIT: usize = r"\u0000".len();
-    let mut mended = String::with_capacity(json.len());
+    let mut repaired = String::with_capacity(json.len());
     // After `\u` in `C:\users\tom`, the `\t` of the same word is no tab.
     let (mut is_string, mut is_path) = (false, false);
     let mut rest = json;
@@ -109,10 +124,10 @@ fn mended(json: &str) -> String {
         is_string ^= c == '"';
         is_path &= c != '"' && !c.is_whitespace();
         let (taken, after) = rest.split_at(length);
-        mended.push_str(replacement.unwrap_or(taken));
+        repaired.push_str(replacement.unwrap_or(taken));
         rest = after;
     }
-    mended
+    repaired
 }
 
 /// The value of the escape `\uXXXX` at this offset, if there is one.
@@ -140,13 +155,18 @@ mod tests {
                 "multipart/form-data; boundary=x",
                 "--x\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n{\"text\":\"a b\"}\r\n--x--",
             ),
+            (
+                "multipart/form-data; boundary=\"x\"",
+                "--x\r\nContent-Disposition: form-data; name=a; filename=\"payload\"\r\n\r\n1\r\n\
+                 --x\r\nContent-Disposition: form-data; name=payload\r\n\r\n{\"text\":\"a b\"}\r\n--x--",
+            ),
         ] {
             let found = json(kind, body.as_bytes()).expect(body);
             assert_eq!(found["text"], "a b", "{body}");
         }
-        let shell = json("", b"{\"text\":\"one\n\ttwo \\\"x\\\"\"}").expect("mended");
+        let shell = json("", b"{\"text\":\"one\n\ttwo \\\"x\\\"\"}").expect("repaired");
         assert_eq!(shell["text"], "one\n\ttwo \"x\"");
-        let path = json("", br#"{"text":"C:\Temp \[x\]"}"#).expect("mended");
+        let path = json("", br#"{"text":"C:\Temp \[x\]"}"#).expect("repaired");
         assert_eq!(path["text"], r"C:\Temp \[x\]");
         let unescaped = json(form, br#"payload={"text":"a; b & c=1"}"#).expect("raw");
         assert_eq!(unescaped["text"], "a; b & c=1");

@@ -7,6 +7,7 @@ pub mod body;
 pub mod commonmark;
 pub mod csv;
 pub mod emoji;
+pub mod encoding;
 pub mod file_name;
 pub mod links;
 pub mod markup;

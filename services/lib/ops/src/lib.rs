@@ -31,6 +31,7 @@
 //! ```
 
 pub mod background;
+pub mod backoff;
 pub mod clock;
 pub mod config;
 pub mod errors;

@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use ops::backoff::Backoff;
 use ops::shutdown::Token;
 use proto::v1::{
     ConfirmGenesisRequest, GetIdentityRequest, GetIdentityResponse, InstallGenesisRequest,
@@ -44,11 +45,11 @@ impl Executor {
     /// Runs until `shutdown`, waiting while there is nothing to do.
     pub async fn run(self, shutdown: Token) {
         let mut previous: Vec<Action> = Vec::new();
-        let mut pause = ROUND_PAUSE;
+        let mut backoff = Backoff::new(ROUND_PAUSE, PAUSE_MAX);
         while !shutdown.is_cancelled() {
             let actions = self.service.next_actions();
             if actions.is_empty() {
-                pause = ROUND_PAUSE;
+                backoff.reset();
                 let _ = shutdown
                     .run_until_cancelled(self.service.wait_for_work())
                     .await;
@@ -57,11 +58,10 @@ impl Executor {
             }
             if actions == previous {
                 // The previous round made no progress.
-                let wait = tokio::time::timeout(pause, self.service.wait_for_work());
+                let wait = tokio::time::timeout(backoff.next_pause(), self.service.wait_for_work());
                 let _ = shutdown.run_until_cancelled(wait).await;
-                pause = (pause * 2).min(PAUSE_MAX);
             } else {
-                pause = ROUND_PAUSE;
+                backoff.reset();
             }
             let round = self.round(&actions);
             let _ = shutdown.run_until_cancelled(round).await;

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use ops::backoff::Backoff;
 use proto::placement::{Place, host_name, host_of};
 
 use super::{GENESIS_NODE_MAX, Service, State};
@@ -312,8 +313,8 @@ impl Service {
             }
             Err(error) => {
                 let planning = &mut state.planning;
-                let factor = 1 << planning.failures.min(10);
-                let pause = (FAILURE_BACKOFF * factor).min(FAILURE_BACKOFF_MAX);
+                let pause =
+                    Backoff::new(FAILURE_BACKOFF, FAILURE_BACKOFF_MAX).after(planning.failures);
                 planning.failures = planning.failures.saturating_add(1);
                 planning.not_before = now + pause;
                 let leader = &change.leader;

@@ -331,8 +331,7 @@ fn remove_if_present(path: &Path) -> io::Result<()> {
 /// The path of a chunk below [`DIRECTORY`], here and in copies of a backup.
 #[must_use]
 pub fn chunk_name(file: FileId, hash: &ChunkHash) -> String {
-    let hash: String = hash.iter().map(|byte| format!("{byte:02x}")).collect();
-    format!("{}/{hash}", file.0)
+    format!("{}/{}", file.0, data_encoding::HEXLOWER.encode(hash))
 }
 
 /// The reverse of [`chunk_name`]; `None` for other names.
@@ -343,14 +342,8 @@ pub fn parse_chunk_name(name: &str) -> Option<(FileId, ChunkHash)> {
 }
 
 fn parse_hash(hash: &str) -> Option<ChunkHash> {
-    if hash.len() != 64 || !hash.is_ascii() {
-        return None;
-    }
-    let mut bytes = ChunkHash::default();
-    for (byte, start) in bytes.iter_mut().zip((0..).step_by(2)) {
-        *byte = u8::from_str_radix(&hash[start..start + 2], 16).ok()?;
-    }
-    Some(bytes)
+    let bytes = data_encoding::HEXLOWER_PERMISSIVE.decode(hash.as_bytes());
+    bytes.ok()?.try_into().ok()
 }
 
 #[cfg(test)]

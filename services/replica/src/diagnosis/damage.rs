@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use futures_util::future::join_all;
 use machine::{FailingEvents, Reader};
+use ops::backoff::Backoff;
 use paxos::ids::{NodeId, Slot};
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::peer_client::PeerClient;
@@ -33,7 +34,7 @@ enum Verdict {
 /// Waits for corruption that only this replica has, and describes it. Meanwhile, reports corruption that a
 /// majority shares as a bug.
 pub(crate) async fn wait_for_own(member: &Member) -> Arc<str> {
-    let mut pause = SHARED_FINDING_PAUSE_MIN;
+    let mut backoff = Backoff::new(SHARED_FINDING_PAUSE_MIN, SHARED_FINDING_PAUSE_MAX);
     loop {
         let found = member.signals.state_damaged().await;
         let Some(shared) = find_shared(member).await else {
@@ -49,8 +50,7 @@ pub(crate) async fn wait_for_own(member: &Member) -> Arc<str> {
         member.findings.queue_event(event);
         // Ignore reports for a while: every read of that row repeats them, and each comparison reads the
         // whole state.
-        member.signals.forget_state_damage(pause);
-        pause = (pause * 2).min(SHARED_FINDING_PAUSE_MAX);
+        member.signals.forget_state_damage(backoff.next_pause());
     }
 }
 
@@ -58,7 +58,7 @@ pub(crate) async fn wait_for_own(member: &Member) -> Arc<str> {
 /// local. The events are read before the comparison, so later corruption cannot be among them.
 async fn find_shared(member: &Member) -> Option<FailingEvents> {
     let mut failing = None;
-    let mut delay = COMPARE_RETRY_DELAY_MIN;
+    let mut backoff = Backoff::new(COMPARE_RETRY_DELAY_MIN, COMPARE_RETRY_DELAY_MAX);
     for round in 0_u32.. {
         let compared = async {
             if failing.is_none() {
@@ -77,9 +77,8 @@ async fn find_shared(member: &Member) -> Option<FailingEvents> {
             // SQLite cannot read the file.
             Err(RpcError::State(_)) => break,
             // Retry with jitter: a replica computes one hash at a time, and all replicas may be asking now.
-            Ok(None) | Err(_) => sleep(delay.mul_f64(rand::random())).await,
+            Ok(None) | Err(_) => sleep(backoff.next_pause().mul_f64(rand::random())).await,
         }
-        delay = (delay * 2).min(COMPARE_RETRY_DELAY_MAX);
     }
     None
 }

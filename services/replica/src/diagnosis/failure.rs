@@ -6,6 +6,7 @@
 
 use futures_util::future::join_all;
 use machine::{Failure, Reader};
+use ops::backoff::Backoff;
 use paxos::ids::NodeId;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::compare_failure_response::Experience;
@@ -53,7 +54,8 @@ pub(crate) async fn wait_for_own(member: &Member) -> OwnFailure {
 }
 
 async fn find_verdict(member: &Member, failure: &Failure) -> Verdict {
-    let (began, mut delay) = (Instant::now(), FAILURE_RETRY_DELAY_MIN);
+    let began = Instant::now();
+    let mut backoff = Backoff::new(FAILURE_RETRY_DELAY_MIN, FAILURE_RETRY_DELAY_MAX);
     loop {
         let voters = Voters::of(member);
         let answers = voters.others.iter().map(|&node| async move {
@@ -65,8 +67,7 @@ async fn find_verdict(member: &Member, failure: &Failure) -> Verdict {
         if let Some(verdict) = judge(&voters, &answers, began.elapsed() < FAILURE_PATIENCE) {
             return verdict;
         }
-        sleep(delay).await;
-        delay = (delay * 2).min(FAILURE_RETRY_DELAY_MAX);
+        sleep(backoff.next_pause()).await;
     }
 }
 

@@ -6,6 +6,8 @@
 use std::path::Path;
 use std::time::Duration;
 
+use ops::backoff::Backoff;
+
 use crate::limits::{REBUILD_DELAY_MAX, REBUILD_DELAY_MIN, REBUILDS_FORGOTTEN_AFTER};
 
 const FILE: &str = "rebuilds";
@@ -41,8 +43,8 @@ pub(crate) fn delay(data: &Path, now_ms: u64) -> Duration {
     let Some(doublings) = count.checked_sub(1) else {
         return Duration::ZERO;
     };
-    let delay = REBUILD_DELAY_MIN.saturating_mul(2_u32.saturating_pow(doublings));
-    delay.min(REBUILD_DELAY_MAX).saturating_sub(ago)
+    let delay = Backoff::new(REBUILD_DELAY_MIN, REBUILD_DELAY_MAX).after(doublings);
+    delay.saturating_sub(ago)
 }
 
 /// Counts a rebuild. To be called when a damaged `state.db` was moved aside.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use ops::backoff::Backoff;
 use ops::shutdown::Token;
 use proto::v1::{PeerFrame, PeerReply, peer_frame::Kind};
 use tokio::time::Instant;
@@ -76,7 +77,10 @@ pub(crate) async fn keep_connected(
     shutdown: Token,
 ) {
     let mut log_throttle = LogThrottle::default();
-    let mut delay = limits::PEER_RECONNECT_DELAY_MIN;
+    let mut backoff = Backoff::new(
+        limits::PEER_RECONNECT_DELAY_MIN,
+        limits::PEER_RECONNECT_DELAY_MAX,
+    );
     loop {
         local_node.faults.wait_until_reconnected().await;
         let started = Instant::now();
@@ -94,7 +98,7 @@ pub(crate) async fn keep_connected(
             // If the stream lasted, reconnect quickly.
             log_throttle.reset();
             if started.elapsed() > limits::PEER_RECONNECT_DELAY_MAX {
-                delay = limits::PEER_RECONNECT_DELAY_MIN;
+                backoff.reset();
             }
         }
         peer.outbox.set_open(false);
@@ -105,11 +109,11 @@ pub(crate) async fn keep_connected(
             true => Duration::ZERO,
             false => started.elapsed(),
         };
+        let delay = jittered(backoff.next_pause()).saturating_sub(waited);
         tokio::select! {
-            () = tokio::time::sleep(jittered(delay).saturating_sub(waited)) => {}
+            () = tokio::time::sleep(delay) => {}
             () = shutdown.cancelled() => return,
         }
-        delay = (delay * 2).min(limits::PEER_RECONNECT_DELAY_MAX);
     }
 }
 

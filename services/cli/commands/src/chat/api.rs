@@ -201,8 +201,8 @@ fn unreachable(url: &str, error: reqwest::Error) -> Failure {
 
 /// Extracts the token from `chatterbox_session=TOKEN; HttpOnly; …`.
 fn token(cookie: &str) -> Option<String> {
-    let (name, value) = cookie.split(';').next()?.split_once('=')?;
-    (name.trim() == COOKIE && !value.is_empty()).then(|| value.trim().to_owned())
+    let cookie = cookie::Cookie::parse(cookie).ok()?;
+    (cookie.name() == COOKIE && !cookie.value().is_empty()).then(|| cookie.value().to_owned())
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use cluster_client::terminal::Output;
 use frames::ids::{RoomId, Seq};
 use frames::{ClientFrame, RoomSummary, ServerFrame};
 use futures_util::{SinkExt, StreamExt};
-use rand::Rng;
+use ops::backoff::Backoff;
 use tokio::sync::mpsc::Receiver;
 use tokio::time::{Instant, sleep_until, timeout};
 use tokio_tungstenite::tungstenite::{Error as WsError, Message};
@@ -23,8 +23,8 @@ use super::room_name::find_room;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// A connection without any frame for this long is dead (docs/protocol.md).
 const SILENCE_MAX: Duration = Duration::from_secs(35);
-const PAUSE_FIRST_MS: u64 = 500;
-const PAUSE_MAX_MS: u64 = 30_000;
+const PAUSE_MIN: Duration = Duration::from_millis(500);
+const PAUSE_MAX: Duration = Duration::from_secs(30);
 /// Events shown when a room is opened.
 const HISTORY: u64 = 20;
 /// Deadline of a timer that is not set.
@@ -65,12 +65,12 @@ pub(super) async fn run(
         output,
     };
     let token = api.token.as_deref().unwrap_or_default();
-    let mut pause_ms = PAUSE_FIRST_MS;
+    let mut backoff = Backoff::new(PAUSE_MIN, PAUSE_MAX);
     let mut lost = false;
     loop {
         let mut wait_ms = 0;
         if let Ok(Ok(socket)) = timeout(CONNECT_TIMEOUT, open_socket(&api.url, token)).await {
-            pause_ms = PAUSE_FIRST_MS;
+            backoff.reset();
             if lost {
                 chat.output.line("— reconnected —")?;
                 lost = false;
@@ -86,8 +86,7 @@ pub(super) async fn run(
             lost = true;
         }
         // Full jitter, so that the clients of a failed gateway do not all reconnect at once.
-        let pause = Duration::from_millis(wait_ms + rand::rng().random_range(0..=pause_ms));
-        pause_ms = (pause_ms * 2).min(PAUSE_MAX_MS);
+        let pause = Duration::from_millis(wait_ms) + backoff.next_pause().mul_f64(rand::random());
         if chat.wait_disconnected(Instant::now() + pause).await? {
             return Ok(());
         }

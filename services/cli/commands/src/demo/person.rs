@@ -237,8 +237,8 @@ async fn post(url: &str, path: &str, body: &Value) -> anyhow::Result<String> {
     let answer = answer.with_context(|| format!("{url} does not respond"))?;
     let cookies = answer.headers().get_all(SET_COOKIE).iter();
     let token = cookies
-        .filter_map(|cookie| cookie.to_str().ok()?.split(';').next()?.split_once('='))
-        .map(|(_, token)| token.to_owned())
+        .filter_map(|cookie| cookie::Cookie::parse(cookie.to_str().ok()?).ok())
+        .map(|cookie| cookie.value().to_owned())
         .next();
     read(answer).await?;
     token.context("the gateway returned no session")

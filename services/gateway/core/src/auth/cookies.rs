@@ -1,14 +1,14 @@
 //! Sets, reads and removes the session cookies.
 //!
 //! Browsers send a host's cookies to all of its ports, so two clusters on one host would overwrite each
-//! other's session. Each cluster therefore has its own cookie, named after its id. The first release had one
-//! shared cookie, which is still set too: scripts read their token from it, and so does a gateway of that
-//! release during an upgrade.
+//! other's session. Each cluster therefore has its own cookie, named after its id. A cookie with a fixed name,
+//! shared by all clusters, is set too, because scripts read their token from it.
 
 use std::time::Duration;
 
 use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::{AppendHeaders, IntoResponse, Response};
+use cookie::{Cookie, SameSite};
 
 use super::Token;
 use super::origin::is_secure;
@@ -88,8 +88,8 @@ impl SessionCookies {
 pub fn started_session(response: &HeaderMap) -> Option<Token> {
     let mut cookies = response.get_all(header::SET_COOKIE).iter();
     cookies.find_map(|cookie| {
-        let (name, value) = cookie.to_str().ok()?.split(';').next()?.split_once('=')?;
-        Token::parse(value).filter(|_| name == SHARED)
+        let cookie = Cookie::parse(cookie.to_str().ok()?).ok()?;
+        Token::parse(cookie.value()).filter(|_| cookie.name() == SHARED)
     })
 }
 
@@ -98,8 +98,8 @@ fn pairs(headers: &HeaderMap) -> impl Iterator<Item = (&str, &str)> {
         .get_all(header::COOKIE)
         .iter()
         .filter_map(|value| value.to_str().ok())
-        .flat_map(|value| value.split(';'))
-        .filter_map(|pair| pair.trim().split_once('='))
+        .flat_map(|value| Cookie::split_parse(value).flatten())
+        .filter_map(|cookie| cookie.name_raw().zip(cookie.value_raw()))
 }
 
 fn find(headers: &HeaderMap, name: &str) -> Option<Token> {
@@ -126,9 +126,13 @@ pub fn removal(name: &str, headers: &HeaderMap) -> Option<HeaderValue> {
 }
 
 fn cookie(name: &str, value: &str, age_s: u32, headers: &HeaderMap) -> Option<HeaderValue> {
-    let secure = if is_secure(headers) { "; Secure" } else { "" };
-    let text = format!("{name}={value}; Path=/; Max-Age={age_s}; HttpOnly; SameSite=Lax{secure}");
-    HeaderValue::from_str(&text).ok()
+    let cookie = Cookie::build((name, value))
+        .path("/")
+        .max_age(cookie::time::Duration::seconds(age_s.into()))
+        .http_only(true)
+        .same_site(SameSite::Lax)
+        .secure(is_secure(headers));
+    HeaderValue::from_str(&cookie.to_string()).ok()
 }
 
 /// A response that also sets or removes cookies.

@@ -4,7 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
+use content::encoding;
+use encoding_rs::{Encoding, UTF_8};
 use html5gum::{DefaultEmitter, StartTag, Token, Tokenizer};
 
 use crate::limits::LINK_PICTURES_TRIED_MAX;
@@ -47,16 +48,14 @@ pub(super) fn summarise(content: &[u8], content_type: &str) -> Summary {
 fn decode(content: &[u8], content_type: &str) -> Elements {
     let marked = Encoding::for_bom(content).map(|(encoding, _)| encoding);
     let read_as = |encoding: &'static Encoding| Elements::of(&encoding.decode(content).0);
-    if let Some(encoding) = marked.or_else(|| charset(content_type)) {
+    if let Some(encoding) = marked.or_else(|| encoding::declared(content_type)) {
         return read_as(encoding);
     }
     let text = String::from_utf8_lossy(content);
     let elements = Elements::of(&text);
     let declared = elements.encoding.or_else(|| xml_encoding(&text));
-    let is_broken = std::str::from_utf8(content).is_err_and(|at| at.error_len().is_some());
-    let guessed = if is_broken { WINDOWS_1252 } else { UTF_8 };
     // A declaration that could be read as ASCII is not in UTF-16.
-    let encoding = declared.map_or(guessed, Encoding::output_encoding);
+    let encoding = declared.map_or_else(|| encoding::guess(content), Encoding::output_encoding);
     if encoding == UTF_8 {
         elements
     } else {
@@ -69,13 +68,6 @@ fn xml_encoding(text: &str) -> Option<&'static Encoding> {
     let declaration = text.strip_prefix("<?xml")?.split_once('>')?.0;
     let value = declaration.split_once("encoding")?.1;
     Encoding::for_label(value.split(['"', '\'']).nth(1)?.as_bytes())
-}
-
-/// The encoding in a type such as `text/html; charset=Shift_JIS`.
-fn charset(content_type: &str) -> Option<&'static Encoding> {
-    let content_type = content_type.to_ascii_lowercase();
-    let label = content_type.split_once("charset=")?.1.split(';').next()?;
-    Encoding::for_label(label.trim_matches(['"', '\'', ' ']).as_bytes())
 }
 
 /// One line without marks that turn the direction of text, cut with an ellipsis.
@@ -142,7 +134,7 @@ impl Elements {
         let content = attribute("content").unwrap_or_default();
         let declared = match attribute("charset") {
             Some(label) => Encoding::for_label(label.as_bytes()),
-            None => attribute("http-equiv").and_then(|_| charset(&content)),
+            None => attribute("http-equiv").and_then(|_| encoding::declared(&content)),
         };
         self.encoding = self.encoding.or(declared);
         // Sites confuse the two attributes.
@@ -197,7 +189,10 @@ fn attribute(tag: &StartTag<()>, wanted: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use encoding_rs::{ISO_8859_2, SHIFT_JIS, WINDOWS_1251};
+    use encoding_rs::{
+        BIG5, EUC_KR, GBK, ISO_8859_2, SHIFT_JIS, WINDOWS_1250, WINDOWS_1251, WINDOWS_1252,
+        WINDOWS_1253,
+    };
 
     use super::*;
 
@@ -257,6 +252,30 @@ mod tests {
         let long = title(&format!("<title>{}", "ä".repeat(10_000)));
         assert_eq!(long.chars().count(), LINK_TITLE_CHARS_MAX);
         assert!(long.ends_with("ä…"));
+    }
+
+    #[test]
+    fn guesses_an_encoding_that_is_not_declared() {
+        for (encoding, text) in [
+            (GBK, "今天的会议改到下午三点，请大家准时参加"),
+            (BIG5, "今天的會議改到下午三點，請大家準時參加"),
+            (EUC_KR, "오늘 회의는 오후 세 시로 변경되었습니다"),
+            (SHIFT_JIS, "今日の会議は午後三時に変更されました"),
+            (
+                WINDOWS_1250,
+                "Spotkanie zespołu przełożono na środę, proszę przyjść",
+            ),
+            (WINDOWS_1251, "Встреча перенесена на среду"),
+            (WINDOWS_1253, "Η συνάντηση μεταφέρθηκε για την Τετάρτη"),
+        ] {
+            let html = format!("<title>{text}</title>");
+            assert_eq!(
+                summarise(&encoding.encode(&html).0, "text/html").title,
+                text
+            );
+        }
+        let cut = "<title>Größe</title>ä".as_bytes().split_last().unwrap().1;
+        assert_eq!(summarise(cut, "text/html").title, "Größe");
     }
 
     #[test]

@@ -5,7 +5,6 @@ use std::convert::Infallible;
 use axum::body::Bytes;
 use content::{body, payload};
 use futures_util::stream;
-use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value};
 
 use super::failure::Failure;
@@ -42,7 +41,7 @@ impl Arguments {
         }
         let text = body::text(content_type, &content);
         let text = text.trim();
-        // What `curl -d` sends is called a form, whatever it is.
+        // `curl -d` labels every body as a form, including JSON.
         if text.starts_with('{') || content_type.contains("json") && !["", "null"].contains(&text) {
             match body::lenient_json(text) {
                 Ok(Value::Object(object)) => fields.extend(object),
@@ -206,12 +205,7 @@ impl Arguments {
 }
 
 fn form<'t>(content_type: &'t str, text: &'t str) -> impl Iterator<Item = (String, Value)> + 't {
-    let decoded = move |part: &str| {
-        let bytes: Vec<u8> = percent_decode_str(&part.replace('+', " ")).collect();
-        body::text(content_type, &bytes)
-    };
-    let fields = text.split('&').filter_map(|field| field.split_once('='));
-    fields.map(move |(name, value)| (decoded(name), decoded(value).into()))
+    body::form(content_type, text).map(|(name, value)| (name, value.into()))
 }
 
 /// Adds each part to `fields`, and returns the value for [`Arguments::file`].

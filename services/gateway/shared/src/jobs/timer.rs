@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ops::backoff::Backoff;
 use ops::clock::now_ms;
 use tokio::time::{Instant, sleep_until};
 
@@ -44,7 +45,7 @@ impl Timer {
 /// The pause after a failure that follows `failures` others. It is shortened by up to a quarter at
 /// random, so that jobs that have failed together do not return together.
 pub(super) fn backoff(failures: u32, min: Duration, max: Duration) -> Duration {
-    let pause = min.saturating_mul(2_u32.saturating_pow(failures)).min(max);
+    let pause = Backoff::new(min, max).after(failures);
     pause.mul_f64(rand::random_range(0.75..=1.0))
 }
 

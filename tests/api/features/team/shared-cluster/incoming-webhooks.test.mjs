@@ -80,6 +80,21 @@ test("reads bodies as Windows shells and cut strings send them", async () => {
   assert.deepEqual(await bodies(admin, room), column(cases, 2));
 });
 
+test("reads the payload of a multipart form, with or without quotes around its name", async () => {
+  const { admin, room } = await adminWithRoom();
+  const { url } = await createHook(team, admin, room);
+  const post = (name, text, end = "\r\n--b--\r\n") => {
+    const body = `--b\r\nContent-Disposition: form-data; name=${name}\r\n\r\n{"text":"${text}"}${end}`;
+    return postRaw(url, Buffer.from(body, "latin1"), { "content-type": "multipart/form-data; boundary=b" });
+  };
+  assert.equal(await post('"payload"', "quoted"), "200 ok");
+  assert.equal(await post("payload", "unquoted"), "200 ok");
+  assert.equal(await post("payload", "Gr\xf6\xdfe"), "200 ok");
+  assert.equal(await post('other; filename="payload"', "another field"), "400 invalid_payload");
+  assert.equal(await post("payload", "truncated", ""), "400 invalid_payload");
+  assert.deepEqual(await bodies(admin, room), ["quoted", "unquoted", "Größe"]);
+});
+
 test("shows texts in the markup that their sender means", async () => {
   const { admin, room } = await adminWithRoom();
   const { url } = await createHook(team, admin, room);

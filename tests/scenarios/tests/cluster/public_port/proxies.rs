@@ -374,7 +374,10 @@ impl Running<'_> {
         let mut headers = answer.lines().filter_map(|line| line.split_once(": "));
         let cookie = headers.find(|(name, _)| name.eq_ignore_ascii_case("set-cookie"));
         let (_, cookie) = cookie.with_context(|| answer.clone())?;
-        ensure!(cookie.ends_with("; Secure"), "{cookie}");
+        ensure!(
+            cookie.split("; ").any(|attribute| attribute == "Secure"),
+            "{cookie}"
+        );
         Ok(cookie.split(';').next().unwrap_or_default().to_owned())
     }
 
