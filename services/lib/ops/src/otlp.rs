@@ -1,48 +1,44 @@
 //! Exports spans by OTLP over gRPC or HTTP, with TLS if the endpoint is `https`. Configured by the
 //! [standard variables][1].
 //!
-//! Does not use the exporter of `opentelemetry-otlp`, which reads the same variables behind its
-//! caller's back and fails for valid ones (`OTEL_EXPORTER_OTLP_COMPRESSION=none`). Messages and
-//! encoding are those of `opentelemetry-proto`.
+//! `opentelemetry-otlp` encodes, sends and retries. The variables are read here, because the library ignores those
+//! for certificates, reports no invalid values, and lacks some of the defaults that the manual documents.
 //!
 //! [1]: https://opentelemetry.io/docs/specs/otel/protocol/exporter/
 
-mod http;
-mod retry;
 mod tls;
 
+use std::collections::HashMap;
 use std::str::FromStr as _;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use axum::http::uri::Scheme;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
-use opentelemetry_proto::tonic::collector::trace::v1::trace_service_client::TraceServiceClient;
-use opentelemetry_proto::tonic::collector::trace::v1::{
-    ExportTraceServiceRequest, ExportTraceServiceResponse,
+use hyper_rustls::HttpsConnectorBuilder;
+use opentelemetry_http::hyper::HyperClient;
+use opentelemetry_otlp::{
+    Compression, Protocol, RetryPolicy, SpanExporter as Otlp, WithExportConfig as _,
+    WithHttpConfig as _, WithTonicConfig as _,
 };
-use opentelemetry_proto::transform::common::tonic::ResourceAttributesWithSchema;
-use opentelemetry_proto::transform::trace::tonic::group_spans_by_resource_and_scope;
 use opentelemetry_sdk::Resource;
 use opentelemetry_sdk::error::{OTelSdkError, OTelSdkResult};
 use opentelemetry_sdk::trace::{SpanData, SpanExporter};
-use percent_encoding::percent_decode_str;
+use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, percent_encode};
 use tokio::runtime::Handle;
-use tonic::Code;
-use tonic::codec::CompressionEncoding;
 use tonic::metadata::MetadataMap;
-use tonic::transport::Channel;
 
-use self::http::Http;
-use self::retry::Failure;
 use self::tls::Files;
 use crate::errors::chain;
 use crate::otel::Variables;
 use crate::shutdown::Token;
 
-const USER_AGENT: &str = concat!("Chatterbox-OTLP-Exporter-Rust/", env!("CARGO_PKG_VERSION"));
 /// Default timeout for exporting a batch.
 const TIMEOUT: Duration = Duration::from_secs(10);
+/// The pauses between the attempts to export a batch, which go on until its timeout.
+const PAUSE_MIN: Duration = Duration::from_millis(500);
+const PAUSE_MAX: Duration = Duration::from_secs(30);
 /// The standard port of OTLP over HTTP; gRPC has 4317.
 const HTTP_PORT: u16 = 4318;
 
@@ -57,15 +53,11 @@ fn first_set<T>(setting: &str, read: impl Fn(&str) -> Option<T>) -> Option<T> {
         .find_map(|prefix| read(&format!("{prefix}{setting}")))
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Protocol {
-    Grpc,
-    Http,
-}
-
 #[derive(Debug)]
 struct Options {
     endpoint: Uri,
+    /// Whether the endpoint was set for traces alone.
+    is_for_traces: bool,
     headers: HeaderMap,
     is_compressed: bool,
     timeout: Duration,
@@ -73,8 +65,9 @@ struct Options {
 
 #[derive(Debug)]
 pub(crate) struct Exporter {
-    client: Client,
-    resource: ResourceAttributesWithSchema,
+    retrying: Arc<Otlp>,
+    /// Used after `stop`: a receiver that is down must not delay the end of the service.
+    single_attempt: Arc<Otlp>,
     /// For a batch, with all attempts to send it.
     timeout: Duration,
     /// Whether the last batch failed.
@@ -83,12 +76,6 @@ pub(crate) struct Exporter {
     runtime: Handle,
     /// Cancelled when the service ends.
     stop: Token,
-}
-
-#[derive(Clone, Debug)]
-enum Client {
-    Grpc(Box<TraceServiceClient<Channel>>, MetadataMap),
-    Http(Box<Http>),
 }
 
 pub(crate) fn has_endpoint(variables: &Variables<'_>) -> bool {
@@ -106,22 +93,25 @@ pub(crate) fn exporter(variables: &Variables<'_>, stop: Token) -> Option<Exporte
     let export_timeout = variables.timeout("OTEL_BSP_EXPORT_TIMEOUT");
     let options = Options {
         endpoint,
+        is_for_traces,
         headers: headers(variables),
         is_compressed: is_compressed.unwrap_or(false),
         timeout: export_timeout.map_or(timeout, |export_timeout| export_timeout.min(timeout)),
     };
-    let timeout = options.timeout;
-    let client = match protocol {
-        Protocol::Grpc => grpc(variables, options),
-        Protocol::Http => {
-            Http::new(variables, options, is_for_traces).map(|http| Client::Http(Box::new(http)))
-        }
+    let build = |retries: RetryPolicy| match protocol {
+        Protocol::Grpc => grpc(variables, &options, retries),
+        _ => http(variables, &options, retries),
     };
-    match client {
-        Ok(client) => Some(Exporter {
-            client,
-            resource: ResourceAttributesWithSchema::default(),
-            timeout,
+    let retries = RetryPolicy::recommended()
+        .with_max_retries(usize::MAX)
+        .with_initial_delay(PAUSE_MIN)
+        .with_max_jitter(PAUSE_MIN)
+        .with_max_delay(PAUSE_MAX);
+    match build(retries).and_then(|retrying| Ok((retrying, build(RetryPolicy::disabled())?))) {
+        Ok((retrying, single_attempt)) => Some(Exporter {
+            retrying: Arc::new(retrying),
+            single_attempt: Arc::new(single_attempt),
+            timeout: options.timeout,
             is_failing: AtomicBool::new(false),
             runtime: Handle::current(),
             stop,
@@ -170,10 +160,13 @@ fn endpoint(variables: &Variables<'_>) -> Option<(Uri, bool)> {
 
 /// The protocol, by default that of the port.
 fn protocol(variables: &Variables<'_>, endpoint: &Uri) -> Protocol {
-    let known = [("grpc", Protocol::Grpc), ("http/protobuf", Protocol::Http)];
+    let known = [
+        ("grpc", Protocol::Grpc),
+        ("http/protobuf", Protocol::HttpBinary),
+    ];
     first_set("PROTOCOL", |name| variables.one_of(name, &known)).unwrap_or_else(|| {
         match endpoint.port_u16() {
-            Some(HTTP_PORT) => Protocol::Http,
+            Some(HTTP_PORT) => Protocol::HttpBinary,
             _ => Protocol::Grpc,
         }
     })
@@ -211,85 +204,97 @@ fn headers(variables: &Variables<'_>) -> HeaderMap {
     headers
 }
 
-fn grpc(variables: &Variables<'_>, options: Options) -> Result<Client, String> {
-    let is_encrypted = options.endpoint.scheme() == Some(&Scheme::HTTPS);
-    let failed = |error: tonic::transport::Error| chain(&error);
-    let mut endpoint = Channel::builder(options.endpoint)
-        .user_agent(USER_AGENT)
-        .map_err(failed)?
-        .timeout(options.timeout);
-    if is_encrypted {
-        let tls = Files::read(variables)?.for_grpc();
-        endpoint = endpoint.tls_config(tls).map_err(failed)?;
+fn grpc(
+    variables: &Variables<'_>,
+    options: &Options,
+    retries: RetryPolicy,
+) -> Result<Otlp, String> {
+    let mut builder = Otlp::builder()
+        .with_tonic()
+        .with_endpoint(options.endpoint.to_string())
+        .with_metadata(MetadataMap::from_headers(options.headers.clone()))
+        .with_timeout(options.timeout)
+        .with_retry_policy(retries);
+    if options.endpoint.scheme() == Some(&Scheme::HTTPS) {
+        builder = builder.with_tls_config(Files::read(variables)?.for_grpc());
     }
-    let mut client = TraceServiceClient::new(endpoint.connect_lazy());
     if options.is_compressed {
-        client = client
-            .send_compressed(CompressionEncoding::Gzip)
-            .accept_compressed(CompressionEncoding::Gzip);
+        builder = builder.with_compression(Compression::Gzip);
     }
-    Ok(Client::Grpc(
-        Box::new(client),
-        MetadataMap::from_headers(options.headers),
-    ))
+    builder.build().map_err(|error| chain(&error))
 }
 
-impl Client {
-    async fn send(&self, spans: ExportTraceServiceRequest) -> Result<(), Failure> {
-        let response = match self {
-            Self::Grpc(client, metadata) => {
-                let mut request = tonic::Request::new(spans);
-                *request.metadata_mut() = metadata.clone();
-                let sent = client.clone().export(request).await;
-                sent.map_err(|status| match status.code() {
-                    Code::Cancelled
-                    | Code::DeadlineExceeded
-                    | Code::Aborted
-                    | Code::OutOfRange
-                    | Code::Unavailable
-                    | Code::DataLoss => Failure::temporary(chain(&status)),
-                    _ => Failure::permanent(chain(&status)),
-                })?
-                .into_inner()
-            }
-            Self::Http(http) => http.send(&spans).await?,
-        };
-        accepted(response)
+fn http(
+    variables: &Variables<'_>,
+    options: &Options,
+    retries: RetryPolicy,
+) -> Result<Otlp, String> {
+    let mut endpoint = options.endpoint.to_string();
+    if !options.is_for_traces {
+        endpoint = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
     }
-}
-
-/// A receiver may accept a part of a batch. The rest must not be sent again.
-fn accepted(response: ExportTraceServiceResponse) -> Result<(), Failure> {
-    match response.partial_success {
-        Some(partial) if partial.rejected_spans > 0 => Err(Failure::permanent(format!(
-            "the receiver rejected {} spans: {}",
-            partial.rejected_spans, partial.error_message
-        ))),
-        _ => Ok(()),
+    let files = match options.endpoint.scheme() == Some(&Scheme::HTTPS) {
+        true => Files::read(variables)?,
+        false => Files::none(),
+    };
+    let connector = HttpsConnectorBuilder::new()
+        .with_tls_config(files.for_http()?)
+        .https_or_http()
+        .enable_http1()
+        .build();
+    // The builder expects percent-encoded values.
+    let headers = options.headers.iter().map(|(name, value)| {
+        let value = percent_encode(value.as_bytes(), NON_ALPHANUMERIC);
+        (name.to_string(), value.to_string())
+    });
+    let mut builder = Otlp::builder()
+        .with_http()
+        .with_protocol(Protocol::HttpBinary)
+        .with_http_client(HyperClient::new(connector, options.timeout, None))
+        .with_endpoint(endpoint)
+        .with_headers(HashMap::from_iter(headers))
+        .with_timeout(options.timeout)
+        .with_retry_policy(retries);
+    if options.is_compressed {
+        builder = builder.with_compression(Compression::Gzip);
     }
+    builder.build().map_err(|error| chain(&error))
 }
 
 impl SpanExporter for Exporter {
     async fn export(&self, batch: Vec<SpanData>) -> OTelSdkResult {
-        let resource_spans = group_spans_by_resource_and_scope(batch, &self.resource);
-        let (client, timeout, stop) = (self.client.clone(), self.timeout, self.stop.clone());
+        let (retrying, single_attempt) = (self.retrying.clone(), self.single_attempt.clone());
+        let (timeout, stop) = (self.timeout, self.stop.clone());
         let sending = self.runtime.spawn(async move {
-            let request = ExportTraceServiceRequest { resource_spans };
-            let send = || client.send(request.clone());
-            retry::until_sent(timeout, retry::PAUSE, stop, send).await
+            let export = async {
+                match stop
+                    .run_until_cancelled(retrying.export(batch.clone()))
+                    .await
+                {
+                    Some(sent) => sent,
+                    None => single_attempt.export(batch).await,
+                }
+            };
+            let sent = tokio::time::timeout(timeout, export).await;
+            sent.unwrap_or(Err(OTelSdkError::Timeout(timeout)))
         });
-        let sent = sending.await.unwrap_or_else(|error| Err(chain(&error)));
+        let sent = sending.await;
+        let sent = sent.unwrap_or_else(|error| Err(OTelSdkError::InternalFailure(chain(&error))));
         // Log only the first failure and the recovery.
         let was_failing = self.is_failing.swap(sent.is_err(), Ordering::Relaxed);
         match &sent {
-            Err(why) if !was_failing => tracing::warn!(why, "cannot export traces"),
+            Err(why) if !was_failing => tracing::warn!(%why, "cannot export traces"),
             Ok(()) if was_failing => tracing::info!("exporting traces again"),
             _ => {}
         }
-        sent.map_err(OTelSdkError::InternalFailure)
+        sent
     }
 
     fn set_resource(&mut self, resource: &Resource) {
-        self.resource = resource.into();
+        // The SDK calls this before the first export, so nothing shares the exporters yet.
+        let exporters = [&mut self.retrying, &mut self.single_attempt];
+        for exporter in exporters.into_iter().filter_map(Arc::get_mut) {
+            exporter.set_resource(resource);
+        }
     }
 }

@@ -6,14 +6,14 @@
     reason = "tests: a panic is the report"
 )]
 
-use std::io::Read as _;
-use std::process::Command;
+use std::io::{BufRead as _, BufReader, Read as _};
+use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex};
 
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::State;
-use axum::http::HeaderMap;
+use axum::http::{HeaderMap, StatusCode};
 use axum::routing::post;
 use opentelemetry_proto::tonic::collector::trace::v1::trace_service_server::{
     TraceService, TraceServiceServer,
@@ -49,6 +49,11 @@ async fn child() {
     );
     println!("exports: {}", span.is_some());
     drop(span);
+    // Lets the parent decide when the service ends. By default stdin is closed.
+    tokio::task::spawn_blocking(|| std::io::stdin().read_to_end(&mut Vec::new()))
+        .await
+        .unwrap()
+        .unwrap();
     tokio::task::spawn_blocking(move || drop(telemetry))
         .await
         .unwrap();
@@ -60,8 +65,8 @@ struct Run {
     log: String,
 }
 
-/// Runs the child with these variables and no other `OTEL_*` or `RUST_LOG`.
-fn run(set: &[(&str, &str)]) -> Run {
+/// The child with these variables and no other `OTEL_*` or `RUST_LOG`.
+fn command(set: &[(&str, &str)]) -> Command {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command.args(["child", "--ignored", "--exact", "--nocapture"]);
     for (name, _) in std::env::vars_os() {
@@ -71,7 +76,11 @@ fn run(set: &[(&str, &str)]) -> Run {
         }
     }
     command.env(CHILD, "1").envs(set.iter().copied());
-    let output = command.output().unwrap();
+    command
+}
+
+fn run(set: &[(&str, &str)]) -> Run {
+    let output = command(set).output().unwrap();
     Run {
         succeeded: output.status.success(),
         exports: String::from_utf8_lossy(&output.stdout).contains("exports: true"),
@@ -285,7 +294,8 @@ async fn exports_over_both_protocols() {
                     ("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", ""),
                     ("OTEL_EXPORTER_OTLP_PROTOCOL", protocol),
                     ("OTEL_EXPORTER_OTLP_COMPRESSION", compression),
-                    ("OTEL_EXPORTER_OTLP_HEADERS", "x-token=a%20b"),
+                    ("OTEL_EXPORTER_OTLP_HEADERS", "x-token=a%20b%2541"),
+                    ("OTEL_EXPORTER_OTLP_TRACES_HEADERS", ""),
                     ("OTEL_RESOURCE_ATTRIBUTES", "service.name=theirs"),
                 ])
             });
@@ -294,7 +304,7 @@ async fn exports_over_both_protocols() {
             let [(headers, service)] = &got[..] else {
                 panic!("{what}: {got:?}; {}", run_result.log);
             };
-            assert_eq!(headers["x-token"], "a b", "{what}");
+            assert_eq!(headers["x-token"], "a b%41", "{what}");
             assert!(service.contains("theirs"), "{what}: {service}");
             let encoding = ["grpc-encoding", "content-encoding"]
                 .iter()
@@ -303,4 +313,41 @@ async fn exports_over_both_protocols() {
             assert_eq!(is_compressed, compression == "gzip", "{what}: {headers:?}");
         }
     }
+}
+
+/// A batch is sent again after a transient error, and not after a permanent one.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn retries_transient_errors_only() {
+    let statuses = [StatusCode::SERVICE_UNAVAILABLE, StatusCode::BAD_REQUEST];
+    let requests = Arc::new(Mutex::new(0));
+    let counted = Arc::clone(&requests);
+    let respond = async move |_: Bytes| {
+        let mut count = counted.lock().unwrap();
+        *count += 1;
+        statuses[(*count - 1).min(1)]
+    };
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let endpoint = format!("http://{}", listener.local_addr().unwrap());
+    let router = Router::new().route("/v1/traces", post(respond));
+    tokio::spawn(async move { axum::serve(listener, router).await });
+    let mut child = command(&[
+        ("OTEL_EXPORTER_OTLP_ENDPOINT", &endpoint),
+        ("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf"),
+        ("OTEL_BSP_SCHEDULE_DELAY", "1"),
+    ]);
+    child
+        .stdin(Stdio::piped())
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped());
+    let mut child = child.spawn().unwrap();
+    let mut log = BufReader::new(child.stderr.take().unwrap())
+        .lines()
+        .map(Result::unwrap);
+    let warning = log
+        .find(|line| line.contains("cannot export traces"))
+        .unwrap();
+    drop(child.stdin.take());
+    assert!(child.wait().unwrap().success());
+    assert!(warning.contains("400"), "{warning}");
+    assert_eq!(*requests.lock().unwrap(), 2);
 }
