@@ -1,5 +1,6 @@
 //! Why a request failed, and whether another attempt may succeed.
 
+use reqsign_core::ErrorKind;
 use reqwest::StatusCode;
 
 #[derive(Debug, thiserror::Error)]
@@ -22,6 +23,9 @@ pub enum Error {
         origin: &'static str,
         cause: Box<Self>,
     },
+    /// A credential provider failed, or a profile cannot be parsed.
+    #[error("{}", with_causes(.0))]
+    Provider(reqsign_core::Error),
     #[error("{code}: {message}")]
     Refused {
         status: StatusCode,
@@ -56,10 +60,20 @@ impl From<reqwest::Error> for Error {
     }
 }
 
+impl From<reqsign_core::Error> for Error {
+    fn from(error: reqsign_core::Error) -> Self {
+        Self::Provider(error)
+    }
+}
+
+fn with_causes(error: &dyn std::error::Error) -> String {
+    let chain = std::iter::successors(Some(error), |error| error.source());
+    Vec::from_iter(chain.map(ToString::to_string)).join(": ")
+}
+
 /// Failures that pass, and that can arrive with the status 200, 400 or 409.
-const TEMPORARY_CODES: [&str; 9] = [
+const TEMPORARY_CODES: [&str; 8] = [
     "BadDigest",
-    "IDPCommunicationError",
     "IncompleteBody",
     "InternalError",
     "OperationAborted",
@@ -121,6 +135,14 @@ impl Error {
             }
             Self::Status(status) => is_temporary(*status),
             Self::Key { cause, .. } => cause.is_temporary(),
+            // `reqsign` files a throttled metadata service and an unreachable identity provider under these kinds.
+            Self::Provider(error) => {
+                error.is_retryable()
+                    || matches!(
+                        error.kind(),
+                        ErrorKind::Unexpected | ErrorKind::CredentialInvalid
+                    )
+            }
             Self::Http(error) => !error.is_builder(),
             Self::NotStorage | Self::Stalled => true,
             Self::Url(_)

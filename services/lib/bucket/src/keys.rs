@@ -5,24 +5,25 @@ mod source;
 
 use std::fmt;
 
+use reqsign_aws_core::Credential;
 use rusty_s3::Credentials;
 use tokio::sync::Mutex;
 
 use crate::Error;
 use crate::limits::{KEY_RENEWAL_PAUSE_SECONDS, KEY_RENEWAL_SECONDS, KEY_REREAD_SECONDS};
 use crate::settings::Settings;
-use source::{Key, Source};
+use source::Source;
 
 pub(crate) struct Keys {
     source: Source,
     /// The key, and the Unix time in seconds at which it is renewed. It is locked during a renewal,
     /// so that parallel requests ask the source once.
-    held: Mutex<Option<(Key, i64)>>,
+    held: Mutex<Option<(Credential, i64)>>,
 }
 
 impl fmt::Debug for Keys {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "Keys({})", self.source.name())
+        write!(formatter, "Keys({})", self.source.name)
     }
 }
 
@@ -42,25 +43,25 @@ impl Keys {
         if let Some((key, renewal)) = &*held
             && now < *renewal
         {
-            return Ok(key.credentials.clone());
+            return Ok(signing_key(key));
         }
         let key = match self.source.fetch().await {
             Ok(key) => key,
             Err(cause) => match held.take() {
-                Some((key, _)) if key.ends.is_none_or(|ends| now < ends) => key,
+                Some((key, _)) if expiry(&key).is_none_or(|ends| now < ends) => key,
                 _ => {
-                    let (origin, cause) = (self.source.name(), Box::new(cause));
+                    let (origin, cause) = (self.source.name, Box::new(cause));
                     return Err(Error::Key { origin, cause });
                 }
             },
         };
-        let renewal = match key.ends {
+        let renewal = match expiry(&key) {
             Some(ends) => (ends - KEY_RENEWAL_SECONDS)
                 .max(now + KEY_RENEWAL_PAUSE_SECONDS)
                 .min(ends),
             None => now + KEY_REREAD_SECONDS,
         };
-        let credentials = key.credentials.clone();
+        let credentials = signing_key(&key);
         *held = Some((key, renewal));
         Ok(credentials)
     }
@@ -68,6 +69,19 @@ impl Keys {
     /// Drops a key that the storage has refused. Returns whether the source may have another one.
     pub(crate) async fn discard(&self) -> bool {
         *self.held.lock().await = None;
-        !matches!(self.source, Source::Variables(_))
+        !self.source.is_fixed()
+    }
+}
+
+/// Unix time in seconds; `None` if the source does not name an end.
+fn expiry(key: &Credential) -> Option<i64> {
+    key.expires_in.map(|time| time.as_second())
+}
+
+fn signing_key(key: &Credential) -> Credentials {
+    let (id, secret) = (&key.access_key_id, &key.secret_access_key);
+    match key.session_token.as_ref().filter(|token| !token.is_empty()) {
+        Some(token) => Credentials::new_with_token(id, secret, token),
+        None => Credentials::new(id, secret),
     }
 }

@@ -3,6 +3,7 @@
 //! `rusty_s3` signs the requests and parses the answers. `settings` finds the bucket, `keys` the
 //! key, and `request` repeats what fails for a moment.
 
+mod context;
 mod download;
 mod error;
 mod keys;
@@ -37,7 +38,7 @@ pub struct Bucket {
     /// Ends with a slash unless it is empty.
     folder: String,
     url: String,
-    /// The constants of these names in [`limits`], which tests make smaller.
+    /// Values from [`limits`], which tests make smaller.
     backoff: ExponentialBuilder,
     stall_timeout: Duration,
     part_bytes: u64,

@@ -1,16 +1,17 @@
 //! The settings of the AWS tools: environment variables, and a profile in their two files.
 
-use std::collections::BTreeMap;
-use std::io::ErrorKind;
-use std::path::PathBuf;
+use std::collections::HashMap;
 
+use futures_util::FutureExt as _;
+use reqsign_aws_core::{Profile, SharedConfig};
+use reqsign_core::Context;
 use rusty_s3::UrlStyle;
 
-use crate::Error;
+use crate::{Error, context};
 
 /// Names and values, none of them empty. It has no `Debug`, because some values are secrets.
 #[derive(Default)]
-pub(crate) struct Values(BTreeMap<String, String>);
+pub(crate) struct Values(HashMap<String, String>);
 
 impl Values {
     pub(crate) fn of_environment() -> Self {
@@ -35,99 +36,48 @@ impl Values {
     }
 }
 
-/// Where a profile is.
-#[derive(Clone)]
-pub(crate) struct Profile {
-    pub(crate) name: String,
-    config: Option<PathBuf>,
-    credentials: Option<PathBuf>,
-}
-
-impl Profile {
-    fn of(variables: &Values) -> Self {
-        let path = |variable: &str, file: &str| match variables.get(variable) {
-            Some(path) => Some(PathBuf::from(path)),
-            None => Some(
-                PathBuf::from(variables.get("HOME")?)
-                    .join(".aws")
-                    .join(file),
-            ),
-        };
-        Self {
-            name: variables.get("AWS_PROFILE").unwrap_or("default").to_owned(),
-            config: path("AWS_CONFIG_FILE", "config"),
-            credentials: path("AWS_SHARED_CREDENTIALS_FILE", "credentials"),
-        }
-    }
-
-    /// Its values in both files. A service often may not enter its home directory, so a file that
-    /// it cannot open counts as missing.
-    pub(crate) fn read(&self) -> Result<Values, Error> {
-        let mut values = Values::default();
-        for path in [&self.config, &self.credentials].into_iter().flatten() {
-            let text = match std::fs::read_to_string(path) {
-                Ok(text) => text,
-                Err(error) => match error.kind() {
-                    ErrorKind::NotFound
-                    | ErrorKind::NotADirectory
-                    | ErrorKind::PermissionDenied => {
-                        continue;
-                    }
-                    _ => {
-                        let path = path.display();
-                        return Err(Error::Setting(format!("cannot read {path}: {error}")));
-                    }
-                },
-            };
-            read_section(&text, &self.name, &mut values);
-        }
-        Ok(values)
-    }
-}
-
-/// Adds the lines `name = value` below `[PROFILE]` or `[profile PROFILE]`, indented ones included.
-fn read_section(text: &str, profile: &str, values: &mut Values) {
-    let mut is_inside = false;
-    for line in text.lines().map(str::trim) {
-        if let Some(header) = line.strip_prefix('[') {
-            let header = header.split(']').next().unwrap_or_default().trim();
-            is_inside = header.strip_prefix("profile ").unwrap_or(header).trim() == profile;
-        } else if is_inside
-            && !line.starts_with(['#', ';'])
-            && let Some((name, value)) = line.split_once('=')
-        {
-            values.set(&name.trim().to_ascii_lowercase(), value);
-        }
-    }
-}
-
 /// A variable takes precedence over the profile.
 pub(crate) struct Settings {
     pub(crate) variables: Values,
-    pub(crate) profile: Profile,
-    pub(crate) of_profile: Values,
+    pub(crate) context: Context,
+    /// `None` if the variables have the key and name no profile.
+    pub(crate) profile: Option<Profile>,
 }
 
 impl Settings {
     pub(crate) fn load(variables: Values) -> Result<Self, Error> {
-        let profile = Profile::of(&variables);
+        let context = context::of(variables.0.clone());
         // A key in the variables must not go to the provider of a profile that was not asked for.
         let is_unused =
             variables.get("AWS_ACCESS_KEY_ID").is_some() && variables.get("AWS_PROFILE").is_none();
-        let of_profile = match is_unused {
-            true => Values::default(),
-            false => profile.read()?,
+        let profile = match is_unused {
+            true => None,
+            false => SharedConfig::new()
+                .load(&context)
+                .now_or_never()
+                .transpose()?,
         };
         Ok(Self {
             variables,
+            context,
             profile,
-            of_profile,
         })
+    }
+
+    pub(crate) fn in_profile(&self, name: &str) -> Option<&str> {
+        let profile = self.profile.as_ref()?;
+        // The AWS tools also accept the settings for S3 as indented lines below `s3 =`.
+        let lines = profile.get("s3").unwrap_or_default().lines();
+        let mut for_s3 = lines.filter_map(|line| line.split_once('='));
+        let for_s3 = for_s3.find_map(|(found, value)| (found.trim() == name).then(|| value.trim()));
+        for_s3
+            .or_else(|| profile.get(name))
+            .filter(|value| !value.is_empty())
     }
 
     fn find(&self, variables: &[&str], in_profile: &str) -> Option<&str> {
         let found = variables.iter().find_map(|name| self.variables.get(name));
-        found.or_else(|| self.of_profile.get(in_profile))
+        found.or_else(|| self.in_profile(in_profile))
     }
 
     fn region(&self) -> &str {

@@ -1,28 +1,47 @@
 //! The key that a profile's `credential_process` prints. Through it, the AWS tools and others supply
 //! the keys of roles and of single sign-on.
 //!
+//! The provider of `reqsign` is not used: it rejects single quotes and hides the program's error output.
+//!
 //! Must hold: no error quotes the program's arguments or its standard output, which may hold secrets.
 
+use std::fmt;
 use std::process::Stdio;
 
-use jiff::Timestamp;
-use rusty_s3::Credentials;
+use reqsign_aws_core::Credential;
+use reqsign_core::{Context, Error, ProvideCredential};
 use serde_json::Value;
 use tokio::process::Command;
 use tokio::time::timeout;
 
-use super::source::Key;
-use crate::Error;
 use crate::limits::{KEY_PROCESS_ERROR_CHARS_MAX, KEY_TIMEOUT};
 
+/// The command line.
+pub(super) struct Process(pub(super) String);
+
+impl fmt::Debug for Process {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("Process")
+    }
+}
+
+impl ProvideCredential for Process {
+    type Credential = Credential;
+
+    async fn provide_credential(&self, _: &Context) -> Result<Option<Credential>, Error> {
+        run(&self.0).await.map(Some)
+    }
+}
+
 /// Runs the command line without a shell, which the container image does not have.
-pub(super) async fn run(line: &str) -> Result<Key, Error> {
+async fn run(line: &str) -> Result<Credential, Error> {
     let words = split(line).unwrap_or_default();
     let Some((program, arguments)) = words.split_first() else {
         let why = "credential_process must be a program and its arguments, with all quotes closed";
-        return Err(Error::Setting(why.to_owned()));
+        return Err(Error::config_invalid(why));
     };
-    let failed = |why: &str| Error::Setting(format!("the credential_process `{program}` {why}"));
+    let failed =
+        |why: &str| Error::config_invalid(format!("the credential_process `{program}` {why}"));
     let mut command = Command::new(program);
     command.args(arguments).stdin(Stdio::null());
     command.kill_on_drop(true);
@@ -69,19 +88,16 @@ fn split(line: &str) -> Option<Vec<String>> {
     quote.is_none().then_some(words)
 }
 
-fn parse(output: &[u8]) -> Option<Key> {
+fn parse(output: &[u8]) -> Option<Credential> {
     let json: Value = serde_json::from_slice(output).ok()?;
     if json["Version"].as_u64() != Some(1) {
         return None;
     }
     let text = |name: &str| json[name].as_str().filter(|value| !value.is_empty());
-    let (id, secret) = (text("AccessKeyId")?, text("SecretAccessKey")?);
-    let ends = text("Expiration").map(str::parse::<Timestamp>);
-    Some(Key {
-        credentials: match text("SessionToken") {
-            Some(token) => Credentials::new_with_token(id, secret, token),
-            None => Credentials::new(id, secret),
-        },
-        ends: ends.transpose().ok()?.map(Timestamp::as_second),
+    Some(Credential {
+        access_key_id: text("AccessKeyId")?.to_owned(),
+        secret_access_key: text("SecretAccessKey")?.to_owned(),
+        session_token: text("SessionToken").map(str::to_owned),
+        expires_in: text("Expiration").map(str::parse).transpose().ok()?,
     })
 }

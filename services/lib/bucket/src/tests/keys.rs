@@ -167,10 +167,15 @@ fn names_the_remedy_for_a_role_or_single_sign_on() {
 async fn exchanges_the_current_token_of_a_pod() {
     let answer = |request: &Request| {
         let form = String::from_utf8_lossy(&request.body);
-        let token = form.split("WebIdentityToken=").nth(1).unwrap();
+        let token = form
+            .split('&')
+            .find_map(|field| field.strip_prefix("WebIdentityToken="))
+            .unwrap();
         let xml = format!(
-            "<Credentials><SessionToken>t</SessionToken><SecretAccessKey>s</SecretAccessKey>\
-             <Expiration>{END}</Expiration><AccessKeyId>for-{token}</AccessKeyId></Credentials>"
+            "<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>\
+             <SessionToken>t</SessionToken><SecretAccessKey>s</SecretAccessKey>\
+             <Expiration>{END}</Expiration><AccessKeyId>for-{token}</AccessKeyId>\
+             </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>"
         );
         Response::new(200, xml)
     };
@@ -188,6 +193,10 @@ async fn exchanges_the_current_token_of_a_pod() {
     let form = String::from_utf8(server.requests().remove(0).body).unwrap();
     assert!(form.contains("Action=AssumeRoleWithWebIdentity"), "{form}");
     assert!(form.contains("RoleArn=arn%3Arole"), "{form}");
+    let path = file.path().to_str().unwrap().to_owned();
+    drop(file);
+    let error = keys.current(END_SECONDS).await.unwrap_err().to_string();
+    assert!(error.contains(&path), "{error}");
 }
 
 #[tokio::test]
@@ -221,7 +230,7 @@ async fn takes_the_role_of_a_machine_at_the_named_address() {
             .strip_prefix("/latest/meta-data/iam/security-credentials/");
         match (request.method.as_str(), role) {
             ("PUT", None) if request.path == "/latest/api/token" => Response::new(200, "session"),
-            ("GET", Some("")) if has_token => Response::new(200, "chat\n"),
+            ("GET", Some("")) if has_token => Response::new(200, "chat"),
             ("GET", Some("chat")) if has_token => role_key("of-the-machine"),
             _ => Response::new(401, ""),
         }
