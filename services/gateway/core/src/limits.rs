@@ -34,7 +34,7 @@ fn prune<K: Eq + Hash, V>(map: &mut HashMap<K, V>, mut is_used: impl FnMut(&mut 
 /// The maximum size of a client frame. It exceeds the message limit, because JSON escapes such as
 /// `\u0000` add bytes.
 pub(crate) const FRAME_BYTES_MAX: usize = 64 * 1024;
-/// The maximum size of a `start` or `resume` frame, in which older clients list all their rooms.
+/// The maximum size of a `start` or `resume` frame, in which a client may list all its rooms.
 /// About 80,000 rooms fit.
 pub(crate) const ROOMS_FRAME_BYTES_MAX: usize = 1024 * 1024;
 /// A `start` or `resume` frame above `FRAME_BYTES_MAX` costs one more token of the frame rate limit
@@ -382,7 +382,7 @@ mod tests {
     fn timers_fit_the_promised_bounds() {
         // A client gets an answer to every command.
         assert!(SUBMIT_TIMEOUT + ROUTER_TICK < Duration::from_secs(5));
-        // Within a second, a gateway notices a paused leader that it has to poll (an older version).
+        // Within a second, a gateway notices a paused leader that it has to poll.
         assert!(POLL_INTERVAL + POLL_TIMEOUT < Duration::from_secs(1));
         // A shutdown closes all sockets.
         assert!(DRAIN_TIMEOUT + CLOSE_TIMEOUT <= Duration::from_secs(4));

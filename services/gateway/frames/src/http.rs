@@ -70,7 +70,7 @@ pub struct MessagesAnswer {
     /// Pins are sorted newest first. Replies and versions are sorted oldest first.
     pub events: Vec<Event>,
     pub more: bool,
-    /// The caller's thread state, returned with replies. Omitted until all replicas are upgraded.
+    /// The caller's thread state, returned with replies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub thread: Option<ThreadState>,
 }
@@ -157,7 +157,7 @@ pub struct SearchHit {
     pub author: Person,
     /// The message text around the matches, in order.
     pub snippet: Vec<SnippetPiece>,
-    /// The whole message, as in history. Older replicas omit it.
+    /// The whole message, as in history.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub message: Option<Event>,
     /// The `seq` of the parent message, for a reply.
@@ -214,7 +214,7 @@ pub struct Thread {
     pub replies: u64,
     /// The latest reply.
     pub last: LastReply,
-    /// The caller's read state in the thread. Omitted until all replicas are upgraded.
+    /// The caller's read state in the thread.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub state: Option<ThreadState>,
 }

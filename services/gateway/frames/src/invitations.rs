@@ -24,8 +24,6 @@ pub struct CreateInvitation {
     #[cfg_attr(feature = "openapi", schemars(range(max = limits::INVITATION_USES_MAX)))]
     pub max_uses: Option<u32>,
     /// When the invitation expires, in Unix milliseconds. If omitted or 0, it never expires.
-    /// Requires `max_uses`, so that an older gateway rejects the request instead of ignoring the
-    /// expiry.
     #[serde(
         skip_serializing_if = "super::event::is_zero",
         deserialize_with = "number",

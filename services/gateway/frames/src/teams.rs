@@ -99,7 +99,7 @@ pub struct TeamAnswer {
     /// they append the name to the path.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub call_url: Option<String>,
-    /// Whether clients may store recent messages on the device. Omitted by older gateways.
+    /// Whether clients may store recent messages on the device.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub device_history: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none", default)]

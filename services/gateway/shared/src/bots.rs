@@ -5,9 +5,8 @@ use std::fmt::Debug;
 use content::emoji::with_emoji;
 use futures_util::future::BoxFuture;
 use proto::v1::{BotInfo, ListBotsRequest};
-use tonic::Code;
 
-use frames::ids::{Slot, UserId};
+use frames::ids::UserId;
 use frames::{CommandAnswer, CommandEntry, Me, RoomKind, RoomSummary};
 use gateway_core::errors::Error;
 use gateway_core::limits::EMOJI_BYTES_MAX;
@@ -16,12 +15,7 @@ use gateway_core::replicas::Replicas;
 /// The bots that have settings, reports or a position. `UserId(0)`: for the gateway itself.
 pub async fn list(replicas: &Replicas, user: UserId) -> Result<Vec<BotInfo>, Error> {
     let request = ListBotsRequest { user: user.0 };
-    match replicas.reads.query_at(Slot(0), request).await {
-        // Replicas of a release know no such bots.
-        Err(status) if status.code() == Code::Unimplemented => Ok(Vec::new()),
-        Err(status) => Err(Error::from_admin_status(&status)),
-        Ok(found) => Ok(found.bots),
-    }
+    Ok(replicas.reads.query_as_admin(request).await?.bots)
 }
 
 pub fn commands(bot: &BotInfo) -> impl Iterator<Item = CommandEntry> {

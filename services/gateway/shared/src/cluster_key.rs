@@ -1,8 +1,7 @@
 //! The cluster's key: a P-256 private key that all gateways share through the replicated state.
 //!
 //! It signs links and Web Push requests, and the keys of encrypted tokens are derived from it. Replicas
-//! store it with `StartPush` and return it with any user's notification preferences. Both are released
-//! formats, so every version in a rolling upgrade finds the same key.
+//! store it with `StartPush` and return it with any user's notification preferences.
 
 use proto::v1::{GetNotificationPreferencesRequest, StartPush, command};
 use uuid::Uuid;
@@ -27,7 +26,7 @@ pub async fn get(replicas: &Replicas) -> Result<Vec<u8>, Error> {
     let cid = Cid(Uuid::now_v7());
     match replicas.router.execute(UserId(0), cid, body).await {
         Ok(outcome) => read(replicas, Slot(outcome.slot)).await,
-        // For example, a replica is too old for the command.
+        // For example, the cluster has no quorum.
         Err(_) => Ok(key),
     }
 }

@@ -35,9 +35,7 @@ pub async fn writable(
     room: RoomId,
 ) -> Result<RoomSummary, Error> {
     let found = replicas.reads.query(request_for(user, room)).await?;
-    // A replica of an early release ignores the selection.
-    let mut rooms = found.rooms.into_iter().map(convert::summary);
-    let room = rooms.find(|found| found.id == room);
+    let room = found.rooms.into_iter().next().map(convert::summary);
     let room = room.ok_or_else(|| Error::no_such("room"))?;
     if !room.joined {
         return Err(Error::new(NotMember, "join the room first"));

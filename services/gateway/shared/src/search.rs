@@ -90,7 +90,7 @@ impl SearchQuery {
                 })?;
                 let (after_ms, before_ms) = match operator {
                     "before" => (None, Some(start)),
-                    // Unlike in Slack, this includes the day. Released clients rely on that.
+                    // Unlike in Slack, this includes the day.
                     "after" if period::is_numeric_day(text) => (Some(start), None),
                     "after" => (Some(end), None),
                     _ => (Some(start), Some(end)),

@@ -159,8 +159,7 @@ impl Auth {
     }
 
     /// As `require_confirmed`, but only for accounts with two-factor authentication. This is for
-    /// sensitive routes that older clients also call: those clients cannot confirm a session, and
-    /// cannot sign in to such an account anyway.
+    /// sensitive routes that the manual lets scripts call with only a password.
     pub async fn require_confirmed_if_protected(&self, caller: &Identity) -> Result<(), Error> {
         match caller.user.terms.has_second_factor {
             true => self.require_confirmed(caller).await,

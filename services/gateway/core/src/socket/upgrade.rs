@@ -33,15 +33,13 @@ pub(crate) const SUBPROTOCOL: &str = "chatterbox.v1.json";
 /// lower, so that the client learns why.
 const FRAME_BYTES_HARD: usize = ROOMS_FRAME_BYTES_MAX + FRAME_BYTES_MAX;
 
-/// The options in the URL's query string. The defaults keep the behaviour that older clients expect. Unknown
-/// parameters are ignored, as older gateways do.
+/// The options in the URL's query string. Unknown parameters are ignored.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Parameters {
     /// Whether the client gets slot numbers, until it changes that with a `slots` frame.
     pub(super) wants_slots: bool,
-    /// Whether the gateway may delay the client's read markers. An older web app sends no marker
-    /// until the previous marker is answered, so a delay could lose its last marker when the tab
-    /// closes.
+    /// Whether the gateway may delay the client's read markers. A client must opt in: if it sends no
+    /// marker until the previous one is answered, a delay could lose its last marker when it closes.
     pub(super) markers_may_wait: bool,
 }
 

@@ -2,7 +2,7 @@
 //!
 //! WebKit accepts only absolute links in a declarative push message, and only the browser knows the
 //! host and path that it uses. The URL is stored as the fragment of the subscription's endpoint. HTTP
-//! clients never send a fragment, so released gateways can use the same subscription.
+//! clients never send a fragment to the push service.
 
 use proto::limits::{PUSH_APP_URL_BYTES_MAX, PUSH_ENDPOINT_BYTES_MAX};
 use proto::v1::PushSubscription;

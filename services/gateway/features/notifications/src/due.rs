@@ -55,8 +55,7 @@ pub(super) async fn read(
     // a follower. A replica that lacks the message would answer as if it had been deleted.
     let slot = Slot(event >> EVENT_ORDINAL_BITS);
     let page = list(reads, user, event.saturating_sub(1), slot).await?;
-    // A replica of an older version responds with a whole page.
-    let mut all = page.unwrap_or_default().notifications.into_iter();
-    let found = all.find(|found| (found.event, found.user) == (event, user.0));
+    let found = page.and_then(|page| page.notifications.into_iter().next());
+    let found = found.filter(|found| found.event == event);
     Ok(found.and_then(at_present))
 }

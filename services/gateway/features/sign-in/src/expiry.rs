@@ -24,7 +24,6 @@ impl ExpiryJob {
 
     /// `None`: sessions do not expire.
     async fn next_end_ms(&self) -> Result<Option<u64>, Error> {
-        // During an upgrade no replica may know this query, and asking the leader logs no warning.
         let jobs = self.replicas.reads.query_leader(GetJobsRequest::default());
         let jobs = jobs.await?.ok_or_else(Error::behind)?;
         Ok(Some(jobs.next_session_end_ms).filter(|at_ms| *at_ms > 0))

@@ -121,7 +121,6 @@ impl SignIn {
         &self.auth.replicas
     }
 
-    /// Replicas of a release answer with the defaults.
     async fn setup(&self) -> Result<Setup, Error> {
         let request = GetSettingsRequest {
             with_providers: true,

@@ -10,18 +10,14 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use proto::v1::apply_identity::Occasion;
-use proto::v1::command::Body;
 use proto::v1::get_credentials_request::Of;
-use proto::v1::{
-    CreateSession, GetCredentialsRequest, GetCredentialsResponse, Proof, Role, SignInMethod,
-};
+use proto::v1::{GetCredentialsRequest, GetCredentialsResponse, Proof, Role, SignInMethod};
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use super::directory::{Login, Verdict};
 use super::sessions::{FirstFactor, NewSession, Pending, SignedIn};
 use super::{NO_USER, Setup, SignIn};
-use crate::devices::device_name;
 use frames::ErrorCode::{PasswordsOff, ProviderFailed, SecondFactorNeeded};
 use frames::Password;
 use frames::ids::UserId;
@@ -112,14 +108,6 @@ async fn sign_in(
             return Ok(started);
         }
         proof.second = Some(state.verify_code(&account, code).await?);
-    } else if let FirstFactor::Password(password_slot) = by {
-        // The released command, because the other one waits for the end of an upgrade.
-        let body = Body::CreateSession(CreateSession {
-            token_hash: new.token.hash().to_vec(),
-            password_slot,
-            device: device_name(&headers),
-        });
-        return Ok(state.submit_session(&new, user, body).await?);
     }
     Ok(state.start_session(&new, user, proof).await?)
 }

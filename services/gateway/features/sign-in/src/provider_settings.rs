@@ -55,7 +55,7 @@ pub(super) fn from_json(
     let kind = match (settings.openid, settings.directory) {
         (Some(openid), None) => {
             let mut openid = openid_from_json(&openid, secret.trim())?;
-            // Released clients do not know this setting, and must not reset it.
+            // A request that omits this setting keeps its value.
             let earlier = stored.and_then(|one| one.openid()?.recheck_minutes);
             openid.recheck_minutes = openid.recheck_minutes.or(earlier);
             Kind::Openid(openid)

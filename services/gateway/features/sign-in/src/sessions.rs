@@ -95,15 +95,6 @@ impl SignIn {
             device: device_name(new.headers),
             proof: Some(proof),
         });
-        self.submit_session(new, user, body).await
-    }
-
-    pub(super) async fn submit_session(
-        &self,
-        new: &NewSession<'_>,
-        user: UserId,
-        body: Body,
-    ) -> Result<SignedIn, Error> {
         self.replicas().submit(user, new.cid, body).await?;
         // Retrying a sign-in does not revive its session if that has ended.
         let started = self.started(new).await?;

@@ -179,7 +179,7 @@ impl Lease {
                 failures = 0;
                 continue;
             };
-            // Normal during an election, and during an upgrade until all voters know the command.
+            // Normal during an election.
             tracing::debug!(%error, "cannot renew the job lease, will retry");
             let pause = backoff(failures, JOB_OUTAGE_PAUSE_MIN, JOB_OUTAGE_PAUSE_MAX);
             sleep(pause).await;
@@ -216,8 +216,7 @@ impl Lease {
         self.renew(history).await
     }
 
-    /// Reads the lease at the leader. A leader of a release fails here, and must not get the command:
-    /// it would end the stream that carries the commands of all users of this gateway.
+    /// Reads the lease at the leader.
     async fn read(&self) -> Result<Jobs, Error> {
         let response = self.replicas.reads.query_leader(GetJobsRequest::default());
         let jobs = response.await?.ok_or_else(Error::behind)?.jobs;

@@ -49,7 +49,6 @@ impl HuddleJob {
 
     async fn reload(&self) -> Result<(), Error> {
         let reading = self.freshness.begin();
-        // During an upgrade no replica may know this query, and asking the leader logs no warning.
         let listed = self
             .replicas
             .reads

@@ -75,7 +75,6 @@ impl Kind for ReminderJob {
     const PACE: Pace = REMINDER_PACE;
 
     async fn find(&self, _: bool) -> Result<Found<()>, Error> {
-        // During an upgrade no replica may know this query, and asking the leader logs no warning.
         let jobs = self.replicas.reads.query_leader(GetJobsRequest::default());
         let jobs = jobs.await?.ok_or_else(Error::behind)?;
         let mut found = Found::default();

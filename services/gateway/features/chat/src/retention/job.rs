@@ -49,7 +49,6 @@ impl RetentionJob {
     }
 
     async fn page(&self, after_room: u64) -> Result<GetRetentionResponse, Error> {
-        // During an upgrade no replica may know this query, and asking the leader logs no warning.
         let request = GetRetentionRequest {
             now_ms: now_ms(),
             after_room: Some(after_room),

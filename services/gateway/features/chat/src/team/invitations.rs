@@ -1,12 +1,9 @@
 //! The routes for invitations: admins manage them, and a visitor checks one before signing up.
-//!
-//! Must hold: a request with an expiry time never creates an invitation that does not expire, even during a
-//! rolling upgrade. Such a request has `max_uses` instead of `uses`, so an older gateway rejects it. It
-//! becomes the command `CreateInvitationWithTerms`, which an older leader rejects.
 
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
+use proto::limits::INVITATION_USES_MAX;
 use proto::v1::{
     self, CheckInvitationRequest, CheckInvitationResponse, CreateInvitationWithTerms,
     ListInvitationsRequest, RevokeInvitation, command, outcome,
@@ -70,37 +67,32 @@ async fn create(
     }
 }
 
-/// Prefers `CreateInvitation`, because `CreateInvitationWithTerms` is rejected until all voters are upgraded.
 fn create_command(
     request: &CreateInvitation,
     parent_hash: Vec<u8>,
 ) -> Result<command::Body, Error> {
     let secret_hash = secret_hash("invitation", &request.secret)?;
-    let invitation = |uses| v1::CreateInvitation {
+    let uses = match (request.uses, request.max_uses) {
+        (Some(0), None) => {
+            let message = format!("uses: must be 1 to {INVITATION_USES_MAX}");
+            return Err(Error::bad_request(message));
+        }
+        (Some(uses), None) | (None, Some(uses)) => uses,
+        _ => return Err(Error::bad_request("send either uses or max_uses")),
+    };
+    let invitation = v1::CreateInvitation {
         secret_hash,
         uses,
         role: request.role.to_wire().into(),
         room: request.room.map_or(0, |room| room.0),
         parent_hash,
     };
-    match (request.uses, request.max_uses, request.until_ms) {
-        (Some(uses), None, 0) | (None, Some(uses @ 1..), 0) => {
-            Ok(command::Body::CreateInvitation(invitation(uses)))
-        }
-        (None, Some(uses), until_ms) => {
-            let invitation = Some(invitation(uses));
-            let terms = CreateInvitationWithTerms {
-                invitation,
-                until_ms,
-                ..Default::default()
-            };
-            Ok(command::Body::CreateInvitationWithTerms(terms))
-        }
-        (Some(_), None, _) => Err(Error::bad_request(
-            "until_ms: requires max_uses instead of uses",
-        )),
-        _ => Err(Error::bad_request("send either uses or max_uses")),
-    }
+    let terms = CreateInvitationWithTerms {
+        invitation: Some(invitation),
+        until_ms: request.until_ms,
+        ..Default::default()
+    };
+    Ok(command::Body::CreateInvitationWithTerms(terms))
 }
 
 async fn revoke(

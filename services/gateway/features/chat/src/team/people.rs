@@ -1,4 +1,4 @@
-//! The list of people. Released web apps load all of it after each reconnect, so the gateway keeps a
+//! The list of people. A client may load all of it after each reconnect, so the gateway keeps a
 //! compressed copy.
 //!
 //! Must hold: the copy is as current as a read, and goes only to users whom it lists as insiders.

@@ -62,9 +62,7 @@ impl Recipient {
             Kind::RoomRestored => "unarchive",
         };
         let found = self.bot.query(self.bot.room_request(change.room)).await?;
-        // A replica of an earlier release ignores the selection.
-        let room = found.rooms.into_iter().find(|one| one.room == change.room);
-        let Some(room) = room.map(convert::summary) else {
+        let Some(room) = found.rooms.into_iter().next().map(convert::summary) else {
             return Ok(None);
         };
         let name = match room.about.kind {
