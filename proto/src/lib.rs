@@ -12,11 +12,13 @@ pub mod names;
 pub mod placement;
 mod progress;
 mod query;
+pub mod reasons;
 mod sign_in;
 mod team_changes;
 pub mod versions;
 
 pub use query::Query;
+pub use reasons::Reason;
 
 /// An event id is its slot, followed by this many bits for its position in the slot. Stored ids and
 /// the state machine's SQL depend on the value.

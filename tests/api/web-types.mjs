@@ -21,6 +21,8 @@ const aliases = {
 
 const { openapi, info, components } = JSON.parse(readFileSync(source, "utf8"));
 const { schemas } = components;
+// The API may add reasons, but the type checker must reject a misspelt one.
+schemas.ErrorReason.enum = schemas.ErrorReason["x-extensible-enum"];
 const types = astToString(await openapiTS({ openapi, info, components: { schemas } }));
 const wanted = [
   `// Generated from the gateway's openapi.json by \`${command}\`; do not edit.`,

@@ -45,7 +45,7 @@ impl Features {
             tracing::warn!(%error, "cannot set up TLS, so push notifications are disabled");
         });
         let outgoing = outgoing.ok();
-        // Not an error, because earlier releases start with such a value.
+        // Not an error, so that an installation with such a value still starts.
         if options.ignores_public_url() {
             tracing::warn!(
                 public_url = options.public_url,

@@ -7,6 +7,8 @@
 #[cfg(feature = "openapi")]
 mod description;
 #[cfg(test)]
+mod reasons;
+#[cfg(test)]
 #[cfg(feature = "openapi")]
 mod variants;
 

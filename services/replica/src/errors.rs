@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use machine::QueryError;
 use paxos::ids::Slot;
+use proto::Reason;
 use tonic::{Code, Status};
 use uuid::Uuid;
 
@@ -90,8 +91,8 @@ pub(crate) enum RpcError {
     WrongCluster(String),
     #[error("unknown shard {found}; this replica serves shard {own}")]
     UnknownShard { found: u32, own: u32 },
-    /// This replica has not applied the required slot yet. Gateways recognise the word "behind" in
-    /// the message, and ask another replica.
+    /// This replica has not applied the required slot yet. Gateways then ask another replica.
+    // COMPAT(1.1): delete this comment. Until then, keep "behind" here and "no such" below, which its gateways match.
     #[error("this replica is behind: slot {applied} is applied, {required} is required")]
     Behind { applied: Slot, required: Slot },
     #[error("slot {required} is in the past; the applied slot is {applied}")]
@@ -108,7 +109,7 @@ pub(crate) enum RpcError {
     #[error("no such {0}")]
     NotFound(&'static str),
     #[error("{0}")]
-    Forbidden(String),
+    Forbidden(String, Option<Reason>),
     #[error("this replica does not support this kind of query; upgrade it, or use another replica")]
     UnknownQuery,
     #[error("bug: a query got the wrong kind of response; please report it")]
@@ -130,7 +131,9 @@ impl From<QueryError> for RpcError {
         match error {
             QueryError::Invalid(why) => Self::InvalidArgument(why),
             QueryError::NotFound(what) => Self::NotFound(what),
-            QueryError::NotMember | QueryError::RoleTooLow => Self::Forbidden(error.to_string()),
+            QueryError::NotMember | QueryError::RoleTooLow => {
+                Self::Forbidden(error.to_string(), error.reason())
+            }
             QueryError::State(error) => Self::State(error),
         }
     }
@@ -158,7 +161,7 @@ impl From<RpcError> for Status {
                 Code::ResourceExhausted
             }
             RpcError::NotFound(_) => Code::NotFound,
-            RpcError::Forbidden(_) => Code::PermissionDenied,
+            RpcError::Forbidden(..) => Code::PermissionDenied,
             RpcError::UnknownQuery => Code::Unimplemented,
             RpcError::WrongResponse => Code::Internal,
             RpcError::InvalidArgument(_) => Code::InvalidArgument,
@@ -175,7 +178,13 @@ impl From<RpcError> for Status {
                 Code::Internal
             }
         };
-        let mut status = Self::new(code, error.to_string());
+        let reason = match &error {
+            RpcError::Behind { .. } => Some(Reason::BEHIND),
+            RpcError::NotFound(what) => Reason::not_found(what),
+            RpcError::Forbidden(_, reason) => *reason,
+            _ => None,
+        };
+        let mut status = proto::reasons::status(code, reason, error.to_string());
         if let RpcError::NotLeader(_, Some((node, address))) = &error {
             let metadata = status.metadata_mut();
             metadata.insert("leader-node", (*node).into());

@@ -259,8 +259,8 @@ test("asks before it schedules a command as a message", async () => {
 });
 
 test("says that an upgrade is under way, keeps the text, and recovers by itself", async () => {
-  const error = { code: "not_found", message: "there is no such address", temporary: false };
-  await alice.page.route(/api\/v1\/later/, (route) => route.fulfill({ status: 404, json: { error } }));
+  const error = { code: "overloaded", reason: "upgrade_in_progress", message: "", temporary: true };
+  await alice.page.route(/api\/v1\/later/, (route) => route.fulfill({ status: 503, json: { error } }));
   await alice.id("composer").fill("After the upgrade");
   await scheduleForTomorrow(alice);
   await expect(alice.id("schedule-error")).toContainText("in the middle of an upgrade");

@@ -905,7 +905,7 @@ export interface components {
             room?: number | null;
             /** @description 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`. */
             secret: string;
-            /** @description When the invitation expires, in Unix milliseconds. If omitted or 0, it never expires.  Requires `max_uses`, so that an older gateway rejects the request instead of ignoring the  expiry. */
+            /** @description When the invitation expires, in Unix milliseconds. If omitted or 0, it never expires. */
             until_ms?: number;
             /** @description How many accounts the invitation can create: 1 to 1000. Send either `uses` or `max_uses`. */
             uses?: number | null;
@@ -1197,8 +1197,9 @@ export interface components {
         /** @description A request failed. */
         ErrServerFrame: {
             code: components["schemas"]["ErrorCode"];
-            /** @description A human-readable explanation. Clients should check `code` instead of parsing this text. */
+            /** @description An explanation in English. It can change, so check `code` and `reason` instead. */
             message: string;
+            reason: components["schemas"]["ErrorReason"];
             /** @description The `cid` of the request, if the frame had one. */
             ref?: components["schemas"]["Cid"];
             /** @description How long to wait before trying again. */
@@ -1215,21 +1216,29 @@ export interface components {
         ErrorAnswer: {
             error: components["schemas"]["ErrorBody"];
         };
-        /** @description An HTTP error. It has the same fields as an `err` frame. */
+        /** @description An HTTP error. An `err` frame has the same fields, except `param`. */
         ErrorBody: {
             code: components["schemas"]["ErrorCode"];
-            /** @description A human-readable explanation. Clients should check `code` instead of parsing this text. */
+            /** @description An explanation in English. It can change, so check `code` and `reason` instead. */
             message: string;
+            /** @description The invalid request field or search term. Only some errors name it. */
+            param?: string;
+            reason: components["schemas"]["ErrorReason"];
             /** @description How long to wait before trying again. */
             retry_ms?: number;
             /** @description The same request may succeed later. */
             temporary: boolean;
         };
         /**
-         * @description Why a request failed. See "Errors" in docs/protocol.md for the HTTP status of each code. `bad_request`: The input is invalid. The message names the field and the allowed values. `unauthenticated`: The session is missing, expired or revoked. `forbidden_origin`: The request comes from another website. `forbidden`: The user's role or the room type does not allow the action. `not_found`: The resource does not exist or is hidden from the user. `second_factor_needed`: The password is correct, but the account also requires a second factor. `second_factor_missing`: The team requires two-factor authentication, and the user must set it up first. `confirmation_needed`: A sensitive change needs `POST /api/v1/me/confirm` first. `locked`: Authenticator app codes are temporarily blocked after too many wrong attempts. `passwords_off`: The user must sign in through an identity provider. `link_needed`: An existing account has the same email address. Its user must link the identity provider  first. `not_admitted`: The identity provider authenticated the user, but the user is not allowed on this server. `provider_failed`: The identity provider or LDAP server is unreachable or sent an invalid response. `sign_up_closed`: Sign-up is closed, or needs a valid invitation. `room_archived`: The room is read-only. `huddle_full`: The huddle has its maximum number of participants. `turn_missing`: Huddles are set to relay only, but there is no TURN server. `too_large`: A size limit was exceeded. `rate_limited`: A rate or count limit was exceeded. `no_quorum`: A majority of the replicas is unreachable. `overloaded`: The gateway or the leader is overloaded. `behind`: No replica has applied the slot that the client has seen. `no_space`: The disks of the replicas are full. `internal`: A bug, or an outage between gateway and replicas.
+         * @description The category of an error. See "Errors" in docs/protocol.md for the HTTP status of each code. `bad_request`: The input is invalid. The message names the field and the allowed values. `unauthenticated`: The session is missing, expired or revoked. `forbidden_origin`: The request comes from another website. `forbidden`: The user's role or the room type does not allow the action. `not_found`: The resource does not exist or is hidden from the user. `second_factor_needed`: The password is correct, but the account also requires a second factor. `second_factor_missing`: The team requires two-factor authentication, and the user must set it up first. `confirmation_needed`: A sensitive change needs `POST /api/v1/me/confirm` first. `locked`: Authenticator app codes are temporarily blocked after too many wrong attempts. `passwords_off`: The user must sign in through an identity provider. `link_needed`: An existing account has the same email address. Its user must link the identity provider  first. `not_admitted`: The identity provider authenticated the user, but the user is not allowed on this server. `provider_failed`: The identity provider or LDAP server is unreachable or sent an invalid response. `sign_up_closed`: Sign-up is closed, or needs a valid invitation. `room_archived`: The room is read-only. `huddle_full`: The huddle has its maximum number of participants. `turn_missing`: Huddles are set to relay only, but there is no TURN server. `too_large`: A size limit was exceeded. `rate_limited`: A rate or count limit was exceeded. `no_quorum`: A majority of the replicas is unreachable. `overloaded`: The gateway or the leader is overloaded. `behind`: No replica has applied the slot that the client has seen. `no_space`: The disks of the replicas are full. `internal`: A bug, or an outage between gateway and replicas.
          * @enum {string}
          */
         ErrorCode: "not_member" | "name_taken" | "wrong_credentials" | "bad_request" | "unauthenticated" | "forbidden_origin" | "forbidden" | "not_found" | "second_factor_needed" | "second_factor_missing" | "confirmation_needed" | "locked" | "passwords_off" | "link_needed" | "not_admitted" | "provider_failed" | "sign_up_closed" | "room_archived" | "huddle_full" | "turn_missing" | "too_large" | "rate_limited" | "no_quorum" | "overloaded" | "behind" | "no_space" | "internal";
+        /**
+         * @description The cause of an error, or else its code. A reason never changes, but later versions add new ones. See docs/integrate/error-reasons.md.
+         * @enum {string}
+         */
+        ErrorReason: "account_creation_disabled" | "account_deactivated" | "account_erased" | "account_inactive" | "account_managed_by_provider" | "account_quota_exceeded" | "already_signed_in" | "announcement_room" | "bad_request" | "behind" | "blocked_by_user" | "blocks_too_large" | "body_too_long" | "bot_access_requires_owner" | "bot_cannot_join_huddle" | "bot_has_request_url" | "bot_not_found" | "bot_token_requires_owner" | "cannot_archive_default_room" | "cannot_block_user" | "cannot_change_bot_password" | "cannot_edit_huddle" | "cannot_edit_poll" | "cannot_email_reset_link" | "cannot_erase_own_account" | "cannot_erase_own_rooms" | "cannot_hide_room" | "cid_reused" | "cluster_room_read_only" | "confirmation_needed" | "credential_used_or_expired" | "default_room_must_stay_public" | "delivery_claimed" | "email_invitation_single_use" | "emoji_name_taken" | "empty_message" | "expiring_token" | "export_in_progress" | "external_id_taken" | "file_not_found" | "file_too_large" | "forbidden" | "forbidden_origin" | "group_change_requires_owner" | "group_not_found" | "home_tab_disabled" | "hourly_member_limit" | "hourly_mention_limit" | "hourly_room_limit" | "huddle_full" | "huddles_disabled" | "identity_already_linked" | "identity_source_changed" | "image_too_large" | "import_in_progress" | "imported_bot_not_found" | "insufficient_role" | "insufficient_scope" | "integration_account" | "internal" | "invalid_authorization_code" | "invalid_bot_action" | "invalid_bot_commands" | "invalid_bot_event_kind" | "invalid_bot_subscriptions" | "invalid_bot_urls" | "invalid_call_url" | "invalid_cid" | "invalid_cluster_event" | "invalid_colour" | "invalid_default_rooms" | "invalid_device_name" | "invalid_direct_room_size" | "invalid_email" | "invalid_emoji" | "invalid_emoji_name" | "invalid_exempt_members" | "invalid_file_name" | "invalid_group_description" | "invalid_huddle_mode" | "invalid_import_step" | "invalid_invitation" | "invalid_invitation_expiry" | "invalid_invitation_uses" | "invalid_language" | "invalid_lease" | "invalid_link_preview" | "invalid_name_characters" | "invalid_name_length" | "invalid_notification_level" | "invalid_notification_preferences" | "invalid_outgoing_webhook" | "invalid_password_hash" | "invalid_password_length" | "invalid_password_link" | "invalid_poll_choice" | "invalid_poll_end" | "invalid_poll_options" | "invalid_poll_question" | "invalid_pronouns" | "invalid_provider" | "invalid_push_subscription" | "invalid_retention_policy" | "invalid_role" | "invalid_room_name_characters" | "invalid_room_name_length" | "invalid_second_factor" | "invalid_sections" | "invalid_shortcuts" | "invalid_sign_in_policy" | "invalid_sign_up_mode" | "invalid_slash_command" | "invalid_status" | "invalid_team_name" | "invalid_ticket" | "invalid_time_zone" | "invalid_title" | "invalid_token_hash" | "invalid_topic" | "invalid_trigger_words" | "invalid_upload_chunk" | "invalid_view" | "invitation_expired" | "invitation_not_found" | "invitation_required" | "invitation_revoked" | "invitation_used_up" | "last_owner" | "last_second_factor" | "last_sign_in_method" | "lease_held" | "link_needed" | "locked" | "malformed_credentials" | "message_deleted" | "message_not_found" | "message_too_long" | "name_taken" | "no_quorum" | "no_space" | "not_admitted" | "not_allowed_in_direct_room" | "not_author" | "not_found" | "not_member" | "not_own_session" | "notifications_claimed" | "overloaded" | "own_message" | "owner_exists" | "passkey_rejected" | "password_changed" | "password_insufficient" | "password_reset_requires_owner" | "password_sign_up_disabled" | "password_too_common" | "passwords_off" | "poll_ended" | "poll_not_found" | "producer_session_closed" | "provider_changed" | "provider_failed" | "provider_not_found" | "provider_required" | "public_provider_unrestricted" | "rate_limited" | "reactivation_requires_owner" | "reminder_not_found" | "room_archived" | "room_mention_restricted" | "room_name_mismatch" | "room_name_taken" | "room_not_found" | "room_on_legal_hold" | "route_not_found" | "scheduled_message_not_found" | "scope_required" | "search_empty" | "search_filter_conflict" | "search_filter_in_or" | "search_filter_negated" | "search_filter_unknown" | "search_invalid_date" | "search_too_many_words" | "second_factor_missing" | "second_factor_needed" | "second_factor_not_set_up" | "sequence_gap" | "sequence_used" | "server_bug" | "server_quota_exceeded" | "session_required" | "setup_link_required" | "shutting_down" | "sign_in_expired" | "sign_up_closed" | "single_choice_poll" | "slash_command_not_found" | "slash_command_taken" | "sso_required" | "stream_not_found" | "stream_offset_mismatch" | "stream_too_large" | "sync_approval_mismatch" | "thread_not_found" | "time_in_past" | "time_too_far" | "token_expired_or_revoked" | "token_in_use" | "too_large" | "too_many_attempts" | "too_many_blocked_users" | "too_many_emoji" | "too_many_files" | "too_many_group_members" | "too_many_group_rooms" | "too_many_groups" | "too_many_own_emoji" | "too_many_own_pins" | "too_many_own_reactions" | "too_many_passkeys" | "too_many_pins" | "too_many_providers" | "too_many_reactions" | "too_many_reminders" | "too_many_saved_messages" | "too_many_scheduled_messages" | "too_many_tokens" | "too_many_uploads" | "too_many_views" | "too_many_webhooks" | "turn_missing" | "unauthenticated" | "unknown_emoji" | "upgrade_in_progress" | "upload_incomplete" | "upload_offset_mismatch" | "user_blocked" | "user_name_taken" | "user_not_found" | "view_hash_mismatch" | "view_not_found" | "write_limit" | "wrong_code" | "wrong_credentials";
         /** @description A room event. Events arrive in `seq` order. */
         EvServerFrame: {
             ev: components["schemas"]["Event"];
@@ -1665,6 +1674,7 @@ export interface components {
         ImportFailure: {
             code: components["schemas"]["ErrorCode"];
             message: string;
+            reason: components["schemas"]["ErrorReason"];
         };
         /** @description An entry in the export that is missing or different in Chatterbox. */
         ImportFinding: {
@@ -2268,7 +2278,7 @@ export interface components {
             /** @description Pins are sorted newest first. Replies and versions are sorted oldest first. */
             events: components["schemas"]["Event"][];
             more: boolean;
-            /** @description The caller's thread state, returned with replies. Omitted until all replicas are upgraded. */
+            /** @description The caller's thread state, returned with replies. */
             thread?: components["schemas"]["ThreadState"];
         };
         /** @description An attachment of an imported message whose content is missing. */
@@ -3360,7 +3370,7 @@ export interface components {
         /** @description A message that matches a search. */
         SearchHit: {
             author: components["schemas"]["Person"];
-            /** @description The whole message, as in history. Older replicas omit it. */
+            /** @description The whole message, as in history. */
             message?: components["schemas"]["Event"];
             /** @description The `seq` of the parent message, for a reply. */
             reply_to?: components["schemas"]["Seq"];
@@ -3880,7 +3890,7 @@ export interface components {
             call_url?: string;
             /** @description The rooms that new members join in addition to the team's first room. Archived rooms are  excluded. Empty for guests and bots. */
             default_rooms: components["schemas"]["RoomId"][];
-            /** @description Whether clients may store recent messages on the device. Omitted by older gateways. */
+            /** @description Whether clients may store recent messages on the device. */
             device_history?: boolean;
             huddles?: components["schemas"]["HuddleMode"];
             /** @description Whether you can read and search public rooms without joining. Never true for guests and bots. */
@@ -4008,7 +4018,7 @@ export interface components {
             replies: number;
             room: components["schemas"]["RoomId"];
             room_name: string;
-            /** @description The caller's read state in the thread. Omitted until all replicas are upgraded. */
+            /** @description The caller's read state in the thread. */
             state?: components["schemas"]["ThreadState"];
         };
         /** @description A thread as the user sees it. */
@@ -4442,6 +4452,7 @@ export type ErrServerFrame = components["schemas"]["ErrServerFrame"];
 export type ErrorAnswer = components["schemas"]["ErrorAnswer"];
 export type ErrorBody = components["schemas"]["ErrorBody"];
 export type ErrorCode = components["schemas"]["ErrorCode"];
+export type ErrorReason = components["schemas"]["ErrorReason"];
 export type EvServerFrame = components["schemas"]["EvServerFrame"];
 export type Event = components["schemas"]["Event"];
 export type EventsAnswer = components["schemas"]["EventsAnswer"];

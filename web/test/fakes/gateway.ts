@@ -250,6 +250,7 @@ class Session {
         t: "err",
         ref: frame.cid,
         code: "no_quorum",
+        reason: "no_quorum",
         message: "no quorum",
         temporary: true,
       });
@@ -260,6 +261,7 @@ class Session {
         t: "err",
         ref: frame.cid,
         code: "not_member",
+        reason: "not_member",
         message: "not a member",
         temporary: false,
       });

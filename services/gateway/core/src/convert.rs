@@ -1,8 +1,8 @@
 //! Converts the messages of replicas (protobuf) into those of clients (JSON).
 
 use proto::v1;
+use serde_json::{Map, Value};
 
-use crate::errors::Error;
 use frames::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot, UserId, UserSeq};
 use frames::{
     About, ClusterEvent, Edit, Event, EventKind, EventsAnswer, File, Joined, Me, NotificationLevel,
@@ -10,14 +10,31 @@ use frames::{
 };
 use gateway_blocks::Layout;
 
-pub fn event(event: v1::RoomEvent) -> Result<Event, Error> {
-    let (room, seq) = (event.room, event.seq);
-    let broken = || {
-        tracing::error!(room, seq, "received an unknown event type");
-        Error::internal("this gateway version does not support the event type")
-    };
-    let kind = match event.kind.ok_or_else(broken)? {
-        v1::room_event::Kind::Message(message) => self::message(message).ok_or_else(broken)?,
+/// Converts a room event. An event of an unknown kind keeps its `seq`, so that clients see no gap.
+pub fn event(event: v1::RoomEvent) -> Event {
+    let kind = event.kind.and_then(known_kind);
+    Event {
+        seq: Seq(event.seq),
+        slot: Slot(event.slot),
+        ts: event.timestamp_ms,
+        author: person(event.author, event.author_name),
+        kind: kind.unwrap_or_else(|| unknown_kind(&event.client_json)),
+    }
+}
+
+/// Passes on only what the replica has provided for clients, because the event itself may have private fields.
+fn unknown_kind(client_json: &str) -> EventKind {
+    let mut fields: Map<String, Value> = serde_json::from_str(client_json).unwrap_or_default();
+    if !fields.get("kind").is_some_and(Value::is_string) {
+        fields = Map::from_iter([("kind".to_owned(), "unknown".into())]);
+    }
+    fields.retain(|name, _| !["seq", "slot", "ts", "author"].contains(&name.as_str()));
+    EventKind::Unknown(fields)
+}
+
+fn known_kind(kind: v1::room_event::Kind) -> Option<EventKind> {
+    Some(match kind {
+        v1::room_event::Kind::Message(message) => self::message(message)?,
         v1::room_event::Kind::Edited(edited) => EventKind::Edited {
             of: Seq(edited.target),
             body: edited.body,
@@ -68,15 +85,8 @@ pub fn event(event: v1::RoomEvent) -> Result<Event, Error> {
             false => EventKind::Restored,
         },
         v1::room_event::Kind::Notice(event) => EventKind::ClusterEvent {
-            event: cluster_event(event).ok_or_else(broken)?,
+            event: cluster_event(event)?,
         },
-    };
-    Ok(Event {
-        seq: Seq(seq),
-        slot: Slot(event.slot),
-        ts: event.timestamp_ms,
-        author: person(event.author, event.author_name),
-        kind,
     })
 }
 
@@ -194,15 +204,11 @@ fn cluster_event(event: v1::Notice) -> Option<ClusterEvent> {
     })
 }
 
-pub(crate) fn events(page: v1::GetHistoryResponse) -> Result<EventsAnswer, Error> {
+pub(crate) fn events(page: v1::GetHistoryResponse) -> EventsAnswer {
     let head = Seq(page.head);
-    let events = page
-        .events
-        .into_iter()
-        .map(event)
-        .collect::<Result<_, _>>()?;
+    let events = page.events.into_iter().map(event).collect();
     let slot = Slot(page.applied);
-    Ok(EventsAnswer { events, head, slot })
+    EventsAnswer { events, head, slot }
 }
 
 pub fn thread_state(state: v1::ThreadState) -> frames::ThreadState {

@@ -9,27 +9,29 @@ use std::borrow::Cow;
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use proto::v1::not_accepted::Reason;
+use proto::Reason;
+use proto::v1::not_accepted::Reason as Rejection;
 use proto::v1::{Refusal, RefusalCode};
 use tonic::Code;
 
 use crate::limits::overload::OVERLOAD_RETRY_MS;
-use crate::limits::{HTTP_RETRY_MS, LOCKED_RETRY_MS};
+use crate::limits::{HTTP_RETRY_MS, LOCKED_RETRY_MS, UPGRADE_RETRY_MS};
 use crate::telemetry::overload;
 use crate::telemetry::overload::Queue;
 use frames::ids::Cid;
-use frames::{ErrorAnswer, ErrorBody, ErrorCode, ServerFrame};
-
-/// Part of the message with which a replica rejects a read of a slot that it has not applied.
-const BEHIND: &str = "behind";
+use frames::{ErrorAnswer, ErrorBody, ErrorCode, ErrorReason, ServerFrame};
 
 /// An error of the client protocol.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{code:?}: {message}")]
 pub struct Error {
     pub code: ErrorCode,
-    /// Human-readable text. Clients should match on the code instead.
+    /// `None` if the code says everything. It can come from a newer replica, so it is not a [`Reason`].
+    reason: Option<Box<str>>,
+    /// Text for people. No code may match on it.
     pub message: Cow<'static, str>,
+    /// The invalid request field or search term.
+    param: Option<Box<str>>,
     /// How long to wait before trying again.
     pub retry_ms: Option<u32>,
     /// The state machine has stored this result, so only a request with a new `cid` can succeed.
@@ -40,10 +42,45 @@ impl Error {
     pub fn new(code: ErrorCode, message: impl Into<Cow<'static, str>>) -> Self {
         Self {
             code,
+            reason: None,
             message: message.into(),
+            param: None,
             retry_ms: None,
             is_final: false,
         }
+    }
+
+    /// Sets the reason, for an error that a client may want to tell from others with the same code.
+    #[must_use]
+    pub fn because(self, reason: Reason) -> Self {
+        self.with_reason(Some(reason.as_str()))
+    }
+
+    fn with_reason(self, reason: Option<&str>) -> Self {
+        let reason = reason.map(Box::from);
+        Self { reason, ..self }
+    }
+
+    /// Names the invalid request field or search term.
+    #[must_use]
+    pub fn with_param(self, param: &str) -> Self {
+        let param = Some(param.into());
+        Self { param, ..self }
+    }
+
+    pub fn is(&self, reason: Reason) -> bool {
+        self.reason.as_deref() == Some(reason.as_str())
+    }
+
+    /// The reason that clients get.
+    pub fn reason(&self) -> ErrorReason {
+        let specific = self.reason.as_deref();
+        ErrorReason(specific.map_or_else(|| self.code.name(), str::to_owned))
+    }
+
+    /// An invalid field of a form. `problem` should say what is allowed.
+    pub fn invalid_field(field: &str, problem: &str) -> Self {
+        Self::bad_request(format!("{field}: {problem}")).with_param(field)
     }
 
     /// An invalid request. The message should name the field and say what is allowed.
@@ -54,16 +91,19 @@ impl Error {
     /// A "not found" error. `what` is a noun, such as `room`.
     pub fn no_such(what: &str) -> Self {
         Self::new(ErrorCode::NotFound, format!("there is no such {what}"))
+            .with_reason(Reason::not_found(what).map(Reason::as_str))
     }
 
     /// The error for a `cid` that was already used for another kind of command. The replicas then
     /// return that earlier command's outcome.
     pub fn reused_cid() -> Self {
         Self::bad_request("cid: already used for another kind of request")
+            .because(Reason::CID_REUSED)
     }
 
     pub fn role_too_low() -> Self {
         Self::new(ErrorCode::Forbidden, "your role does not allow that")
+            .because(Reason::INSUFFICIENT_ROLE)
     }
 
     pub fn unauthenticated() -> Self {
@@ -120,6 +160,12 @@ impl Error {
             ErrorCode::Behind,
             "no replica has caught up with this client yet",
         )
+    }
+
+    fn upgrading() -> Self {
+        let message = "this feature needs the new version on all replicas: finish the upgrade and \
+            make sure that every replica is running";
+        Self::overloaded(message, UPGRADE_RETRY_MS).because(Reason::UPGRADE_IN_PROGRESS)
     }
 
     /// Whether the same request may succeed later.
@@ -189,6 +235,7 @@ impl Error {
         ServerFrame::Err {
             reference,
             code: self.code,
+            reason: self.reason(),
             message: self.message.clone().into_owned(),
             temporary: self.is_temporary(),
             retry_ms: self.retry_ms,
@@ -197,6 +244,8 @@ impl Error {
 
     /// Converts the error with which the state machine rejected a command.
     pub fn from_refusal(refusal: &Refusal) -> Self {
+        // COMPAT(1.1): delete the filter, which is for replicas that send no reason.
+        let reason = Some(&*refusal.reason).filter(|reason| !reason.is_empty());
         let code = match refusal.code() {
             RefusalCode::BadRequest => ErrorCode::BadRequest,
             RefusalCode::NotFound => ErrorCode::NotFound,
@@ -219,7 +268,7 @@ impl Error {
                 let message = format!("{}: try again in {minutes} min", refusal.message);
                 return Self {
                     is_final: true,
-                    ..Self::rate_limited(message, refusal.retry_ms)
+                    ..Self::rate_limited(message, refusal.retry_ms).with_reason(reason)
                 };
             }
             // Features that need a specific response, such as Slack's streams and views, check for
@@ -244,25 +293,23 @@ impl Error {
                 ErrorCode::Internal
             }
         };
-        Self::new(code, refusal.message.clone())
+        Self::new(code, refusal.message.clone()).with_reason(reason)
     }
 
     /// The error for a command that timed out or that the router gave up on. `reason` is the latest
     /// rejection by a replica, if there was one.
-    pub(crate) fn from_rejection(reason: Option<Reason>, retry_ms: u32, quorum: bool) -> Self {
+    pub(crate) fn from_rejection(reason: Option<Rejection>, retry_ms: u32, quorum: bool) -> Self {
         match reason {
-            Some(Reason::TooLarge) => Self::new(
+            Some(Rejection::TooLarge) => Self::new(
                 ErrorCode::TooLarge,
                 "the command is too large for the replicas",
             ),
-            Some(Reason::Upgrading) => Self::overloaded(
-                "this feature needs the new version on all replicas: finish the upgrade and \
-                 make sure that every replica is running",
-                crate::limits::UPGRADE_RETRY_MS,
-            ),
-            Some(Reason::NoSpace) => Self::new(ErrorCode::NoSpace, "the replicas' disks are full"),
+            Some(Rejection::Upgrading) => Self::upgrading(),
+            Some(Rejection::NoSpace) => {
+                Self::new(ErrorCode::NoSpace, "the replicas' disks are full")
+            }
             _ if !quorum => Self::no_quorum(),
-            Some(Reason::Overloaded) => Self::overloaded(
+            Some(Rejection::Overloaded) => Self::overloaded(
                 "the leader is overloaded; try again shortly",
                 retry_ms.max(1),
             ),
@@ -272,24 +319,25 @@ impl Error {
 
     /// Converts the gRPC status of a failed read.
     pub fn from_status(status: &tonic::Status) -> Self {
-        let message = || status.message().to_owned();
+        let (reason, message) = (reason_of(status), status.message());
         match status.code() {
-            Code::NotFound => match status.message().strip_prefix("no such ") {
-                Some(what @ ("message" | "poll")) => Self::no_such(what),
-                _ => Self::no_such("room"),
-            },
-            Code::PermissionDenied => Self::new(ErrorCode::NotMember, "join the room first"),
-            Code::InvalidArgument => Self::bad_request(message()),
-            Code::Unavailable if status.message().contains(BEHIND) => Self::behind(),
-            Code::ResourceExhausted | Code::DeadlineExceeded => Self::queue_full(Queue::Reads),
-            Code::Unimplemented => {
-                Self::internal("this feature needs a newer replica version: finish the upgrade")
+            Code::NotFound => {
+                Self::new(ErrorCode::NotFound, format!("there is {message}")).with_reason(reason)
             }
+            Code::PermissionDenied if reason == Some(Reason::INSUFFICIENT_ROLE.as_str()) => {
+                Self::role_too_low()
+            }
+            Code::PermissionDenied => Self::new(ErrorCode::NotMember, "join the room first"),
+            Code::InvalidArgument => Self::bad_request(message.to_owned()).with_reason(reason),
+            Code::Unavailable if is_behind(status) => Self::behind(),
+            Code::ResourceExhausted | Code::DeadlineExceeded => Self::queue_full(Queue::Reads),
+            Code::Unimplemented => Self::upgrading(),
             _ => Self::internal("a replica did not respond"),
         }
     }
 
     /// As [`Self::from_status`], for a read that only admins may do.
+    // COMPAT(1.1): delete this and `Reads::query_as_admin`. Newer replicas say that the role is too low.
     pub fn from_admin_status(status: &tonic::Status) -> Self {
         match status.code() {
             Code::PermissionDenied => Self::role_too_low(),
@@ -312,8 +360,23 @@ pub(crate) fn another_replica_may_answer(status: &tonic::Status) -> bool {
 
 /// Whether a read failed because the replica needs a leader for it, or is not reachable.
 pub(crate) fn lacks_leader(status: &tonic::Status) -> bool {
-    matches!(status.code(), Code::FailedPrecondition | Code::Unavailable)
-        && !status.message().contains(BEHIND)
+    matches!(status.code(), Code::FailedPrecondition | Code::Unavailable) && !is_behind(status)
+}
+
+fn is_behind(status: &tonic::Status) -> bool {
+    reason_of(status) == Some(Reason::BEHIND.as_str())
+}
+
+fn reason_of(status: &tonic::Status) -> Option<&str> {
+    // COMPAT(1.1): delete the closure and its test. These replicas give the reason only in the message.
+    proto::reasons::of_status(status).or_else(|| {
+        let reason = match status.message().strip_prefix("no such ") {
+            Some(what) => Reason::not_found(what)?,
+            None if status.message().starts_with("this replica is behind") => Reason::BEHIND,
+            None => return None,
+        };
+        Some(reason.as_str())
+    })
 }
 
 impl From<tonic::Status> for Error {
@@ -327,7 +390,9 @@ impl IntoResponse for Error {
         let retry_ms = self.http_retry_ms();
         let body = ErrorBody {
             code: self.code,
+            reason: self.reason(),
             message: self.message.clone().into_owned(),
+            param: self.param.as_deref().map(str::to_owned),
             temporary: self.is_temporary(),
             retry_ms,
         };
@@ -356,18 +421,26 @@ impl aide::OperationOutput for Error {
 
 #[cfg(test)]
 mod tests {
+    use proto::reasons::status;
+
     use super::*;
 
     #[test]
     fn reports_a_missing_quorum_before_other_reasons() {
         let code = |reason, quorum| Error::from_rejection(reason, 5, quorum).code;
         assert_eq!(code(None, false), ErrorCode::NoQuorum);
-        assert_eq!(code(Some(Reason::NotLeader), false), ErrorCode::NoQuorum);
-        assert_eq!(code(Some(Reason::Overloaded), false), ErrorCode::NoQuorum);
-        assert_eq!(code(Some(Reason::Overloaded), true), ErrorCode::Overloaded);
+        assert_eq!(code(Some(Rejection::NotLeader), false), ErrorCode::NoQuorum);
+        assert_eq!(
+            code(Some(Rejection::Overloaded), false),
+            ErrorCode::NoQuorum
+        );
+        assert_eq!(
+            code(Some(Rejection::Overloaded), true),
+            ErrorCode::Overloaded
+        );
         assert_eq!(code(None, true), ErrorCode::Internal);
-        assert_eq!(code(Some(Reason::NoSpace), true), ErrorCode::NoSpace);
-        assert_eq!(code(Some(Reason::TooLarge), true), ErrorCode::TooLarge);
+        assert_eq!(code(Some(Rejection::NoSpace), true), ErrorCode::NoSpace);
+        assert_eq!(code(Some(Rejection::TooLarge), true), ErrorCode::TooLarge);
     }
 
     #[test]
@@ -386,7 +459,11 @@ mod tests {
 
     #[test]
     fn tells_a_replica_that_is_behind_from_one_that_is_gone() {
-        let behind = tonic::Status::unavailable("behind: applied 5, wanted 9");
+        let behind = status(
+            Code::Unavailable,
+            Some(Reason::BEHIND),
+            "any text".to_owned(),
+        );
         assert_eq!(Error::from_status(&behind).code, ErrorCode::Behind);
         let gone = tonic::Status::unavailable("connection refused");
         assert_eq!(Error::from_status(&gone).code, ErrorCode::Internal);
@@ -394,5 +471,29 @@ mod tests {
         assert!(!another_replica_may_answer(&tonic::Status::not_found(
             "room"
         )));
+    }
+
+    #[test]
+    fn passes_on_a_reason_of_a_newer_replica_and_defaults_to_the_code() {
+        for (sent, passed_on) in [("a_new_reason", "a_new_reason"), ("", "forbidden")] {
+            let refusal = Refusal {
+                code: RefusalCode::Forbidden.into(),
+                reason: sent.to_owned(),
+                ..Refusal::default()
+            };
+            assert_eq!(Error::from_refusal(&refusal).reason().0, passed_on);
+        }
+        assert_eq!(Error::no_quorum().reason().0, "no_quorum");
+    }
+
+    #[test]
+    fn finds_the_reason_in_the_message_of_a_previous_replica() {
+        let behind = "this replica is behind: slot 5 is applied, 9 is required";
+        assert_eq!(
+            Error::from(tonic::Status::unavailable(behind)),
+            Error::behind()
+        );
+        let missing = tonic::Status::not_found("no such room");
+        assert_eq!(Error::from(missing), Error::no_such("room"));
     }
 }

@@ -3,6 +3,7 @@
 //! The state machine makes the final decision. These checks reject some invalid input earlier, with
 //! a message that names the field.
 
+use proto::Reason;
 use proto::v1::{PostMessage, command};
 
 use crate::errors::Error;
@@ -17,14 +18,15 @@ pub fn room_name(name: &str) -> Result<&str, Error> {
     if length == 0 || length > ROOM_NAME_CHARS_MAX {
         let message =
             format!("name: must have 1 to {ROOM_NAME_CHARS_MAX} characters, not {length}");
-        return Err(Error::bad_request(message));
+        return Err(Error::bad_request(message).because(Reason::INVALID_ROOM_NAME_LENGTH));
     }
     let allowed = |c: char| !c.is_ascii() || c.is_ascii_alphanumeric() || c == '-' || c == '_';
     match name.chars().find(|c| !allowed(*c)) {
         None => Ok(name),
         Some(other) => Err(Error::bad_request(format!(
             "name: can only contain letters, digits, - and _, not {other:?}"
-        ))),
+        ))
+        .because(Reason::INVALID_ROOM_NAME_CHARACTERS)),
     }
 }
 
@@ -34,10 +36,10 @@ pub fn body(body: &str) -> Result<(), Error> {
             "body: has {} bytes, but at most {MESSAGE_BYTES_MAX} are allowed",
             body.len()
         );
-        return Err(Error::new(ErrorCode::TooLarge, message));
+        return Err(Error::new(ErrorCode::TooLarge, message).because(Reason::MESSAGE_TOO_LONG));
     }
     if body.trim().is_empty() {
-        return Err(Error::bad_request("body: must not be blank"));
+        return Err(Error::bad_request("body: must not be blank").because(Reason::EMPTY_MESSAGE));
     }
     Ok(())
 }
@@ -47,9 +49,10 @@ pub fn emoji(emoji: &str) -> Result<(), Error> {
     if (1..=EMOJI_BYTES_MAX).contains(&emoji.len()) {
         return Ok(());
     }
-    Err(Error::bad_request(format!(
-        "emoji: must have 1 to {EMOJI_BYTES_MAX} bytes"
-    )))
+    Err(
+        Error::bad_request(format!("emoji: must have 1 to {EMOJI_BYTES_MAX} bytes"))
+            .because(Reason::INVALID_EMOJI),
+    )
 }
 
 pub fn also_in_room(also_in_room: bool, reply_to: Option<frames::ids::Seq>) -> Result<(), Error> {

@@ -194,6 +194,10 @@ pub enum EventKind {
         #[serde(rename = "notice")]
         event: ClusterEvent,
     },
+    /// A kind of a later release: `kind` and the other fields, as its replica has provided them.
+    #[serde(untagged, skip_deserializing)]
+    #[cfg_attr(feature = "openapi", schemars(skip))]
+    Unknown(serde_json::Map<String, serde_json::Value>),
 }
 
 /// A file attached to a message. Download it from `files/{id}`.

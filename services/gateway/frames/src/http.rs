@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{ErrorCode, Event, File, Joined, Me, Password, Person, RoomSummary, ThreadState};
+use super::{Event, File, Joined, Me, Password, Person, RoomSummary, ThreadState};
 use crate::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot};
 
 #[cfg(feature = "openapi")]
@@ -244,27 +244,6 @@ pub struct MembersAnswer {
     /// Whether more entries match after this page.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub has_more: bool,
-}
-
-/// The body of an HTTP error.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-pub struct ErrorAnswer {
-    pub error: ErrorBody,
-}
-
-/// An HTTP error. It has the same fields as an `err` frame.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-pub struct ErrorBody {
-    pub code: ErrorCode,
-    /// A human-readable explanation. Clients should check `code` instead of parsing this text.
-    pub message: String,
-    /// The same request may succeed later.
-    pub temporary: bool,
-    /// How long to wait before trying again.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub retry_ms: Option<u32>,
 }
 
 /// Answers `/health/live` and `/health/ready`.

@@ -18,6 +18,7 @@ mod bots;
 mod client;
 mod cluster;
 mod cluster_event;
+mod errors;
 mod event;
 mod hooks;
 mod http;
@@ -62,6 +63,7 @@ pub use bots::*;
 pub use client::ClientFrame;
 pub use cluster::{Cluster, Replica, ReplicaProblem, Role};
 pub use cluster_event::ClusterEvent;
+pub use errors::*;
 use event::is_zero;
 pub use event::{Edit, Event, EventKind, File, MissingFile, MissingFileReason, Reaction};
 pub use hooks::{
@@ -69,10 +71,10 @@ pub use hooks::{
     HookEntry, HooksAnswer, OutgoingHookEntry, OutgoingHooksAnswer, ProgramFailure, RunCommand,
 };
 pub use http::{
-    CopyState, ErrorAnswer, ErrorBody, EventsAnswer, FileAnswer, FirstMessageAnswer, Health,
-    InjectFault, LastReply, MeAnswer, MembersAnswer, MentionsAnswer, MessagesAnswer, NewMessage,
-    Posted, ReplicaFault, RoomsAnswer, SearchAnswer, SearchHit, SignUp, SlotAnswer, SlotCopy,
-    SnippetPiece, Thread, ThreadsAnswer, UnreadAnswer,
+    CopyState, EventsAnswer, FileAnswer, FirstMessageAnswer, Health, InjectFault, LastReply,
+    MeAnswer, MembersAnswer, MentionsAnswer, MessagesAnswer, NewMessage, Posted, ReplicaFault,
+    RoomsAnswer, SearchAnswer, SearchHit, SignUp, SlotAnswer, SlotCopy, SnippetPiece, Thread,
+    ThreadsAnswer, UnreadAnswer,
 };
 pub use huddles::*;
 pub use invitations::*;
@@ -193,65 +195,6 @@ pub struct RoomSummary {
     pub created_ms: u64,
     #[serde(skip)]
     pub created_by: Option<UserId>,
-}
-
-/// Why a request failed. See "Errors" in docs/protocol.md for the HTTP status of each code.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-pub enum ErrorCode {
-    /// The input is invalid. The message names the field and the allowed values.
-    BadRequest,
-    /// The session is missing, expired or revoked.
-    Unauthenticated,
-    /// The request comes from another website.
-    ForbiddenOrigin,
-    /// The user's role or the room type does not allow the action.
-    Forbidden,
-    /// The resource does not exist or is hidden from the user.
-    NotFound,
-    NotMember,
-    NameTaken,
-    WrongCredentials,
-    /// The password is correct, but the account also requires a second factor.
-    SecondFactorNeeded,
-    /// The team requires two-factor authentication, and the user must set it up first.
-    SecondFactorMissing,
-    /// A sensitive change needs `POST /api/v1/me/confirm` first.
-    ConfirmationNeeded,
-    /// Authenticator app codes are temporarily blocked after too many wrong attempts.
-    Locked,
-    /// The user must sign in through an identity provider.
-    PasswordsOff,
-    /// An existing account has the same email address. Its user must link the identity provider
-    /// first.
-    LinkNeeded,
-    /// The identity provider authenticated the user, but the user is not allowed on this server.
-    NotAdmitted,
-    /// The identity provider or LDAP server is unreachable or sent an invalid response.
-    ProviderFailed,
-    /// Sign-up is closed, or needs a valid invitation.
-    SignUpClosed,
-    /// The room is read-only.
-    RoomArchived,
-    /// The huddle has its maximum number of participants.
-    HuddleFull,
-    /// Huddles are set to relay only, but there is no TURN server.
-    TurnMissing,
-    /// A size limit was exceeded.
-    TooLarge,
-    /// A rate or count limit was exceeded.
-    RateLimited,
-    /// A majority of the replicas is unreachable.
-    NoQuorum,
-    /// The gateway or the leader is overloaded.
-    Overloaded,
-    /// No replica has applied the slot that the client has seen.
-    Behind,
-    /// The disks of the replicas are full.
-    NoSpace,
-    /// A bug, or an outage between gateway and replicas.
-    Internal,
 }
 
 /// Why the gateway is closing the connection.
@@ -416,7 +359,10 @@ pub enum ServerFrame {
         #[serde(rename = "ref", skip_serializing_if = "Option::is_none", default)]
         reference: Option<Cid>,
         code: ErrorCode,
-        /// A human-readable explanation. Clients should check `code` instead of parsing this text.
+        // COMPAT(1.1): delete `default`, which lets our clients read errors without a reason.
+        #[serde(default)]
+        reason: ErrorReason,
+        /// An explanation in English. It can change, so check `code` and `reason` instead.
         message: String,
         /// The same request, with the same `cid`, may succeed later.
         temporary: bool,

@@ -8,7 +8,7 @@ pub use proto::limits::*;
 /// The secret of a sign-up or an invitation. 32 random characters cannot be guessed.
 pub const SECRET_CHARS: std::ops::RangeInclusive<usize> = 32..=128;
 /// The minimum of NIST SP 800-63B, third revision. The fourth one asks for 15 where nothing but a
-/// password protects an account, but clients of the first release accept 8. The limits for attempts
+/// password protects an account, but the manual allows 8. The limits for attempts
 /// per account and address make up for it.
 pub const PASSWORD_CHARS_MIN: usize = 8;
 /// Enough for a sentence in any script.

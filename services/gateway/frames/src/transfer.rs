@@ -50,6 +50,7 @@ pub enum ImportStep {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ImportFailure {
     pub code: ErrorCode,
+    pub reason: crate::ErrorReason,
     pub message: String,
 }
 

@@ -23,29 +23,29 @@ pub async fn of(
     let reminders = found.reminders.into_iter().map(reminder);
     let scheduled = found.scheduled.into_iter().map(scheduled);
     Ok(LaterAnswer {
-        saved: saved.collect::<Result<_, _>>()?,
-        reminders: reminders.collect::<Result<_, _>>()?,
+        saved: saved.collect(),
+        reminders: reminders.collect(),
         scheduled: scheduled.collect::<Result<_, _>>()?,
         slot: Slot(found.applied),
     })
 }
 
-fn reference(found: v1::MessageReference) -> Result<MessageReference, Error> {
-    Ok(MessageReference {
+fn reference(found: v1::MessageReference) -> MessageReference {
+    MessageReference {
         room: RoomId(found.room),
         seq: Seq(found.seq),
         gone: found.gone,
-        message: found.message.map(convert::event).transpose()?,
-    })
+        message: found.message.map(convert::event),
+    }
 }
 
-fn reminder(found: v1::WaitingReminder) -> Result<WaitingReminder, Error> {
-    Ok(WaitingReminder {
+fn reminder(found: v1::WaitingReminder) -> WaitingReminder {
+    WaitingReminder {
         id: found.reminder.to_string(),
         at_ms: found.at_ms,
         text: found.text,
-        about: found.about.map(reference).transpose()?,
-    })
+        about: found.about.map(reference),
+    }
 }
 
 fn scheduled(found: v1::ScheduledMessage) -> Result<ScheduledMessage, Error> {

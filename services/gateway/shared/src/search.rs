@@ -13,6 +13,7 @@ use std::ops::Range;
 use content::emoji::with_emoji;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
+use proto::Reason;
 use proto::limits::SEARCH_WORDS_MAX;
 use proto::v1::{SearchFilter, SearchRequest};
 
@@ -63,13 +64,15 @@ impl SearchQuery {
     }
 
     fn add_filter(&mut self, operator: &str, text: &str, now: &ZonedDateTime) -> Result<(), Error> {
-        let set_once = |field: &mut Option<String>, value: &str| match field
+        let set_once = |field: &mut Option<String>, value: &str| {
+            match field
             .replace(value.to_owned())
         {
             None => Ok(()),
             Some(first) => Err(Error::bad_request(format!(
                 "q: {operator}:{first} and {operator}:{value} cannot be combined; remove one of them"
-            ))),
+            )).because(Reason::SEARCH_FILTER_CONFLICT)),
+        }
         };
         match (operator, text.to_ascii_lowercase().as_str()) {
             ("from", _) => self.from = Some(text.trim_start_matches('@').to_owned()),
@@ -80,13 +83,13 @@ impl SearchQuery {
             ("has" | "is", _) => self.filters.push(filter(text).ok_or_else(|| {
                 Error::bad_request(format!(
                     "q: {operator}:{text} is not a filter; use has:file, has:image, has:link, has:pin or has:reaction"
-                ))
+                )).because(Reason::SEARCH_FILTER_UNKNOWN).with_param(&format!("{operator}:{text}"))
             })?),
             _ => {
                 let Range { start, end } = period::times(text, now).ok_or_else(|| {
                     Error::bad_request(format!(
                         "q: {operator}: must be a date since 1970, such as 2026-11-26, 2026-11 or yesterday"
-                    ))
+                    )).because(Reason::SEARCH_INVALID_DATE).with_param(operator)
                 })?;
                 let (after_ms, before_ms) = match operator {
                     "before" => (None, Some(start)),
@@ -139,7 +142,8 @@ pub(crate) fn parse(input: &str, now: &ZonedDateTime) -> Result<SearchQuery, Err
                 (false, false) => {
                     return Err(Error::bad_request(
                         "q: OR joins words or phrases, not filters; search for each separately",
-                    ));
+                    )
+                    .because(Reason::SEARCH_FILTER_IN_OR));
                 }
                 // As in `Portland OR from:ann`.
                 _ => {}
@@ -150,7 +154,8 @@ pub(crate) fn parse(input: &str, now: &ZonedDateTime) -> Result<SearchQuery, Err
             Some(_) if token.negated => {
                 return Err(Error::bad_request(
                     "q: only words can be excluded with -, not operators",
-                ));
+                )
+                .because(Reason::SEARCH_FILTER_NEGATED));
             }
             Some(operator) => query.add_filter(operator, &token.text, now)?,
             None => query.add_word(token),
@@ -160,13 +165,15 @@ pub(crate) fn parse(input: &str, now: &ZonedDateTime) -> Result<SearchQuery, Err
     if !query.alternatives.is_empty() && query.words.len() > SEARCH_WORDS_MAX {
         return Err(Error::bad_request(format!(
             "q: a search with OR can have at most {SEARCH_WORDS_MAX} words or phrases"
-        )));
+        ))
+        .because(Reason::SEARCH_TOO_MANY_WORDS));
     }
     let is_word = |word: &String| word.contains(is_searchable);
     if !query.has_file && !query.is_filter_alone() && !query.words.iter().any(is_word) {
         return Err(Error::bad_request(
             "q: must have at least one word, or only filters such as from:ann",
-        ));
+        )
+        .because(Reason::SEARCH_EMPTY));
     }
     Ok(query)
 }

@@ -260,6 +260,11 @@ fn description() -> Value {
         paths.insert(path.strip_prefix(BASE).unwrap().to_owned(), methods.take());
     }
     name_kinds(&mut components.schemas);
+    // Not `enum`, because a generated client would then reject the reasons of a later version.
+    let mut reasons = BTreeSet::from_iter(super::reasons::all().into_keys());
+    let codes = components.schemas["ErrorCode"]["enum"].as_array().unwrap();
+    reasons.extend(codes.iter().map(|code| code.as_str().unwrap().to_owned()));
+    components.schemas.get_mut("ErrorReason").unwrap()["x-extensible-enum"] = json!(reasons);
     let mut description = json!({
         "openapi": "3.1.0",
         "info": {

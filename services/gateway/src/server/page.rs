@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
+use proto::Reason;
 use quick_cache::sync::Cache;
 use rust_embed::{Embed, EmbeddedFile};
 
@@ -53,11 +54,15 @@ pub(crate) async fn serve(method: Method, uri: Uri, headers: HeaderMap) -> Respo
     let path = uri.path().trim_start_matches('/');
     let is_read = matches!(method, Method::GET | Method::HEAD);
     if !is_read || FOR_PROGRAMS.iter().any(|folder| path.starts_with(folder)) {
-        return Error::new(ErrorCode::NotFound, "there is no such address").into_response();
+        return Error::new(ErrorCode::NotFound, "there is no such address")
+            .because(Reason::ROUTE_NOT_FOUND)
+            .into_response();
     }
     if GUESSED.contains(&path.trim_end_matches('/')) {
         let hint = "there is no such address: use /health/live or /health/ready for health checks";
-        return Error::new(ErrorCode::NotFound, hint).into_response();
+        return Error::new(ErrorCode::NotFound, hint)
+            .because(Reason::ROUTE_NOT_FOUND)
+            .into_response();
     }
     let name = if path.is_empty() { INDEX } else { path };
     if let Some(file) = Dist::get(name) {
@@ -86,7 +91,8 @@ pub(crate) async fn serve(method: Method, uri: Uri, headers: HeaderMap) -> Respo
 
 /// Must not be cached: during an upgrade, another gateway may have the file.
 fn no_such_file() -> Response {
-    let error = Error::new(ErrorCode::NotFound, "there is no such file");
+    let error =
+        Error::new(ErrorCode::NotFound, "there is no such file").because(Reason::FILE_NOT_FOUND);
     ([cache(NEVER)], error).into_response()
 }
 

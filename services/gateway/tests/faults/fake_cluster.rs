@@ -27,10 +27,12 @@ use tonic::transport::Server as Grpc;
 
 mod admin;
 mod chat;
+mod next_release;
 mod relay;
 mod state;
 mod status;
 
+pub(crate) use self::next_release::NEW_KIND;
 use admin::FakeMembership;
 use state::State;
 
@@ -396,7 +398,9 @@ impl FakeReplica {
             }
         };
         let reached = tokio::time::timeout(Duration::from_secs(2), reached).await;
-        reached.map_err(|_| Status::unavailable("behind: that slot is not applied"))?;
+        let behind = Some(proto::Reason::BEHIND);
+        reached
+            .map_err(|_| proto::reasons::status(tonic::Code::Unavailable, behind, String::new()))?;
         Ok(self.state(|state| query(&mut state.reader)))
     }
 

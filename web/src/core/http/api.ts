@@ -87,7 +87,7 @@ export async function rooms(): Promise<RoomSummary[]> {
   return all;
 }
 
-/** Selects a part of a list. An older gateway returns the whole list instead. */
+/** Selects a part of a list. */
 export interface ListQuery {
   limit?: number;
   offset?: number;
@@ -129,14 +129,8 @@ export async function members(room: RoomId, min_slot: number, query: ListQuery):
   return { items: answer.members, hasMore: answer.has_more === true };
 }
 
-async function list<Answer>(path: string, min_slot: number, { limit, ...query }: ListQuery): Promise<Answer> {
-  try {
-    return await get(`${path}?${parameters({ page_size: limit, ...query, min_slot })}`);
-  } catch (error) {
-    // An older gateway rejects the parameters. During an upgrade it need not be the gateway of the socket.
-    if ((error as RequestFailed).code !== "bad_request") throw error;
-    return get(`${path}?${parameters({ min_slot })}`);
-  }
+function list<Answer>(path: string, min_slot: number, { limit, ...query }: ListQuery): Promise<Answer> {
+  return get(`${path}?${parameters({ page_size: limit, ...query, min_slot })}`);
 }
 
 /** Leaves out zeros and empty texts, which are the defaults. */
@@ -266,7 +260,7 @@ export function failureOf({ status, headers }: Response, error?: ErrorAnswer["er
   const header = headers.get("Retry-After") ?? "";
   const headerMs = /^\d+$/.test(header) ? Number(header) * 1_000 : Date.parse(header) - Date.now();
   const retryMs = error?.retry_ms ?? (headerMs > 0 ? Math.min(headerMs, RETRY_AFTER_MS_MAX) : undefined);
-  if (error !== undefined) return new RequestFailed(error.code, error.message, error.temporary, retryMs);
+  if (error !== undefined) return RequestFailed.of(error, retryMs);
   if (status === 429) return new RequestFailed("rate_limited", "status 429", true, retryMs);
   return new RequestFailed("internal", `status ${status}`, status >= 500, retryMs);
 }

@@ -1,11 +1,13 @@
 // Persistent storage of what waits to be sent: it survives reloads, crashes and long outages.
 
-import type { ErrorCode } from "../../generated/api.ts";
+import type { ErrorCode, ErrorReason } from "../../generated/api.ts";
 import type { NewFile } from "../http/uploads.ts";
 import type { Cid, RoomId, Seq } from "../protocol/event.ts";
 
 export interface Failure {
   code: ErrorCode;
+  /** Missing if the device has found the error, or version 1.1.0 or earlier has stored it. */
+  reason?: ErrorReason;
   message: string;
 }
 

@@ -16,6 +16,38 @@ export type BestEffortFrame = Extract<
   { t: "typing" | "away" | "watch" | "watch_changes" | "focus" | "slots" | `huddle_${string}` }
 >;
 
+const KNOWN_KINDS: Record<RoomEvent["kind"], true> = {
+  message: true,
+  edited: true,
+  deleted: true,
+  reaction_added: true,
+  reaction_removed: true,
+  pinned: true,
+  unpinned: true,
+  created: true,
+  joined: true,
+  left: true,
+  added: true,
+  removed: true,
+  renamed: true,
+  topic: true,
+  controls: true,
+  made_private: true,
+  archived: true,
+  restored: true,
+  notice: true,
+};
+
+/** Whether a later release has added the event's kind. Such an event keeps its place in the log, and has no effect. */
+export function isUnknown(event: RoomEvent): boolean {
+  return !Object.hasOwn(KNOWN_KINDS, event.kind);
+}
+
+/** Whether the gateway has sent only the event's envelope. A later gateway may have its content. */
+export function isPlaceholder({ kind }: { kind: string }): boolean {
+  return kind === "unknown";
+}
+
 /** The message that started the thread; a reply belongs to the thread of its original. */
 export function threadOf(event: MessageEvent): number {
   return event.reply_to ?? event.seq;

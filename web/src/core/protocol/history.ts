@@ -1,6 +1,6 @@
 // Pages of a room's events. The browser loads them over HTTP; tests replace this interface.
 
-import type { ErrorCode, EventsAnswer } from "../../generated/api.ts";
+import type { ErrorCode, ErrorReason, EventsAnswer } from "../../generated/api.ts";
 import type { RoomId, Seq } from "./event.ts";
 
 export type PagePosition = { after: Seq } | { before: Seq };
@@ -12,8 +12,23 @@ export interface History {
   page(room: RoomId, position: PagePosition, limit: number, min_slot: number): Promise<Page>;
 }
 
+/** What an HTTP error, an `err` frame or a failed import says about its cause. */
+export interface ServerError {
+  code: ErrorCode;
+  // COMPAT(1.1): make this required, and delete the `??` in `RequestFailed.of`. Its gateways send no reason.
+  reason?: ErrorReason;
+  message: string;
+  param?: string;
+  temporary?: boolean;
+  retry_ms?: number;
+}
+
 export class RequestFailed extends Error {
   readonly code: ErrorCode;
+  /** Tells apart errors that share a code. Never match on `message`. */
+  reason: ErrorReason;
+  /** The invalid request field or search term. */
+  param: string | undefined;
   readonly temporary: boolean;
   /** How long the server asks the client to wait. */
   readonly retryMs: number | undefined;
@@ -22,8 +37,16 @@ export class RequestFailed extends Error {
     super(message);
     this.name = "RequestFailed";
     this.code = code;
+    this.reason = code;
     this.temporary = temporary;
     this.retryMs = retryMs;
+  }
+
+  static of(error: ServerError, retryMs: number | undefined = error.retry_ms): RequestFailed {
+    const failed = new RequestFailed(error.code, error.message, error.temporary ?? false, retryMs);
+    failed.reason = error.reason ?? error.code;
+    failed.param = error.param;
+    return failed;
   }
 }
 

@@ -20,7 +20,7 @@ import { isBulk } from "../sync/current-message.ts";
 import type { DeviceHistory } from "../sync/device-history.ts";
 import { Engine } from "../sync/engine.ts";
 import { FIRST_ROOM } from "../sync/first-room.ts";
-import { isCardUpdate, type MessageEvent, type RoomEvent, type RoomId, type Seq } from "../protocol/event.ts";
+import { isCardUpdate, isUnknown, type MessageEvent, type RoomEvent, type RoomId, type Seq } from "../protocol/event.ts";
 import type { RequestFrame } from "../sync/requests.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 import { forNotificationLevel, isUnread, type Unread } from "../sync/unread.ts";
@@ -226,7 +226,7 @@ export class Workspace {
           this.lacks_quorum.value = this.engine.lacks_quorum;
         },
         event: (room, event, live) => {
-          if (isCardUpdate(event)) return;
+          if (isCardUpdate(event) || isUnknown(event)) return;
           if (!room.is_system) addKnownPeople([event.author]);
           this.noteActivity(room.id, event.ts);
           if (isBulk(event)) return live && this.delayChanges(room);

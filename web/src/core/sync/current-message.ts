@@ -4,7 +4,7 @@
 // Only later events of the log are applied, in order. Tests: test/core/sync/current-message.test.ts
 
 import type { Block, Edit, File, Person, Reaction, UserId } from "../../generated/api.ts";
-import type { MessageEvent, RoomEvent, Seq } from "../protocol/event.ts";
+import { isUnknown, type MessageEvent, type RoomEvent, type Seq } from "../protocol/event.ts";
 import { isSameEmoji } from "../text/fold.ts";
 import { perLog } from "./per-log.ts";
 
@@ -42,9 +42,9 @@ export function isChange(event: RoomEvent): event is ChangeEvent {
   return "of" in event;
 }
 
-/** Events that change a message and have no row of their own in the history. */
+/** Events that have no row of their own in the history. */
 export function isHidden(event: RoomEvent): boolean {
-  return isChange(event) && event.kind !== "pinned";
+  return isUnknown(event) || (isChange(event) && event.kind !== "pinned");
 }
 
 /** Events that come by the thousand: those of an import, and those of retention. */

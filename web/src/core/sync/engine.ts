@@ -8,7 +8,6 @@ import type { Clock, Random } from "../clock/clock.ts";
 import type {
   Cluster,
   Ephemeral,
-  ErrorCode,
   Joined,
   Me,
   ServerFrame,
@@ -578,12 +577,10 @@ export class Engine extends RoomRequests {
       if (!this.requests.postponed(frame.ref, frame.retry_ms))
         this.outbox.postponed(frame.ref, frame.retry_ms);
     } else {
-      this.refused(frame.ref, frame.code, frame.message, frame.retry_ms);
+      const error = RequestFailed.of(frame);
+      const { code, reason, message } = error;
+      if (!this.requests.refused(frame.ref, error)) this.outbox.refused(frame.ref, { code, reason, message });
     }
-  }
-
-  private refused(cid: string, code: ErrorCode, message: string, retryMs?: number): void {
-    if (!this.requests.refused(cid, code, message, retryMs)) this.outbox.refused(cid, { code, message });
   }
 
   private lagged(heads: Readonly<Record<string, number>>): void {

@@ -2,7 +2,7 @@
 // cancelled, also after a reload: they are stored like messages. Tests: test/core/sync/requests.test.ts
 
 import type { Cancel, Clock, Random } from "../clock/clock.ts";
-import type { ClientFrame, ErrorCode } from "../../generated/api.ts";
+import type { ClientFrame } from "../../generated/api.ts";
 import type { ItemStorage, StoredItem } from "../outbox/storage.ts";
 import { TabItems } from "../outbox/tab-items.ts";
 import type { Tabs } from "../outbox/tabs.ts";
@@ -163,9 +163,9 @@ export class Requests {
   }
 
   /** Returns false if there is no such request. */
-  refused(cid: Cid, code: ErrorCode, message: string, retryMs?: number): boolean {
+  refused(cid: Cid, error: RequestFailed): boolean {
     const request = this.remove(cid);
-    request?.reject(new RequestFailed(code, message, false, retryMs));
+    request?.reject(error);
     return request !== undefined;
   }
 

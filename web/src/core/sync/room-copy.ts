@@ -2,7 +2,13 @@
 // deleted or edited. Tests: test/core/sync/device-history.test.ts
 
 import type { PersonEntry, UserId } from "../../generated/api.ts";
-import { isAttachmentUpdate, type MessageEvent, type RoomEvent, type Seq } from "../protocol/event.ts";
+import {
+  isAttachmentUpdate,
+  isPlaceholder,
+  type MessageEvent,
+  type RoomEvent,
+  type Seq,
+} from "../protocol/event.ts";
 import {
   type Changes,
   changesOf,
@@ -91,7 +97,9 @@ function newestEvents(all: readonly RoomEvent[], personOf: PersonOf): RoomEvent[
     .at(-COPY_MESSAGES_MAX);
   // Erasing an account can clear the topics that it has set, without an event.
   const topic = events.findLast(({ kind, author }) => kind === "topic" && personOf(author.id)?.erased);
-  return events.filter(({ seq }) => seq >= (oldest?.seq ?? 0) && seq > (topic?.seq ?? 0));
+  // A stored event is never loaded again, so a placeholder would hide its content for good.
+  const after = Math.max(topic?.seq ?? 0, events.findLast(isPlaceholder)?.seq ?? 0);
+  return events.filter(({ seq }) => seq >= (oldest?.seq ?? 0) && seq > after);
 }
 
 function newestThreads(threads: readonly ThreadCopy[]): ThreadCopy[] {

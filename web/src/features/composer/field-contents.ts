@@ -9,7 +9,7 @@ import type { Draft } from "../../core/store/drafts.ts";
 import type { Attachment } from "../../core/uploads/attachments.ts";
 import * as requests from "../later/http.ts";
 import { laterWords } from "../later/texts/words.ts";
-import { isUndecided, problemOf } from "../later/problem.ts";
+import { isNoLongerScheduled, isUndecided } from "../later/problem.ts";
 import { type Attempt, Scheduling } from "../later/scheduling.ts";
 import { laterOf } from "../later/store.ts";
 import { newCid } from "../../core/store/session.ts";
@@ -73,7 +73,7 @@ export function confirmScheduled(contents: Contents, attempt: Attempt, atMs: num
       restore();
       tell(text.undone);
     } catch (error) {
-      if (problemOf(error) === "notScheduled") {
+      if (isNoLongerScheduled(error)) {
         if (mayBeUndone) restore();
         ask(draft, { text: errorText(error) });
       } else {

@@ -79,7 +79,7 @@ function upload(
       for (const update of reader.next(sent.responseText)) {
         if (update.progress) listener.progress(update.progress);
         if (update.report) resolve(update.report);
-        if (update.error) reject(new RequestFailed(update.error.code, update.error.message, false));
+        if (update.error) reject(RequestFailed.of(update.error));
       }
     };
     sent.upload.onprogress = ({ loaded }) => listener.uploaded(loaded, body.size);
@@ -99,7 +99,7 @@ function upload(
 function refusalOf({ status, responseText }: XMLHttpRequest): RequestFailed {
   try {
     const { error } = JSON.parse(responseText) as ErrorAnswer;
-    return new RequestFailed(error.code, error.message, error.temporary);
+    return RequestFailed.of(error);
   } catch {
     // The connection broke, or a proxy has answered.
     return new RequestFailed(status === 413 ? "too_large" : "internal", "", true);

@@ -1,24 +1,35 @@
-// Tells apart the refusals of "Later" that share an error code. Tests: test/features/later/problem.test.ts
+// Chooses the text for an error of "Later". Tests: test/features/later/problem.test.ts
 
 import { RequestFailed } from "../../core/protocol/history.ts";
+import type { ErrorReason } from "../../generated/api.ts";
+import type { LaterWords } from "./texts/words.ts";
 
-/** Each with a part of the server's message. An earlier gateway does not know the address. */
-const SIGNS = {
-  upgrade: /finish the upgrade|no such address/,
-  limit: /which is the limit/,
-  tooFar: /^at_ms: must be at most/,
-  past: /^at_ms:/,
-  threadDeleted: /^reply_to:/,
-  fileMissing: /^files: the file does not exist/,
-  notScheduled: /no such scheduled message/,
-  notWaiting: /no such reminder/,
+export type Problem = keyof LaterWords["problems"] | "limit";
+
+const PROBLEMS: Partial<Record<ErrorReason, Problem>> = {
+  upgrade_in_progress: "upgrade",
+  too_many_reminders: "limit",
+  too_many_saved_messages: "limit",
+  too_many_scheduled_messages: "limit",
+  time_too_far: "tooFar",
+  time_in_past: "past",
+  thread_not_found: "threadDeleted",
+  file_not_found: "fileMissing",
+  scheduled_message_not_found: "notScheduled",
+  reminder_not_found: "notWaiting",
 };
 
-export type Problem = keyof typeof SIGNS;
-
 export function problemOf(error: unknown): Problem | undefined {
-  if (!(error instanceof RequestFailed)) return undefined;
-  return (Object.keys(SIGNS) as Problem[]).find((problem) => SIGNS[problem].test(error.message));
+  return error instanceof RequestFailed ? PROBLEMS[error.reason] : undefined;
+}
+
+/** Whether changing or deleting a scheduled message has failed because it is already sent or deleted. */
+export function isNoLongerScheduled(error: unknown): boolean {
+  // COMPAT(1.1): delete `not_found`, which is all that its gateways and replicas report.
+  return (
+    error instanceof RequestFailed &&
+    (error.reason === "scheduled_message_not_found" || error.reason === "not_found")
+  );
 }
 
 /** Whether the request may have taken effect although it has failed. */

@@ -6,7 +6,7 @@
 
 import type { ChangeScheduled, ScheduleMessage } from "../../generated/api.ts";
 import type { Cid } from "../../core/protocol/event.ts";
-import { isUndecided, problemOf } from "./problem.ts";
+import { isNoLongerScheduled, isUndecided } from "./problem.ts";
 
 export interface SchedulingOptions {
   /** The message field. */
@@ -58,7 +58,7 @@ export class Scheduling {
       earlier?.files.join() === files.join() && earlier.alsoInRoom === alsoInRoom && !earlier.isRefused;
     if (earlier !== undefined && !isRetry)
       await requests.deleteScheduled(earlier.cid).catch((error: unknown) => {
-        if (problemOf(error) !== "notScheduled") throw error;
+        if (!isNoLongerScheduled(error)) throw error;
       });
     const attempt = { cid: isRetry ? earlier.cid : newCid(), typed, files, alsoInRoom };
     // A retry keeps the earlier text on record: if the list shows the message, the field may only be
@@ -67,8 +67,7 @@ export class Scheduling {
     try {
       await requests.schedule({ ...message, cid: attempt.cid });
     } catch (error) {
-      // A gateway of an earlier version refuses a retry without knowing what became of the attempt.
-      if (isUndecided(error) || problemOf(error) === "upgrade") throw error;
+      if (isUndecided(error)) throw error;
       // A retry may be refused for its new time or text, although the first request was committed.
       if (isRetry) storage.write(this.key, JSON.stringify({ ...earlier, isRefused: true }));
       else this.forget();
@@ -78,7 +77,7 @@ export class Scheduling {
     // or text.
     if (isRetry)
       await requests.changeScheduled(attempt.cid, { cid: newCid(), at_ms, body }).catch((error: unknown) => {
-        if (problemOf(error) === "notScheduled") this.forget();
+        if (isNoLongerScheduled(error)) this.forget();
         throw error;
       });
     this.forget();

@@ -101,7 +101,7 @@ function PollForm({ room: roomId, thread, close, toLatest, ...target }: NewPollP
     } catch (error) {
       if (!(error instanceof RequestFailed)) throw error;
       if (!error.temporary) unanswered.value = undefined;
-      const needsUpgrade = /finish the upgrade|no such address/.test(error.message);
+      const needsUpgrade = error.reason === "upgrade_in_progress";
       return void refuse(needsUpgrade ? text.upgrade : error.temporary ? text.unconfirmed : reasonOf(error));
     }
   };

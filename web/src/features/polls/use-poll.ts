@@ -89,7 +89,7 @@ function createState(workspace: Workspace, room: RoomId, seq: Seq, poll: Poll): 
     close: (cid) => closePoll(room, seq, { cid }),
     rejected: (error, request) => {
       const text = pollWords.value.card;
-      const hasEnded = error instanceof RequestFailed && error.message.includes("poll has ended");
+      const hasEnded = error instanceof RequestFailed && error.reason === "poll_ended";
       const reason = hasEnded ? text.tooLate : reasonOf(error);
       tell(request === "vote" ? text.notSaved(reason) : reason, "failed");
       live.invalidate();

@@ -243,7 +243,7 @@ function reasonOf(error: unknown): string {
   const { errors, search } = allWords.value;
   if (error.code === "too_large") return search.tooLong;
   if (error.code !== "bad_request") return errors[error.code];
-  return refusalText(error.message, panelWords.value.search);
+  return refusalText(error, panelWords.value.search);
 }
 
 interface NameFilterProps {

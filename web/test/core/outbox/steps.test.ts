@@ -51,7 +51,15 @@ test("records the wait for a majority and the number of attempts", async () => {
   const cid = await send("without a majority");
   await clock.advance(50);
   device.gateway.silent = false;
-  device.gateway.push({ t: "err", ref: cid, code: "no_quorum", message: "", temporary: true, retry_ms: 500 });
+  device.gateway.push({
+    t: "err",
+    ref: cid,
+    code: "no_quorum",
+    reason: "no_quorum",
+    message: "",
+    temporary: true,
+    retry_ms: 500,
+  });
   await clock.advance(1_000);
   assert.equal(names(cid), "written sent no_quorum sent2 proposed chosen applied shown");
 });

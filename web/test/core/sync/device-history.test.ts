@@ -19,6 +19,8 @@ import {
   rememberThread,
 } from "../../../src/core/sync/room-copy.ts";
 import type { RoomSync } from "../../../src/core/sync/room-sync.ts";
+import { countsAsUnread } from "../../../src/core/sync/unread.ts";
+import { firstSeq, items } from "../../../src/features/messages/row-window.ts";
 import { anyActions } from "../../fakes/arbitrary.ts";
 import { eventsOf, stateAfter } from "../../fakes/changes.ts";
 import { FakeClock } from "../../fakes/clock.ts";
@@ -134,6 +136,47 @@ test("keeps unknown fields, except those of a deleted or expired message", async
   );
   await nextContact(device);
   assert.deepEqual(device.history.text.match(/\w+ (field|vote)/g), ["kept field", "kept vote"]);
+});
+
+test("stores an event of an unknown kind whole, but neither shows nor counts it", async () => {
+  const device = await connected();
+  post(device, "kept");
+  post(device, "deleted");
+  await save(device);
+  append(
+    device,
+    { kind: "task_done", task: "kept task", body: "hidden" },
+    { kind: "task_done", of: 2, task: "deleted task" },
+    { kind: "deleted", of: 2 },
+    { kind: "constructor" },
+  );
+  post(device, "after");
+  await nextContact(device);
+  assert.deepEqual(copyOf(device).events[2], device.cluster.events(1)[2]);
+  assert.deepEqual(device.history.text.match(/\w+ task/g), ["kept task"]);
+
+  await device.revisit();
+  await save(device);
+  const { log } = roomOf(device);
+  assert.deepEqual(items(log.pieces).map(firstSeq), [1, 2, 7]);
+  const counted = copyOf(device).events.filter((event) => countsAsUnread(event, 0));
+  assert.deepEqual(
+    counted.map(({ seq }) => seq),
+    [1, 2, 7],
+  );
+});
+
+test("stores no placeholder of an event, so that a later visit loads its content", async () => {
+  const device = await connected();
+  post(device, "before");
+  await save(device);
+  append(device, { kind: "unknown" });
+  post(device, "after");
+  await nextContact(device);
+  assert.deepEqual(
+    copyOf(device).events.map(({ seq }) => seq),
+    [3],
+  );
 });
 
 test("drops the stored messages when too many events were missed to know their changes", async () => {

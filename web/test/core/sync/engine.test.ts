@@ -363,6 +363,7 @@ test("waits for retry_ms after rate_limited", async () => {
       t: "err",
       ref: frame.cid,
       code: "rate_limited",
+      reason: "rate_limited",
       message: "",
       temporary: true,
       retry_ms: 3_000,

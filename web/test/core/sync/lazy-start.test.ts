@@ -74,7 +74,14 @@ test("notices whether user events were missed", async () => {
 
 test("waits for retry_ms after an overloaded gateway has rejected a start", async () => {
   const { clock, engine, gateway, reconnect } = await start();
-  const error = { t: "err", code: "overloaded", message: "", temporary: true, retry_ms: 4_000 } as const;
+  const error = {
+    t: "err",
+    code: "overloaded",
+    reason: "overloaded",
+    message: "",
+    temporary: true,
+    retry_ms: 4_000,
+  } as const;
   gateway.mangle = (frame) => [{ frame: frame.t === "ready" ? error : frame, later_ms: 0 }];
   await reconnect();
   gateway.cut(4409);

@@ -55,7 +55,7 @@ test("gives an unanswered request the corrected text", async () => {
 });
 
 test("withdraws an unanswered request before one with other files or another tick", async () => {
-  const gone = new RequestFailed("not_found", "there is no such scheduled message", false);
+  const gone = RequestFailed.of({ code: "not_found", reason: "scheduled_message_not_found", message: "" });
   const { sent, attempt } = field(LOST, LOST, undefined, LOST, gone);
   await assert.rejects(attempt("hello", 10));
   await assert.rejects(attempt("hello", 10, [], true));
@@ -73,13 +73,6 @@ test("withdraws an unanswered request whose retry was refused", async () => {
   await assert.rejects(attempt("hello", 5));
   await attempt("hello", 20);
   assert.deepEqual(sent.slice(2), ["delete c1", "schedule c2 20"]);
-});
-
-test("keeps the attempt when a released gateway answers the retry", async () => {
-  const { attempt } = field(LOST, new RequestFailed("not_found", "there is no such address", false));
-  await assert.rejects(attempt("hello", 10));
-  await assert.rejects(attempt("hello", 10));
-  assert.equal((await attempt("hello", 10)).cid, "c1");
 });
 
 test("reports that the first attempt was sent already", async () => {

@@ -7,6 +7,8 @@ import { textsIn } from "../../texts.ts";
 import { panelWords } from "../../../src/core/i18n/panels/words.ts";
 import { NO_FILTERS, searchQuery } from "../../../src/features/search/search-query.ts";
 import { refusalText } from "../../../src/features/search/search-refusal.ts";
+import { RequestFailed } from "../../../src/core/protocol/history.ts";
+import type { ErrorReason } from "../../../src/generated/api.ts";
 
 const de = await textsIn("de", panelWords);
 const now = new Date(2026, 10, 26, 12);
@@ -35,8 +37,11 @@ test("names the days of the user's calendar, east and west of Greenwich", () => 
   }
 });
 
-test("translates the refusals of an older gateway, and quotes an unknown one", () => {
-  assert.equal(refusalText("q: has:x is not a filter; did you mean has:file?", de.search), de.search.unknownHas("has:x"));
-  assert.equal(refusalText("q: must have at least one word", de.search), de.search.noWord);
-  assert.equal(refusalText("q: too many filters", de.search), de.search.refused("too many filters"));
+test("translates an error by its reason, and quotes one that has no translation", () => {
+  const textOf = (reason: ErrorReason, param = "") =>
+    refusalText(RequestFailed.of({ code: "bad_request", reason, param, message: "q: too many" }), de.search);
+  assert.equal(textOf("search_filter_unknown", "has:x"), de.search.unknownHas("has:x"));
+  assert.equal(textOf("search_invalid_date", "before"), de.search.noDate("before"));
+  assert.equal(textOf("search_empty"), de.search.noWord);
+  assert.equal(textOf("search_too_many_words"), de.search.refused("too many"));
 });

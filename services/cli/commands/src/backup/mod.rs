@@ -163,13 +163,10 @@ async fn copy_state(
     if view.leader.is_none() {
         output.line("No leader is reachable, so the backup may lack the latest messages.")?;
     }
-    for issue in &view.issues {
-        if issue.message.starts_with("bug: a check fails") {
-            output.line(&format!(
-                "The replicas report a problem that the backup will also contain: {}",
-                issue.message
-            ))?;
-        }
+    for bug in view.bugs() {
+        output.line(&format!(
+            "The replicas report a bug that may also affect the backup: {bug}"
+        ))?;
     }
     let download = request_copy(candidates, at_least, output).await?;
     let manifest = Manifest::from_wire(download.header(), now_ms())?;

@@ -37,6 +37,7 @@ pub(super) fn body<T: DeserializeOwned>(mut json: Value) -> serde_json::Result<T
 /// Replaces unknown values of the fields that the terminal does not show.
 fn replace_unknown(json: &mut Value) {
     let is_event = json.get("author").is_some();
+    let is_bye = json["t"] == "bye";
     if is_event && json["kind"] != "message" && EventKind::deserialize(&*json).is_err() {
         // The event keeps its `seq`, so that no gap appears, and concerns no message.
         json["kind"] = json!("unpinned");
@@ -48,7 +49,7 @@ fn replace_unknown(json: &mut Value) {
             for (name, value) in fields {
                 match name.as_str() {
                     "code" => known_or(value, ErrorCode::Internal),
-                    "reason" => known_or(value, ByeReason::Drain),
+                    "reason" if is_bye => known_or(value, ByeReason::Drain),
                     "role" => known_or(value, AccountRole::Guest),
                     "scope" => known_or(value, TokenScope::Read),
                     "level" => known_or(value, NotificationLevel::default()),

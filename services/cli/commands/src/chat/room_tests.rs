@@ -125,6 +125,7 @@ fn retries_only_temporary_errors() {
     let steps = client.send_message("hello".to_owned());
     let cid = cid_of(sent(&steps)[0]);
     let err = |temporary: bool| ServerFrame::Err {
+        reason: frames::ErrorReason::default(),
         reference: cid,
         code: frames::ErrorCode::NoQuorum,
         message: "no quorum".to_owned(),

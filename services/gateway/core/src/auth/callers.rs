@@ -20,6 +20,7 @@ use crate::state::Config;
 use crate::telemetry::logs::ProxyWarnings;
 use frames::ids::Slot;
 use frames::{ErrorCode, Me};
+use proto::Reason;
 use proto::v1::GetSessionRequest;
 
 /// An authenticated user, and the session that proves it.
@@ -35,7 +36,9 @@ impl Identity {
         let message = "this request needs a signed-in session, not an access token: sign in first";
         match self.user.scope {
             None => Ok(()),
-            Some(_) => Err(Error::new(ErrorCode::Forbidden, message)),
+            Some(_) => {
+                Err(Error::new(ErrorCode::Forbidden, message).because(Reason::SESSION_REQUIRED))
+            }
         }
     }
 }

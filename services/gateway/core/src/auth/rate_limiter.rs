@@ -9,6 +9,7 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::{Mutex, PoisonError};
 
+use proto::Reason;
 use tokio::time::Instant;
 
 use crate::errors::Error;
@@ -322,7 +323,10 @@ impl RateLimiter {
             true => bucket.take(rate, now),
             false => bucket.take_and_report(rate, now),
         };
-        taken.map_err(|ms| Error::rate_limited("too many attempts; try again later", ms))
+        taken.map_err(|ms| {
+            Error::rate_limited("too many attempts; try again later", ms)
+                .because(Reason::TOO_MANY_ATTEMPTS)
+        })
     }
 }
 

@@ -21,7 +21,7 @@ pub(crate) const BACKGROUND_READS_MAX: usize = 4;
 pub(crate) const BACKGROUND_READS_PER_USER_MAX: usize = 2;
 /// How long a new socket may queue for its session lookup.
 pub(crate) const LOOKUP_WAIT: Duration = Duration::from_secs(8);
-/// How long a socket may queue from its upgrade request until admission. Older web apps give up after 15 s.
+/// How long a socket may queue from its upgrade request until admission. A simple client may give up after 15 s.
 pub(crate) const START_WAIT: Duration = Duration::from_secs(12);
 /// Replaces `START_WAIT` for a socket whose `start` frame has `lazy` set. Waiting costs less than
 /// reconnecting.
@@ -59,8 +59,7 @@ pub(crate) const SUBMIT_QUEUE_RESERVE: usize = 256;
 /// Notices of joins, departures and profile changes with more recipients than this are delayed, so that they
 /// share a socket write with other frames.
 pub(crate) const IMMEDIATE_RECIPIENTS_MAX: usize = 200;
-/// How long a delayed notice waits. Older web apps reload all users if an author stays unknown for
-/// a second.
+/// How long a delayed notice waits.
 pub(crate) const COALESCE_DELAY: Duration = Duration::from_millis(500);
 /// A stopping gateway closes its sockets in groups of at least this size.
 pub(crate) const HANDOVER_GROUP_MIN: usize = 100;

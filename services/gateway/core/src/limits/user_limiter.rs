@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use proto::Reason;
 use tokio::time::Instant;
 
 use crate::errors::Error;
@@ -95,7 +96,10 @@ impl UserLimiter {
         bucket
             .take_and_report(self.sign_up_rate, Instant::now())
             .inspect_err(|_| limit_reached("sign_ups_per_second"))
-            .map_err(|ms| Error::rate_limited("too many sign-ups; try again shortly", ms))
+            .map_err(|ms| {
+                Error::rate_limited("too many sign-ups; try again shortly", ms)
+                    .because(Reason::TOO_MANY_ATTEMPTS)
+            })
     }
 }
 

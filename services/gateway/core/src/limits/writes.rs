@@ -16,6 +16,7 @@ use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use proto::Reason;
 use proto::v1::command::Body;
 use proto::v1::record_bot::Step;
 use tokio::time::{Instant, sleep};
@@ -193,7 +194,7 @@ impl WriteLimiter {
             "too many requests: the limit is {} at once, then {} per second",
             rate.burst, rate.per_second
         );
-        Err(Error::rate_limited(message, wait_ms))
+        Err(Error::rate_limited(message, wait_ms).because(Reason::WRITE_LIMIT))
     }
 }
 

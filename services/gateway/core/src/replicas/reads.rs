@@ -303,7 +303,7 @@ impl Reads {
             limit,
             ..Default::default()
         };
-        convert::events(self.query_at(min_slot, request).await?)
+        Ok(convert::events(self.query_at(min_slot, request).await?))
     }
 }
 

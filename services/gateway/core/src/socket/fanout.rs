@@ -45,7 +45,7 @@ struct Personal {
 }
 
 impl EventFrame {
-    /// `None` for an event that this gateway cannot convert.
+    /// `None` if the event cannot be serialised.
     pub(super) fn new(mut event: RoomEvent) -> Option<Self> {
         let (followers, audience) = match &mut event.kind {
             Some(room_event::Kind::Message(message)) => {
@@ -54,7 +54,7 @@ impl EventFrame {
             Some(room_event::Kind::Edited(edited)) => (Vec::new(), take(&mut edited.audience)),
             _ => Default::default(),
         };
-        let (room, event) = (RoomId(event.room), convert::event(event).ok()?);
+        let (room, event) = (RoomId(event.room), convert::event(event));
         let is_notice = matches!(
             event.kind,
             EventKind::Joined

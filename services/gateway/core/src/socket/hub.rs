@@ -354,8 +354,8 @@ impl State {
         let Some(entry) = self.rooms.get_mut(&room) else {
             return;
         };
-        if matches!(event.kind, Some(room_event::Kind::Deleted(_))) {
-            // A deleted text must not reach anyone who subscribes later.
+        if matches!(event.kind, Some(room_event::Kind::Deleted(_)) | None) {
+            // A deleted text must not reach anyone who subscribes later, and an unknown kind may delete one.
             entry.forget_events();
         }
         if let Some(frame) = EventFrame::new(event) {

@@ -17,6 +17,7 @@ use futures_util::StreamExt as _;
 use futures_util::stream::{Peekable, SplitStream};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
+use tokio_tungstenite::tungstenite;
 
 use crate::app::App;
 use crate::auth::Identity;
@@ -339,10 +340,11 @@ impl Session {
             }
             Some(Ok(Message::Ping(_) | Message::Pong(_))) => return Ok(None),
             Some(Ok(Message::Close(_))) | None => return Err(None),
-            Some(Err(error)) if error.to_string().contains("too long") => {
-                return Err(Some(FRAME_TOO_LARGE));
-            }
             Some(Err(error)) => {
+                let error = error.into_inner();
+                if let Some(tungstenite::Error::Capacity(_)) = error.downcast_ref() {
+                    return Err(Some(FRAME_TOO_LARGE));
+                }
                 tracing::debug!(user = %self.user.id, %error, "a socket failed");
                 return Err(None);
             }

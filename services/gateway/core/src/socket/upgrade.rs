@@ -10,6 +10,7 @@ use axum::http::{HeaderMap, Uri, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use futures_util::StreamExt as _;
+use proto::Reason;
 use tokio::time::{Instant, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
@@ -94,7 +95,9 @@ async fn upgrade(
         return error.into_response();
     }
     if app.stopping.is_cancelled() {
-        return Error::overloaded("the gateway is shutting down", 1000).into_response();
+        return Error::overloaded("the gateway is shutting down", 1000)
+            .because(Reason::SHUTTING_DOWN)
+            .into_response();
     }
     let socket = socket
         .protocols([SUBPROTOCOL])

@@ -6,6 +6,7 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::{NoContent, Response};
 use content::emoji::is_standard_name;
+use proto::Reason;
 use proto::v1::{
     AddEmoji, DeleteEmoji, GetFileRequest, GetSettingsRequest, ListEmojiRequest, SetPicture,
     SetTeamLogo, command,
@@ -127,7 +128,7 @@ fn require_profile_scope(user: &Me) -> Result<(), Error> {
         return Ok(());
     }
     let message = "the access token's scope does not allow this request";
-    Err(Error::new(Forbidden, message))
+    Err(Error::new(Forbidden, message).because(Reason::INSUFFICIENT_SCOPE))
 }
 
 /// It needs no session, because the sign-in page shows it.
@@ -203,7 +204,7 @@ async fn add_emoji(
     }
     if is_standard_name(&name) {
         let message = "name: a standard emoji already has this name; choose another one";
-        return Err(Error::new(NameTaken, message));
+        return Err(Error::new(NameTaken, message).because(Reason::EMOJI_NAME_TAKEN));
     }
     let user = caller.user.id;
     let file = files.receive_picture(user, Purpose::Emoji, body).await?;

@@ -261,5 +261,5 @@ async fn related(
         ..Default::default()
     };
     let found = replicas.reads.query_at(query.min_slot, request).await?;
-    Ok(Json(answers::messages(found)?))
+    Ok(Json(answers::messages(found)))
 }

@@ -5,6 +5,7 @@ use axum::extract::{Path, State};
 use axum::response::NoContent;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use ops::clock::now_ms;
+use proto::Reason;
 use proto::v1::{self, BotInfo, BotState, command};
 
 use crate::Integrations;
@@ -153,7 +154,7 @@ async fn configure(
         let name = command_names::normalised(&entry.name);
         if command_names::is_built_in(&name) {
             let message = format!("commands: /{name} is built in; choose another name");
-            return Err(Error::new(NameTaken, message));
+            return Err(Error::new(NameTaken, message).because(Reason::SLASH_COMMAND_TAKEN));
         }
         Ok(v1::BotCommand {
             name,

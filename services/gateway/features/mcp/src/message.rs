@@ -8,7 +8,6 @@ use super::limits::{BODY_CHARS_MAX, REACTORS_MAX};
 use frames::ids::Seq;
 use frames::{Block, BlockElement, EventKind};
 use gateway_core::convert;
-use gateway_core::errors::Error;
 
 /// A message, or something that has happened to one.
 #[derive(Debug, Default, Serialize)]
@@ -74,14 +73,8 @@ pub(super) enum Kind {
 
 impl Message {
     /// `None` for the kinds of events that no tool shows.
-    pub(super) fn from_event(
-        linked: LinkedEvent,
-        full_text: bool,
-    ) -> Result<Option<(Kind, Self)>, Error> {
-        let Some(event) = linked.event else {
-            return Ok(None);
-        };
-        let event = convert::event(event)?;
+    pub(super) fn from_event(linked: LinkedEvent, full_text: bool) -> Option<(Kind, Self)> {
+        let event = convert::event(linked.event?);
         let mut shown = Self {
             time: time(event.ts),
             author: event.author.name,
@@ -130,9 +123,9 @@ impl Message {
                 (Kind::Joined, None)
             }
             EventKind::Left | EventKind::Removed { .. } => (Kind::Left, None),
-            _ => return Ok(None),
+            _ => return None,
         };
-        Ok(Some((kind, Self { seq, ..shown })))
+        Some((kind, Self { seq, ..shown }))
     }
 
     /// Blocks replace the body, as on the page, so that the model reads what its user sees.

@@ -17,6 +17,7 @@ mod writing;
 use std::sync::LazyLock;
 
 use futures_util::future::BoxFuture;
+use proto::Reason;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -160,7 +161,7 @@ fn find(assistant: &Assistant, name: &Value) -> Result<&'static Entry, Fault> {
 fn explain(error: &Error, effect: Effect, room: &Value) -> String {
     let message = &error.message;
     match error.code {
-        ErrorCode::NotFound if *error == Error::no_such("room") => {
+        ErrorCode::NotFound if error.is(Reason::ROOM_NOT_FOUND) => {
             format!(
                 "room: {room} is not a room that the user can see; call `rooms` to \
                 list the visible rooms"

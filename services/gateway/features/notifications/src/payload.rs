@@ -2,7 +2,7 @@
 //!
 //! - Browsers with Declarative Web Push show `notification` themselves if `web_push` is present.
 //! - Other browsers pass the message to the service worker, which also shows `notification`.
-//! - Released service workers read `room`, `seq`, `title`, `body` and `count`.
+//! - Other clients read `room`, `seq`, `title`, `body` and `count`, as docs/protocol.md describes.
 //!
 //! `ringing` marks an incoming huddle, which the service worker keeps on the screen.
 

@@ -9,6 +9,7 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::NoContent;
 use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
+use proto::Reason;
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{
     CheckInvitationRequest, CreateAccount, GetSettingsRequest, InvitationState,
@@ -155,7 +156,8 @@ async fn created_user(auth: &Auth, token: &Token, outcome: Outcome) -> Result<Me
         _ => Err(Error::new(
             ErrorCode::NameTaken,
             "this name is already registered; choose another one",
-        )),
+        )
+        .because(Reason::USER_NAME_TAKEN)),
     }
 }
 

@@ -10,6 +10,7 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::NoContent;
 use ops::clock::now_ms;
+use proto::Reason;
 use proto::v1::command::Body;
 use proto::v1::get_credentials_request::Of;
 use proto::v1::restore_access::Change;
@@ -157,6 +158,7 @@ fn invalid() -> Error {
         NotFound,
         "this link has expired, was already used or is incomplete: request a new one",
     )
+    .because(Reason::INVALID_PASSWORD_LINK)
 }
 
 /// An email with a link that an admin has requested for another user.

@@ -73,8 +73,9 @@ pub(super) fn from_json(
     if !certificate.is_empty()
         && (certificates(certificate).is_none() || certificate.contains("PRIVATE KEY"))
     {
-        return Err(Error::bad_request(
-            "certificate: must be one or more PEM certificates, each starting with -----BEGIN \
+        return Err(Error::invalid_field(
+            "certificate",
+            "must be one or more PEM certificates, each starting with -----BEGIN \
              CERTIFICATE-----, and must not include a private key",
         ));
     }
@@ -114,16 +115,18 @@ pub(super) fn from_json(
     };
     let has_moved = stored.is_some_and(|stored| address_of(stored) != address_of(&provider));
     if has_moved && typed.is_none() && !secret_of(&provider).is_empty() {
-        return Err(Error::bad_request(
-            "secret: enter it again, because the URL has changed",
+        return Err(Error::invalid_field(
+            "secret",
+            "enter it again, because the URL has changed",
         ));
     }
     if provider.directory().is_some()
         && !provider.allowed_domains.is_empty()
         && !provider.trusts_addresses
     {
-        return Err(Error::bad_request(
-            "allowed_domains: LDAP servers do not verify email addresses, so you must also \
+        return Err(Error::invalid_field(
+            "allowed_domains",
+            "LDAP servers do not verify email addresses, so you must also \
              turn on trusts_addresses",
         ));
     }
@@ -137,8 +140,9 @@ fn openid_from_json(settings: &OpenIdSettings, secret: &str) -> Result<OpenIdPro
         .trim()
         .trim_end_matches("/.well-known/openid-configuration");
     if !is_plain_url(issuer, &["https", "http"]) {
-        return Err(Error::bad_request(
-            "issuer: must be a URL such as https://id.example.org/realms/team",
+        return Err(Error::invalid_field(
+            "issuer",
+            "must be a URL such as https://id.example.org/realms/team",
         ));
     }
     let scopes = or_default(&settings.scopes, "openid email profile").replace(',', " ");
@@ -162,15 +166,17 @@ fn directory_from_json(
     secret: String,
 ) -> Result<LdapDirectory, Error> {
     if !is_plain_url(settings.url.trim(), &["ldaps", "ldap"]) {
-        return Err(Error::bad_request(
-            "url: must be ldaps://HOST, or ldap://HOST for StartTLS",
+        return Err(Error::invalid_field(
+            "url",
+            "must be ldaps://HOST, or ldap://HOST for StartTLS",
         ));
     }
     let bind_dn = settings.bind_dn.trim().to_owned();
     // A directory may take a name without a password as an anonymous visit.
     if !bind_dn.is_empty() && secret.is_empty() {
-        return Err(Error::bad_request(
-            "secret: enter the service account's password",
+        return Err(Error::invalid_field(
+            "secret",
+            "enter the service account's password",
         ));
     }
     let filter = or_default(&settings.filter, "(objectClass=inetOrgPerson)");
@@ -213,7 +219,7 @@ fn or_default(text: &str, default: &str) -> String {
 
 fn required(field: &str, text: &str) -> Result<String, Error> {
     match text.trim() {
-        "" => Err(Error::bad_request(format!("{field}: must not be empty"))),
+        "" => Err(Error::invalid_field(field, "must not be empty")),
         text => Ok(text.to_owned()),
     }
 }
@@ -226,8 +232,9 @@ fn domain(text: &str) -> Result<String, Error> {
             .all(|c| c.is_alphanumeric() || ".-".contains(c))
     {
         true => Ok(domain),
-        false => Err(Error::bad_request(
-            "allowed_domains: each must be a domain such as example.org",
+        false => Err(Error::invalid_field(
+            "allowed_domains",
+            "each must be a domain such as example.org",
         )),
     }
 }
@@ -240,9 +247,10 @@ fn attribute(field: &str, text: &str, default: &str) -> Result<String, Error> {
         .all(|c| c.is_ascii_alphanumeric() || ".-".contains(c))
     {
         true => Ok(name),
-        false => Err(Error::bad_request(format!(
-            "{field}: must be an attribute name, such as {default}"
-        ))),
+        false => Err(Error::invalid_field(
+            field,
+            &format!("must be an attribute name, such as {default}"),
+        )),
     }
 }
 

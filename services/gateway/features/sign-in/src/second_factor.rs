@@ -6,6 +6,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use ops::clock::now_ms;
+use proto::Reason;
 use proto::v1::get_credentials_request::Of;
 use proto::v1::proof::Second;
 use proto::v1::{Factors, GetCredentialsResponse, Proof, SignInMethod};
@@ -164,7 +165,9 @@ impl SignIn {
                             .await;
                         let message =
                             "the passkey was rejected: try again, or use another sign-in method";
-                        return Err(Error::new(WrongCredentials, message));
+                        return Err(
+                            Error::new(WrongCredentials, message).because(Reason::PASSKEY_REJECTED)
+                        );
                     }
                 }
             }
@@ -192,5 +195,5 @@ impl SignIn {
 pub(super) fn wrong_code() -> Error {
     let message =
         "the code is wrong or was already used: check your device's clock and try the next code";
-    Error::new(WrongCredentials, message)
+    Error::new(WrongCredentials, message).because(Reason::WRONG_CODE)
 }

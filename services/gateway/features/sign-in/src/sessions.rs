@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use axum::Json;
 use axum::http::{HeaderMap, HeaderValue};
+use proto::Reason;
 use proto::v1::command::Body;
 use proto::v1::proof::First;
 use proto::v1::{Nonce, Proof, RecordFailedSignIn, SignInMethod, StartSession};
@@ -139,7 +140,7 @@ impl SignIn {
             return Ok((pending, nonce));
         }
         let message = "the sign-in has expired or was not started: sign in again";
-        Err(Error::new(ErrorCode::Unauthenticated, message))
+        Err(Error::new(ErrorCode::Unauthenticated, message).because(Reason::SIGN_IN_EXPIRED))
     }
 
     /// Writes a failure into the audit log. The error is what a right attempt would have got, too.

@@ -5,6 +5,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::NoContent;
+use proto::Reason;
 use proto::v1::change_sign_in::Change;
 use proto::v1::command::Body;
 use proto::v1::{self, ChangeSignIn, GetJobsRequest, JobKind, ListIdentitiesRequest, Provider};
@@ -272,14 +273,14 @@ async fn save(
         .directory()
         .is_some_and(|one| !directory::is_filter(&one.filter))
     {
-        return Err(Error::bad_request(
-            "filter: must be an LDAP filter such as (objectClass=inetOrgPerson)",
+        return Err(Error::invalid_field(
+            "filter",
+            "must be an LDAP filter such as (objectClass=inetOrgPerson)",
         ));
     }
     if provider.enabled && admits_strangers(&provider) {
-        return Err(Error::bad_request(format!(
-            "allowed_domains: {NEEDS_RESTRICTION}"
-        )));
+        return Err(Error::invalid_field("allowed_domains", NEEDS_RESTRICTION)
+            .because(Reason::PUBLIC_PROVIDER_UNRESTRICTED));
     }
     let source = provider_settings::source_of_ids;
     if !request.same_people && stored.is_some_and(|stored| source(stored) != source(&provider)) {
@@ -300,7 +301,8 @@ async fn save(
                 "existing accounts are linked by ids from the previous issuer or \
                  id_attribute: add a new provider, or send same_people if the ids still \
                  identify the same users",
-            ));
+            )
+            .because(Reason::IDENTITY_SOURCE_CHANGED));
         }
     }
     change(state, admin, request.cid, Change::Provider(provider)).await

@@ -16,6 +16,7 @@ use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::{Extension, Query, State};
 use axum::response::{IntoResponse as _, Response};
+use proto::Reason;
 use proto::v1::OpenBotSocket;
 use proto::v1::record_bot::Step;
 use serde::{Deserialize, Serialize};
@@ -147,7 +148,9 @@ pub(super) async fn upgrade(
 
 async fn connection(slack: &Slack, ticket: &str) -> Result<Connection, Failure> {
     if slack.stopping.is_cancelled() {
-        return Err(Error::overloaded("the gateway is shutting down", 1000).into());
+        return Err(Error::overloaded("the gateway is shutting down", 1000)
+            .because(Reason::SHUTTING_DOWN)
+            .into());
     }
     let (
         Ticket {

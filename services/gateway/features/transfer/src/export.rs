@@ -6,6 +6,7 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
+use proto::Reason;
 use proto::v1::record_transfer::Kind;
 use serde::Deserialize;
 use serde_json::json;
@@ -204,6 +205,7 @@ impl Transfers {
                 "another export is being downloaded: wait for it to finish",
                 5000,
             )
+            .because(Reason::EXPORT_IN_PROGRESS)
         })
     }
 

@@ -9,6 +9,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
 use futures_util::StreamExt as _;
+use proto::Reason;
 use serde::Deserialize;
 use tokio::io::AsyncWriteExt as _;
 use tokio::time::timeout;
@@ -111,6 +112,7 @@ async fn receive(
             "another import is running on this gateway: wait for it to finish",
             5000,
         )
+        .because(Reason::IMPORT_IN_PROGRESS)
     })?;
     let mut options = transfers.options(&params);
     options.valid_source().map_err(api_error)?;
@@ -152,6 +154,7 @@ async fn receive(
             Err(error) => ImportUpdate {
                 error: Some(ImportFailure {
                     code: error.code,
+                    reason: error.reason(),
                     message: error.message.into_owned(),
                 }),
                 ..ImportUpdate::default()

@@ -142,6 +142,7 @@ async fn require(
     };
     Ok(Some(Refusal {
         code: code.into(),
+        reason: error.reason().0,
         message: error.message.into_owned(),
         ..Refusal::default()
     }))

@@ -11,13 +11,12 @@ use gateway_core::auth::trial::Trial;
 use gateway_core::convert::{event, person, thread_state};
 use gateway_core::errors::Error;
 
-pub fn messages(found: v1::ListMessagesResponse) -> Result<MessagesAnswer, Error> {
-    let events = found.events.into_iter().map(event);
-    Ok(MessagesAnswer {
-        events: events.collect::<Result<_, _>>()?,
+pub fn messages(found: v1::ListMessagesResponse) -> MessagesAnswer {
+    MessagesAnswer {
+        events: found.events.into_iter().map(event).collect(),
         more: found.more,
         thread: found.thread.map(thread_state),
-    })
+    }
 }
 
 pub fn search(found: v1::SearchResponse, unknown_filters: Vec<String>) -> SearchAnswer {
@@ -68,7 +67,7 @@ fn hit(hit: v1::SearchHit) -> SearchHit {
         reply_to: (hit.reply_to > 0).then_some(Seq(hit.reply_to)),
         thread_only: hit.thread_only,
         unread: hit.unread,
-        message: hit.message.and_then(|message| event(message).ok()),
+        message: hit.message.map(event),
     }
 }
 
@@ -77,7 +76,7 @@ fn thread(thread: v1::Thread) -> Result<Thread, Error> {
         .message
         .ok_or_else(|| Error::internal("the thread's first message is missing"))?;
     let room = RoomId(message.room);
-    let message = event(message)?;
+    let message = event(message);
     let replies = match &message.kind {
         EventKind::Message { replies, .. } => *replies,
         _ => 0,

@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::{FromRequest, FromRequestParts, Query, Request};
 use axum::http::request::Parts;
+use proto::Reason;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
@@ -62,7 +63,8 @@ impl<S: SharedState, const NEEDED: usize, const MAY_ENROL: bool> FromRequestPart
             return Err(Error::new(
                 ErrorCode::Forbidden,
                 "the access token's scope does not allow this request",
-            ));
+            )
+            .because(Reason::INSUFFICIENT_SCOPE));
         }
         if !parts.method.is_safe() && parts.extensions.get::<Uncounted<()>>().is_none() {
             state.auth().replicas.router.writes.admit(caller.user.id)?;

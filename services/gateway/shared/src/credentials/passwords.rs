@@ -12,6 +12,7 @@ mod memory;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use argon2::Params;
+use proto::Reason;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep_until};
 
@@ -126,13 +127,14 @@ pub fn require_strong(password: &Password) -> Result<(), Error> {
         return Err(Error::bad_request(format!(
             "password: must have at least {PASSWORD_CHARS_MIN} characters and at most \
              {PASSWORD_BYTES_MAX} bytes"
-        )));
+        ))
+        .because(Reason::INVALID_PASSWORD_LENGTH));
     }
     if is_common(&password.0) {
-        // The web app recognises "too common".
+        // COMPAT(1.1): delete this comment. Until then, keep "too common", which its web app matches.
         return Err(Error::bad_request(
             "password: is too common and easy to guess; choose another one, such as a few unrelated words",
-        ));
+        ).because(Reason::PASSWORD_TOO_COMMON));
     }
     Ok(())
 }

@@ -5,6 +5,7 @@
 use frames::{ErrorCode, Me};
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
+use proto::Reason;
 
 /// The parent of a token that the caller creates: the caller's access token, or empty for a device.
 pub fn parent_hash(caller: &Identity) -> Vec<u8> {
@@ -31,7 +32,7 @@ pub fn require_no_end(caller: &Me, action: &str) -> Result<(), Error> {
         "an access token with an expiry date cannot {action}: sign in, or use a \
             token that never expires"
     );
-    Err(Error::new(ErrorCode::Forbidden, message))
+    Err(Error::new(ErrorCode::Forbidden, message).because(Reason::EXPIRING_TOKEN))
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@
 use axum::body::{Body, HttpBody as _};
 use bytes::{Bytes, BytesMut};
 use futures_util::{StreamExt as _, stream};
+use proto::Reason;
 use tokio::time::timeout;
 
 use super::metadata::Metadata;
@@ -57,7 +58,7 @@ impl Files {
         let (output, status) = run_process(Some(purpose), content).await?;
         if status.code() == Some(conversion::TOO_MANY_PIXELS.into()) {
             let message = format!("the image can be at most {}", purpose.pixel_limit());
-            return Err(Error::new(ErrorCode::TooLarge, message));
+            return Err(Error::new(ErrorCode::TooLarge, message).because(Reason::IMAGE_TOO_LARGE));
         }
         let picture = Picture::from_output(&output).filter(|_| status.success());
         let picture = picture.filter(|one| formats.contains(&media_type::of(&one.content)));
@@ -114,5 +115,5 @@ fn too_large(purpose: Purpose) -> Error {
         kib => format!("{} MiB", kib >> 10),
     };
     let message = format!("the image can be at most {limit}");
-    Error::new(ErrorCode::TooLarge, message)
+    Error::new(ErrorCode::TooLarge, message).because(Reason::IMAGE_TOO_LARGE)
 }

@@ -1,5 +1,6 @@
 //! Creates, finds and deletes the records of files in the replicated state.
 
+use proto::Reason;
 use proto::v1::{CreateFile, DeleteFile, GetFileRequest, GetFileResponse, command, outcome};
 use tonic::Code;
 
@@ -23,7 +24,7 @@ pub async fn create(
             0 => "file uploads are disabled on this server".to_owned(),
             mib => format!("a file can be at most {mib} MiB"),
         };
-        return Err(Error::new(ErrorCode::TooLarge, message));
+        return Err(Error::new(ErrorCode::TooLarge, message).because(Reason::FILE_TOO_LARGE));
     }
     if !files
         .replicas

@@ -30,7 +30,10 @@ impl FakeReplica {
             _ => None,
         };
         let response = self.read(request.min_slot, |reader| reader.query(kind));
-        let response = response.await?;
+        let mut response = response.await?;
+        response
+            .iter_mut()
+            .for_each(super::next_release::rewrite_response);
         if let Some((held, room)) = held {
             self.cluster.hold(held, room).await;
         }
@@ -41,7 +44,7 @@ impl FakeReplica {
                 QueryError::NotMember | QueryError::RoleTooLow => Code::PermissionDenied,
                 QueryError::State(_) => Code::Internal,
             };
-            Status::new(code, error.to_string())
+            proto::reasons::status(code, error.reason(), error.to_string())
         })
     }
 

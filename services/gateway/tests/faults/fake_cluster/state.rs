@@ -49,7 +49,11 @@ impl State {
     }
 
     fn apply(&mut self, entries: Vec<Entry>) {
-        self.applied.extend(self.machine.apply(&entries).unwrap());
+        let mut applied = self.machine.apply(&entries).unwrap();
+        let effects = applied.iter_mut().flat_map(|entry| &mut entry.effects);
+        let effects = effects.filter_map(|effect| effect.kind.as_mut());
+        effects.for_each(super::next_release::rewrite_effect);
+        self.applied.extend(applied);
         self.log.extend(entries);
     }
 

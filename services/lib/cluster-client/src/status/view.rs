@@ -350,6 +350,12 @@ pub fn ballot(ballot: &v1::Ballot) -> String {
 }
 
 impl View {
+    /// What has failed in the same way on a majority of the replicas.
+    pub fn bugs(&self) -> BTreeSet<&String> {
+        let replicas = self.replicas.iter();
+        replicas.flat_map(|one| &one.detail.bugs).collect()
+    }
+
     /// Replaces the summary if nothing responds because the local cluster was stopped.
     pub fn stopped(mut self, stopped: bool) -> Self {
         if stopped && self.replicas.iter().all(|replica| !replica.is_reachable()) {

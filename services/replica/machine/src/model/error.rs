@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use paxos::entry::Chain;
 use paxos::ids::{Epoch, Slot};
+use proto::Reason;
 
 use crate::limits;
 use crate::model::failure::{Failure, Step};
@@ -359,6 +360,19 @@ pub enum QueryError {
     /// answer.
     #[error(transparent)]
     State(#[from] Error),
+}
+
+impl QueryError {
+    /// The reason that clients get. `None` if the error code says everything.
+    #[must_use]
+    pub fn reason(&self) -> Option<Reason> {
+        match self {
+            Self::NotFound(what) => Reason::not_found(what),
+            Self::NotMember => Some(Reason::NOT_MEMBER),
+            Self::RoleTooLow => Some(Reason::INSUFFICIENT_ROLE),
+            Self::Invalid(_) | Self::State(_) => None,
+        }
+    }
 }
 
 impl From<ReadRefusal> for QueryError {

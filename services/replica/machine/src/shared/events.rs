@@ -44,6 +44,7 @@ impl Context<'_> {
             author => self.author_name(author)?,
         };
         let mut emitted = RoomEvent {
+            client_json: String::new(),
             room: room.0,
             seq,
             slot: self.slot.0,

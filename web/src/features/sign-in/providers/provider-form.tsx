@@ -64,18 +64,18 @@ export function ProviderForm({ opened, settings, isOwner, reload, close }: Provi
     announce(reason);
   };
   /** Shows why the gateway has refused the settings, at the field that it names. */
-  const explain = (message: string) => {
-    const [, field, reason = ""] = /^(?:\w+\.)*(\w+): (.*)/s.exec(message) ?? [];
-    if (message.includes("same_people")) {
+  const explain = ({ reason, param: field, message }: RequestFailed) => {
+    if (reason === "identity_source_changed") {
       samePeople.value = false;
       refuse(text.samePeopleNeeded);
-    } else if (message.includes("public identity provider")) refuseAt("allowed_domains", text.world);
+    } else if (reason === "public_provider_unrestricted") refuseAt("allowed_domains", text.world);
     else if (field === "secret")
       refuseAt(
         field,
         stored?.has_secret && !draft.value.removes_secret ? text.secretAgain : text.secretNeeded,
       );
-    else if (field !== undefined && controlOf(field)) refuseAt(field as keyof Draft, text.refused(reason));
+    else if (field !== undefined && controlOf(field))
+      refuseAt(field as keyof Draft, text.refused(message.replace(`${field}: `, "")));
     else refuse(text.refused(message));
   };
   /** Rejects with `RequestCancelled` once the form itself shows what is wrong with the settings. */
@@ -87,7 +87,7 @@ export function ProviderForm({ opened, settings, isOwner, reload, close }: Provi
       refuseAt(mistake[0], text.mistakes[mistake[1]]);
     } catch (error) {
       if (!(error instanceof RequestFailed && error.code === "bad_request")) throw error;
-      explain(error.message);
+      explain(error);
     }
     throw new RequestCancelled();
   };

@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
+use proto::Reason;
 use proto::limits::INVITATION_USES_MAX;
 use proto::v1::{
     self, CheckInvitationRequest, CheckInvitationResponse, CreateInvitationWithTerms,
@@ -75,7 +76,7 @@ fn create_command(
     let uses = match (request.uses, request.max_uses) {
         (Some(0), None) => {
             let message = format!("uses: must be 1 to {INVITATION_USES_MAX}");
-            return Err(Error::bad_request(message));
+            return Err(Error::bad_request(message).because(Reason::INVALID_INVITATION_USES));
         }
         (Some(uses), None) | (None, Some(uses)) => uses,
         _ => return Err(Error::bad_request("send either uses or max_uses")),

@@ -5,6 +5,7 @@ use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
+use proto::Reason;
 
 use super::{Refused, read_body};
 use crate::Integrations;
@@ -61,7 +62,9 @@ async fn run(
 ) -> Result<Json<CommandAnswer>, Error> {
     let room = room_id(&room)?;
     if text.len() > MESSAGE_BYTES_MAX {
-        return Err(Error::new(ErrorCode::TooLarge, "text: is too long"));
+        return Err(
+            Error::new(ErrorCode::TooLarge, "text: is too long").because(Reason::MESSAGE_TOO_LONG)
+        );
     }
     let text = text.trim();
     let (name, text) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
@@ -75,7 +78,8 @@ async fn run(
         return Err(Error::new(
             ErrorCode::Forbidden,
             "this is an announcement room: use the command in another room",
-        ));
+        )
+        .because(Reason::ANNOUNCEMENT_ROOM));
     }
     // Programs that do not answer must not take the place of other requests.
     let Some(permit) = integrations.slash_commands.try_acquire(caller.user.id) else {

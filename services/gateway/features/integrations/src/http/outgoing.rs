@@ -2,6 +2,7 @@
 
 use axum::Json;
 use axum::extract::State;
+use proto::Reason;
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, command};
 
@@ -92,7 +93,7 @@ fn command_name(typed: &str) -> Result<String, Error> {
     }
     if command_names::is_built_in(&name) {
         let message = format!("command: /{name} is built in; choose another name");
-        return Err(Error::new(ErrorCode::NameTaken, message));
+        return Err(Error::new(ErrorCode::NameTaken, message).because(Reason::SLASH_COMMAND_TAKEN));
     }
     Ok(name)
 }

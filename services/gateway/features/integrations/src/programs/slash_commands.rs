@@ -1,5 +1,6 @@
 //! Runs a slash command of another program: sends it, and shows or posts the answer.
 
+use proto::Reason;
 use proto::v1::{BotInfo, OutgoingHook};
 use tokio::time::Instant;
 use uuid::Uuid;
@@ -35,7 +36,10 @@ pub(crate) async fn find(integrations: &Integrations, name: &str) -> Result<Prog
         .find(has_it)
         .map(Box::new)
         .map(Program::Bot);
-    found.ok_or_else(|| Error::new(ErrorCode::NotFound, format!("there is no command /{name}")))
+    found.ok_or_else(|| {
+        Error::new(ErrorCode::NotFound, format!("there is no command /{name}"))
+            .because(Reason::SLASH_COMMAND_NOT_FOUND)
+    })
 }
 
 /// Sends the command once: a second time could do its work twice.

@@ -147,7 +147,7 @@ async fn page(
     let found = assistant.query(request).await?;
     let mut messages = Vec::new();
     for linked in found.messages {
-        messages.extend(Message::from_event(linked, full_text)?.map(|(_, message)| message));
+        messages.extend(Message::from_event(linked, full_text).map(|(_, message)| message));
     }
     Ok(Page {
         room,

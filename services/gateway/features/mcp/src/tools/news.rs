@@ -92,7 +92,7 @@ impl Tool for News {
             let directory = Directory::load(assistant).await?;
             for linked in news.items.into_iter().filter_map(|item| item.event) {
                 let room = RoomId(linked.event.as_ref().map_or(0, |event| event.room));
-                let shown = Message::from_event(linked, self.full_text)?;
+                let shown = Message::from_event(linked, self.full_text);
                 events.extend(shown.map(|(kind, message)| Event {
                     kind,
                     room,

@@ -199,7 +199,7 @@ async fn in_threads(
                 limit: HISTORY_PAGE_MAX,
                 ..Default::default()
             };
-            let page = answers::messages(reads.query(request).await?)?.events;
+            let page = answers::messages(reads.query(request).await?).events;
             after = page.iter().map(|event| event.seq.0).max().unwrap_or(after);
             if !extend_unblocked(&mut events, page, blocked) || events.len() >= enough {
                 break;

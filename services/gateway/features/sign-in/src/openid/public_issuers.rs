@@ -74,7 +74,7 @@ const FREE_EMAIL_DOMAINS: &[&str] = &[
     "yandex.ru",
 ];
 
-/// The web app recognises this error by the words "public identity provider".
+// COMPAT(1.1): delete this comment. Until then, keep "public identity provider", which its web app matches.
 pub(crate) const NEEDS_RESTRICTION: &str = "anyone can register at this public identity provider: \
     enter your organisation's own domain in allowed_domains and turn off trusts_addresses, or \
     enter a group in allowed_groups, or turn off creates_accounts and links_by_address";

@@ -149,7 +149,8 @@ pub(super) async fn by_address(call: &Call) -> Answer {
     let (user, address) = (call.actor.id.0, call.arguments.required("email")?);
     let found = call.actor.query(FindPersonRequest { user, address }).await;
     let mut found = found.map_err(|error| match error.code {
-        frames::ErrorCode::NotMember => {
+        // COMPAT(1.1): delete `NotMember`, which is how its replicas report a role that is too low.
+        frames::ErrorCode::Forbidden | frames::ErrorCode::NotMember => {
             Failure::new(MISSING_SCOPE, "only bots and admins can call this method")
         }
         _ => error.into(),

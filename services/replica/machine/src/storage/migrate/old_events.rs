@@ -56,6 +56,7 @@ fn room_event(row: &Row<'_>) -> Result<(EventId, RoomEvent), StorageError> {
     checksum::require_intact(row, 10)?;
     let event = EventId::from_sql(row.get(0)?);
     let emitted = RoomEvent {
+        client_json: String::new(),
         room: from_sql(row.get(1)?),
         seq: from_sql(row.get(2)?),
         slot: event.slot().0,

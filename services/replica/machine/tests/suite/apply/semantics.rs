@@ -21,6 +21,7 @@ fn room(
     kind: room_event::Kind,
 ) -> Effect {
     let event = RoomEvent {
+        client_json: String::new(),
         room,
         seq,
         slot: FIRST + after_first,

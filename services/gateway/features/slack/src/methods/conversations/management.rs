@@ -68,7 +68,7 @@ async fn set_archived(call: &Call, archived: bool) -> Answer {
 
 pub(crate) async fn set_topic(call: &Call) -> Answer {
     let room = call.room().await?;
-    // Earlier releases return `is_archived` and `restricted_action` here, and bots may rely on them.
+    // Unlike Slack, we return `is_archived` and `restricted_action` here, and bots may rely on them.
     if !room.about.archived {
         let permitted = call.actor.require(ManageRooms).await;
         permitted.map_err(|failure| failure.renamed(MISSING_SCOPE, "restricted_action"))?;

@@ -30,7 +30,7 @@ pub(crate) async fn join(call: &Call) -> Answer {
         .as_ref()
         .is_err_and(|failure| failure.word == NO_CHANNEL)
     {
-        // Earlier releases return `channel_not_found` here, and bots may rely on it.
+        // Unlike Slack, we return `channel_not_found` here, and bots may rely on it.
         let permitted = call.actor.require(BotPermission::PublicRooms).await;
         permitted.map_err(|failure| failure.renamed(MISSING_SCOPE, NO_CHANNEL))?;
     }
