@@ -1,7 +1,6 @@
 //! Ties each request of `Chat.Query` to its response, so that callers need not match on kinds.
 
-use bytes::{Buf, BufMut};
-use prost::{DecodeError, EncodeError, Message};
+use prost::Message;
 
 use crate::v1::{self, query_request, query_response};
 
@@ -10,20 +9,13 @@ pub trait Query: Message + Clone + Default + 'static {
     /// What a replica responds.
     type Response: Message + Default + 'static;
 
-    /// The path of the gRPC method at which replicas of a release answer this request.
-    const RELEASED_METHOD: Option<&'static str> = None;
-
     /// This request as the kind of a `QueryRequest`.
     fn into_kind(self) -> query_request::Kind;
 
     /// `None`: the response belongs to another kind of query.
     fn response(kind: query_response::Kind) -> Option<Self::Response>;
 
-    /// Copies the conditions of a `QueryRequest` into the fields from which the released method
-    /// takes them.
-    fn copy_conditions(&mut self, _from: &v1::QueryRequest) {}
-
-    /// The `QueryRequest` that a call of the released method stands for.
+    /// This request as a `QueryRequest` without conditions.
     fn into_query(self) -> v1::QueryRequest {
         v1::QueryRequest {
             kind: Some(self.into_kind()),
@@ -33,8 +25,7 @@ pub trait Query: Message + Clone + Default + 'static {
 }
 
 macro_rules! queries {
-    ($($kind:ident($request:ident) -> $response:ident
-        $(, released with [$($condition:ident),*])?;)*) => {$(
+    ($($kind:ident($request:ident) -> $response:ident;)*) => {$(
         impl Query for v1::$request {
             type Response = v1::$response;
 
@@ -48,57 +39,8 @@ macro_rules! queries {
                     _ => None,
                 }
             }
-
-            $(
-                const RELEASED_METHOD: Option<&'static str> =
-                    Some(concat!("/chatterbox.v1.Chat/", stringify!($kind)));
-
-                fn copy_conditions(&mut self, _from: &v1::QueryRequest) {
-                    $(self.$condition = _from.$condition;)*
-                }
-
-                #[allow(clippy::needless_update, reason = "some requests have all conditions")]
-                fn into_query(self) -> v1::QueryRequest {
-                    v1::QueryRequest {
-                        $($condition: self.$condition,)*
-                        kind: Some(self.into_kind()),
-                        ..v1::QueryRequest::default()
-                    }
-                }
-            )?
         }
-    )*
-
-    /// The methods of [`Query`] without its type parameter, so that a caller is compiled only once.
-    impl query_request::Kind {
-        /// See [`Query::RELEASED_METHOD`].
-        pub fn released_method(&self) -> Option<&'static str> {
-            match self {
-                $(Self::$kind(_) => v1::$request::RELEASED_METHOD,)*
-            }
-        }
-
-        /// See [`Query::copy_conditions`].
-        pub fn copy_conditions(&mut self, from: &v1::QueryRequest) {
-            match self {
-                $(Self::$kind(request) => request.copy_conditions(from),)*
-            }
-        }
-
-        /// Encodes the request of the released method.
-        pub fn encode_request(&self, buffer: &mut impl BufMut) -> Result<(), EncodeError> {
-            match self {
-                $(Self::$kind(request) => request.encode(buffer),)*
-            }
-        }
-
-        /// Decodes the response of the released method.
-        pub fn decode_response(&self, buffer: impl Buf) -> Result<query_response::Kind, DecodeError> {
-            Ok(match self {
-                $(Self::$kind(_) => query_response::Kind::$kind(Message::decode(buffer)?),)*
-            })
-        }
-    }};
+    )*};
 }
 
 queries! {
@@ -133,28 +75,28 @@ queries! {
     GetEmailAddresses(GetEmailAddressesRequest) -> GetEmailAddressesResponse;
     FindMentions(FindMentionsRequest) -> FindMentionsResponse;
     ListSharedFiles(ListSharedFilesRequest) -> ListSharedFilesResponse;
-    GetSession(GetSessionRequest) -> GetSessionResponse, released with [min_slot, linearizable];
-    GetUserState(GetUserStateRequest) -> GetUserStateResponse, released with [min_slot];
-    ListRooms(ListRoomsRequest) -> ListRoomsResponse, released with [min_slot];
-    ListMembers(ListMembersRequest) -> ListMembersResponse, released with [min_slot];
-    GetHistory(GetHistoryRequest) -> GetHistoryResponse, released with [min_slot, linearizable];
-    ListMessages(ListMessagesRequest) -> ListMessagesResponse, released with [min_slot];
-    Search(SearchRequest) -> SearchResponse, released with [min_slot];
-    ListMentions(ListMentionsRequest) -> ListMentionsResponse, released with [min_slot];
-    ListThreads(ListThreadsRequest) -> ListThreadsResponse, released with [min_slot];
-    GetCredentials(GetCredentialsRequest) -> GetCredentialsResponse, released with [];
-    ListSessions(ListSessionsRequest) -> ListSessionsResponse, released with [min_slot];
-    ListPeople(ListPeopleRequest) -> ListPeopleResponse, released with [min_slot];
-    GetSettings(GetSettingsRequest) -> GetSettingsResponse, released with [min_slot];
-    ListInvitations(ListInvitationsRequest) -> ListInvitationsResponse, released with [min_slot];
-    GetFile(GetFileRequest) -> GetFileResponse, released with [min_slot, linearizable];
-    ListNotifications(ListNotificationsRequest) -> ListNotificationsResponse, released with [min_slot];
-    GetHook(GetHookRequest) -> Hook, released with [min_slot];
-    ListHooks(ListHooksRequest) -> ListHooksResponse, released with [min_slot];
-    ListOutgoingHooks(ListOutgoingHooksRequest) -> ListOutgoingHooksResponse, released with [min_slot];
-    ListAudit(ListAuditRequest) -> ListAuditResponse, released with [min_slot];
-    GetStorage(GetStorageRequest) -> GetStorageResponse, released with [min_slot];
-    ListReminders(ListRemindersRequest) -> ListRemindersResponse, released with [min_slot];
-    ListMailAddresses(ListMailAddressesRequest) -> ListMailAddressesResponse, released with [min_slot];
-    GetNotificationPreferences(GetNotificationPreferencesRequest) -> GetNotificationPreferencesResponse, released with [min_slot];
+    GetSession(GetSessionRequest) -> GetSessionResponse;
+    GetUserState(GetUserStateRequest) -> GetUserStateResponse;
+    ListRooms(ListRoomsRequest) -> ListRoomsResponse;
+    ListMembers(ListMembersRequest) -> ListMembersResponse;
+    GetHistory(GetHistoryRequest) -> GetHistoryResponse;
+    ListMessages(ListMessagesRequest) -> ListMessagesResponse;
+    Search(SearchRequest) -> SearchResponse;
+    ListMentions(ListMentionsRequest) -> ListMentionsResponse;
+    ListThreads(ListThreadsRequest) -> ListThreadsResponse;
+    GetCredentials(GetCredentialsRequest) -> GetCredentialsResponse;
+    ListSessions(ListSessionsRequest) -> ListSessionsResponse;
+    ListPeople(ListPeopleRequest) -> ListPeopleResponse;
+    GetSettings(GetSettingsRequest) -> GetSettingsResponse;
+    ListInvitations(ListInvitationsRequest) -> ListInvitationsResponse;
+    GetFile(GetFileRequest) -> GetFileResponse;
+    ListNotifications(ListNotificationsRequest) -> ListNotificationsResponse;
+    GetHook(GetHookRequest) -> Hook;
+    ListHooks(ListHooksRequest) -> ListHooksResponse;
+    ListOutgoingHooks(ListOutgoingHooksRequest) -> ListOutgoingHooksResponse;
+    ListAudit(ListAuditRequest) -> ListAuditResponse;
+    GetStorage(GetStorageRequest) -> GetStorageResponse;
+    ListReminders(ListRemindersRequest) -> ListRemindersResponse;
+    ListMailAddresses(ListMailAddressesRequest) -> ListMailAddressesResponse;
+    GetNotificationPreferences(GetNotificationPreferencesRequest) -> GetNotificationPreferencesResponse;
 }

@@ -124,8 +124,6 @@ pub(crate) struct FakeCluster {
     pub(crate) held_answers: watch::Sender<BTreeSet<u64>>,
     /// The number of commands that [`OnSubmit::Silent`] has left without an answer.
     unanswered: watch::Sender<usize>,
-    /// The calls of released read methods, each as the query that it stands for.
-    pub(crate) released_reads: Mutex<Vec<QueryRequest>>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -153,7 +151,6 @@ impl FakeCluster {
             held: watch::channel(Held::Nothing).0,
             held_answers: watch::Sender::default(),
             unanswered: watch::Sender::default(),
-            released_reads: Mutex::default(),
         });
         for node in 1..=3 {
             let replica = FakeReplica {

@@ -11,8 +11,6 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use futures_util::Stream;
-use futures_util::future::BoxFuture;
-use proto::Query;
 use proto::v1 as pb;
 use proto::v1::chat_server;
 use tokio_stream::wrappers::ReceiverStream;
@@ -26,31 +24,6 @@ use crate::limits::STREAM_OUTSTANDING_MAX;
 pub(crate) struct Chat(pub(crate) Arc<Shared>);
 
 type Streamed<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
-
-/// Defines one of the per-query gRPC methods that older gateways call, as a wrapper around `Query`.
-/// `async_trait` does not expand macros, so this spells out the signature that it would generate.
-macro_rules! released {
-    ($method:ident, $request:ident) => {
-        fn $method<'chat: 'call, 'call>(
-            &'chat self,
-            request: Request<pb::$request>,
-        ) -> BoxFuture<'call, Result<Response<<pb::$request as Query>::Response>, Status>> {
-            Box::pin(self.answer_released(request.get_ref().shard, request.into_inner()))
-        }
-    };
-}
-
-impl Chat {
-    async fn answer_released<Q: Query>(
-        &self,
-        shard: u32,
-        request: Q,
-    ) -> Result<Response<Q::Response>, Status> {
-        let member = self.0.serving(shard)?;
-        let response = Q::response(query::answer(&member, request.into_query()).await?);
-        Ok(Response::new(response.ok_or(RpcError::WrongResponse)?))
-    }
-}
 
 #[tonic::async_trait]
 impl chat_server::Chat for Chat {
@@ -106,36 +79,6 @@ impl chat_server::Chat for Chat {
         let answer = slots::slot(&self.0, request.into_inner()).await?;
         Ok(Response::new(answer))
     }
-
-    // The per-query methods for older gateways. Do not extend this list: a new read only needs a
-    // new kind of `Query`.
-    released!(get_session, GetSessionRequest);
-    released!(get_user_state, GetUserStateRequest);
-    released!(list_rooms, ListRoomsRequest);
-    released!(list_members, ListMembersRequest);
-    released!(get_history, GetHistoryRequest);
-    released!(list_messages, ListMessagesRequest);
-    released!(search, SearchRequest);
-    released!(list_mentions, ListMentionsRequest);
-    released!(list_threads, ListThreadsRequest);
-    released!(get_credentials, GetCredentialsRequest);
-    released!(list_sessions, ListSessionsRequest);
-    released!(list_people, ListPeopleRequest);
-    released!(get_settings, GetSettingsRequest);
-    released!(list_invitations, ListInvitationsRequest);
-    released!(get_file, GetFileRequest);
-    released!(list_notifications, ListNotificationsRequest);
-    released!(get_hook, GetHookRequest);
-    released!(list_hooks, ListHooksRequest);
-    released!(list_outgoing_hooks, ListOutgoingHooksRequest);
-    released!(list_audit, ListAuditRequest);
-    released!(get_storage, GetStorageRequest);
-    released!(list_reminders, ListRemindersRequest);
-    released!(list_mail_addresses, ListMailAddressesRequest);
-    released!(
-        get_notification_preferences,
-        GetNotificationPreferencesRequest
-    );
 }
 
 const _: () = assert!(

@@ -3,7 +3,7 @@
 use proto::v1 as pb;
 use tonic::Code;
 
-use crate::support::{Cluster, bodies, eventually, person, post};
+use crate::support::{Cluster, bodies, conditions, eventually, person, post, query};
 
 async fn reconfigure(
     cluster: &Cluster,
@@ -140,11 +140,10 @@ async fn read_now(cluster: &Cluster, index: usize) -> Result<u64, tonic::Status>
     let request = pb::GetHistoryRequest {
         room: 1,
         limit: 1,
-        linearizable: true,
         ..pb::GetHistoryRequest::default()
     };
-    let page = cluster.chat(index).await.get_history(request).await;
-    page.map(|page| page.into_inner().head)
+    let page = query(&cluster.chat(index).await, conditions(0, true), request).await;
+    page.map(|page| page.head)
 }
 
 /// A linearizable read sees everything that was acknowledged before it, without naming a slot. A replica that

@@ -9,7 +9,8 @@ use tonic::Code;
 use tonic_health::pb::health_check_response::ServingStatus;
 
 use crate::support::{
-    Cluster, bodies, eventually, history, leave, person, post, sign_up, token_hash,
+    Cluster, bodies, conditions, eventually, history, leave, person, post, query, sign_up,
+    token_hash,
 };
 
 /// First a follower is killed and restarted on its directory, then the leader. After each step all
@@ -307,47 +308,35 @@ async fn answers_every_kind_of_read_on_a_follower() {
     let follower = (cluster.leader().await + 1) % 3;
     // Until it has had a heartbeat from the leader, it confirms no session.
     crate::health::wait_for(&cluster, follower, "", ServingStatus::Serving).await;
-    let mut chat = cluster.chat(follower).await;
+    let chat = cluster.chat(follower).await;
 
     let token_hash = token_hash("alice");
     let request = pb::GetSessionRequest {
-        shard: 0,
         token_hash,
-        min_slot,
         ..pb::GetSessionRequest::default()
     };
-    let session = chat
-        .get_session(request)
+    let session = query(&chat, conditions(min_slot, false), request)
         .await
-        .expect("signed up")
-        .into_inner();
+        .expect("signed up");
     assert_eq!((session.user, session.name.as_str()), (user, "alice"));
 
     let request = pb::GetUserStateRequest {
-        shard: 0,
         user,
-        min_slot,
         ..Default::default()
     };
-    let state = chat
-        .get_user_state(request)
+    let state = query(&chat, conditions(min_slot, false), request)
         .await
-        .expect("known")
-        .into_inner();
+        .expect("known");
     assert_eq!((state.name.as_str(), state.rooms.len()), ("alice", 2));
     assert!(state.applied >= min_slot);
 
     let request = pb::ListRoomsRequest {
-        shard: 0,
         user,
-        min_slot,
         ..Default::default()
     };
-    let rooms = chat
-        .list_rooms(request)
+    let rooms = query(&chat, conditions(min_slot, false), request)
         .await
         .expect("rooms")
-        .into_inner()
         .rooms;
     assert_eq!(
         (rooms.len(), rooms[0].joined, rooms[0].members),
@@ -355,17 +344,13 @@ async fn answers_every_kind_of_read_on_a_follower() {
     );
 
     let request = pb::ListMembersRequest {
-        shard: 0,
         user,
         room: 1,
-        min_slot,
         ..Default::default()
     };
-    let members = chat
-        .list_members(request)
+    let members = query(&chat, conditions(min_slot, false), request)
         .await
         .expect("members")
-        .into_inner()
         .members;
     assert_eq!((members.len(), members[0].user), (1, user));
 }
@@ -374,20 +359,14 @@ async fn answers_every_kind_of_read_on_a_follower() {
 async fn rejects_invalid_reads_with_a_status_code() {
     let cluster = Cluster::running(1).await;
     let user = person(&cluster, "alice").await;
-    let mut chat = cluster.chat(0).await;
-    let rooms = |shard, min_slot| pb::ListRoomsRequest {
-        shard,
-        user,
-        min_slot,
-        ..Default::default()
-    };
+    let chat = cluster.chat(0).await;
 
     let request = pb::GetSessionRequest {
         token_hash: token_hash("bob"),
         ..Default::default()
     };
     assert_eq!(
-        chat.get_session(request)
+        query(&chat, conditions(0, false), request)
             .await
             .expect_err("an unknown session")
             .code(),
@@ -403,7 +382,9 @@ async fn rejects_invalid_reads_with_a_status_code() {
             room: 1,
             ..Default::default()
         };
-        let error = chat.list_members(request).await.expect_err("not a member");
+        let error = query(&chat, conditions(0, false), request)
+            .await
+            .expect_err("not a member");
         assert_eq!(error.code(), expected, "{user}");
     }
     let request = pb::GetHistoryRequest {
@@ -412,15 +393,15 @@ async fn rejects_invalid_reads_with_a_status_code() {
         limit: 201,
         ..Default::default()
     };
-    let bad = chat.get_history(request).await.expect_err("over the limit");
-    assert_eq!(bad.code(), Code::InvalidArgument);
-    let elsewhere = chat
-        .list_rooms(rooms(9, 0))
+    let bad = query(&chat, conditions(0, false), request)
         .await
-        .expect_err("another shard");
-    assert_eq!(elsewhere.code(), Code::FailedPrecondition);
-    let behind = chat
-        .list_rooms(rooms(0, 1_000_000))
+        .expect_err("over the limit");
+    assert_eq!(bad.code(), Code::InvalidArgument);
+    let rooms = pb::ListRoomsRequest {
+        user,
+        ..Default::default()
+    };
+    let behind = query(&chat, conditions(1_000_000, false), rooms)
         .await
         .expect_err("not applied yet");
     assert_eq!(behind.code(), Code::Unavailable);
@@ -492,12 +473,16 @@ async fn applies_again_what_the_state_has_lost_since_its_last_sync() {
             user: alice,
             words: vec!["apple".to_owned()],
             limit: 50,
-            min_slot: slot,
             ..pb::SearchRequest::default()
         };
         eventually("the index is complete", async || {
-            let page = cluster.chat(0).await.search(request.clone()).await;
-            let page = page.ok()?.into_inner();
+            let page = query(
+                &cluster.chat(0).await,
+                conditions(slot, false),
+                request.clone(),
+            )
+            .await
+            .ok()?;
             (page.indexed >= slot).then_some(page.hits.len())
         })
         .await

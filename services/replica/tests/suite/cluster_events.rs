@@ -6,7 +6,7 @@ use proto::v1 as pb;
 use proto::v1::notice::Kind as ClusterEvent;
 use tonic::Code;
 
-use crate::support::{Cluster, eventually, person, post};
+use crate::support::{Cluster, conditions, eventually, person, post, query};
 
 /// The id of the room `#cluster`.
 const ROOM: u64 = u32::MAX as u64;
@@ -18,8 +18,8 @@ async fn room_events(cluster: &Cluster, index: usize) -> Vec<pb::RoomEvent> {
         limit: 200,
         ..pb::GetHistoryRequest::default()
     };
-    let page = cluster.chat(index).await.get_history(request).await;
-    page.expect("every user may read it").into_inner().events
+    let page = query(&cluster.chat(index).await, conditions(0, false), request).await;
+    page.expect("every user may read it").events
 }
 
 fn cluster_event(event: &pb::RoomEvent) -> ClusterEvent {

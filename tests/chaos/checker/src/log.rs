@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
 use prost::Message as _;
+use proto::Query as _;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::chat_client::ChatClient;
 use proto::v1::{Batch, Entry, GetSettingsRequest, GetStatusRequest, ReadLogRequest};
@@ -220,7 +221,7 @@ pub async fn commit_state(address: &str) -> Result<()> {
     let endpoint = Endpoint::from_shared(format!("http://{address}"))?;
     let mut chat = ChatClient::new(endpoint.connect_timeout(CONNECT_TIMEOUT).connect_lazy());
     // Every read waits for that commit.
-    let read = chat.get_settings(GetSettingsRequest::default()).await;
+    let read = chat.query(GetSettingsRequest::default().into_query()).await;
     read.with_context(|| format!("read from the replica at {address}"))?;
     Ok(())
 }

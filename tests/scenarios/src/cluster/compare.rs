@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
+use proto::Query as _;
 use proto::v1::chat_client::ChatClient;
 use proto::v1::{Command, GetHistoryRequest, PostMessage, SubmitRequest, command, submit_response};
 use tokio::time::{Instant, sleep};
@@ -59,8 +60,10 @@ impl Cluster {
                 limit: 1,
                 ..GetHistoryRequest::default()
             };
-            let page = chat.get_history(request).await;
-            if page.as_ref().is_ok_and(|page| page.get_ref().head >= lines) {
+            let page = chat.query(request.into_query()).await;
+            let page =
+                page.map(|page| page.into_inner().kind.and_then(GetHistoryRequest::response));
+            if matches!(&page, Ok(Some(page)) if page.head >= lines) {
                 return Ok(());
             }
             ensure!(

@@ -1,8 +1,6 @@
 //! The Chat service of the fake replicas.
 
-use futures_util::future::BoxFuture;
 use machine::QueryError;
-use proto::Query;
 use proto::v1::chat_server::Chat;
 use proto::v1::query_request::Kind;
 use proto::v1::*;
@@ -58,25 +56,6 @@ impl FakeReplica {
         }
         Ok(())
     }
-
-    async fn answer_released<Q: Query>(&self, request: Q) -> Result<Response<Q::Response>, Status> {
-        let request = request.into_query();
-        lock(&self.cluster.released_reads).push(request.clone());
-        let response = self.answer(request).await?;
-        Ok(Response::new(Q::response(response).unwrap()))
-    }
-}
-
-/// Defines a released method, with the signature that `async_trait` would generate.
-macro_rules! released {
-    ($method:ident, $request:ident) => {
-        fn $method<'chat: 'call, 'call>(
-            &'chat self,
-            request: Request<$request>,
-        ) -> BoxFuture<'call, Result<Response<<$request as Query>::Response>, Status>> {
-            Box::pin(self.answer_released(request.into_inner()))
-        }
-    };
 }
 
 #[tonic::async_trait]
@@ -151,34 +130,6 @@ impl Chat for FakeReplica {
         let kind = Some(self.answer(request.into_inner()).await?);
         Ok(Response::new(QueryResponse { kind }))
     }
-
-    released!(get_session, GetSessionRequest);
-    released!(get_user_state, GetUserStateRequest);
-    released!(list_rooms, ListRoomsRequest);
-    released!(list_members, ListMembersRequest);
-    released!(get_history, GetHistoryRequest);
-    released!(list_messages, ListMessagesRequest);
-    released!(search, SearchRequest);
-    released!(list_mentions, ListMentionsRequest);
-    released!(list_threads, ListThreadsRequest);
-    released!(get_credentials, GetCredentialsRequest);
-    released!(list_sessions, ListSessionsRequest);
-    released!(list_people, ListPeopleRequest);
-    released!(get_settings, GetSettingsRequest);
-    released!(list_invitations, ListInvitationsRequest);
-    released!(get_file, GetFileRequest);
-    released!(list_notifications, ListNotificationsRequest);
-    released!(get_hook, GetHookRequest);
-    released!(list_hooks, ListHooksRequest);
-    released!(list_outgoing_hooks, ListOutgoingHooksRequest);
-    released!(list_audit, ListAuditRequest);
-    released!(get_storage, GetStorageRequest);
-    released!(list_reminders, ListRemindersRequest);
-    released!(list_mail_addresses, ListMailAddressesRequest);
-    released!(
-        get_notification_preferences,
-        GetNotificationPreferencesRequest
-    );
 
     /// Reports every slot as compacted, since the fake replicas have no ballots.
     async fn get_slot(

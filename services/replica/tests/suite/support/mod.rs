@@ -8,6 +8,7 @@ use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use ops::shutdown::Token;
+use proto::Query;
 use proto::v1 as pb;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::chat_client::ChatClient;
@@ -488,6 +489,28 @@ pub(crate) async fn person(cluster: &Cluster, name: &str) -> u64 {
     }
 }
 
+/// The conditions of a query, for [`query`].
+pub(crate) fn conditions(min_slot: u64, linearizable: bool) -> pb::QueryRequest {
+    pb::QueryRequest {
+        min_slot,
+        linearizable,
+        kind: None,
+    }
+}
+
+pub(crate) async fn query<Q: Query>(
+    chat: &ChatClient<Channel>,
+    conditions: pb::QueryRequest,
+    request: Q,
+) -> Result<Q::Response, tonic::Status> {
+    let request = pb::QueryRequest {
+        kind: Some(request.into_kind()),
+        ..conditions
+    };
+    let kind = chat.clone().query(request).await?.into_inner().kind;
+    Ok(kind.and_then(Q::response).expect("the request's kind"))
+}
+
 /// The messages of the first room at one replica, in order.
 pub(crate) async fn bodies(cluster: &Cluster, index: usize, min_slot: u64) -> Vec<String> {
     let events = history(cluster, index, min_slot).await;
@@ -500,7 +523,7 @@ pub(crate) async fn bodies(cluster: &Cluster, index: usize, min_slot: u64) -> Ve
 
 /// All events of the first room at one replica.
 pub(crate) async fn history(cluster: &Cluster, index: usize, min_slot: u64) -> Vec<pb::RoomEvent> {
-    let mut chat = cluster.chat(index).await;
+    let chat = cluster.chat(index).await;
     let mut events: Vec<pb::RoomEvent> = Vec::new();
     loop {
         let after = events.last().map_or(0, |event| event.seq);
@@ -508,14 +531,11 @@ pub(crate) async fn history(cluster: &Cluster, index: usize, min_slot: u64) -> V
             room: 1,
             range: Some(pb::get_history_request::Range::After(after)),
             limit: 500,
-            min_slot,
             ..pb::GetHistoryRequest::default()
         };
-        let page = chat
-            .get_history(request)
+        let page = query(&chat, conditions(min_slot, false), request)
             .await
-            .expect("a page")
-            .into_inner();
+            .expect("a page");
         assert!(page.applied >= min_slot, "the state has the requested slot");
         if page.events.is_empty() {
             assert_eq!(page.head, after, "nothing is missing");

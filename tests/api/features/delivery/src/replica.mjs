@@ -65,6 +65,7 @@ export async function readLease(cluster) {
  * @type {(cluster: Cluster) => Promise<{pending: number, delayed: number}>}
  */
 export async function countNotifications(cluster) {
-  const response = await callReplica(cluster, "ListNotifications", []);
+  // A `QueryRequest` with an empty `list_notifications`, which is field 25.
+  const [response] = values(await callReplica(cluster, "Query", [0xca, 0x01, 0]), 25);
   return { pending: values(response, 7).length, delayed: values(response, 8).length };
 }
