@@ -274,17 +274,6 @@ impl Error {
             // Features that need a specific response, such as Slack's streams and views, check for
             // this error code before they call this function.
             RefusalCode::FileOffset => ErrorCode::BadRequest,
-            // Gateways open no producer sessions, so their commands should never get these errors.
-            RefusalCode::SequenceGap
-            | RefusalCode::SequenceUsed
-            | RefusalCode::SenderSessionClosed => {
-                tracing::error!(
-                    ?refusal,
-                    "received a producer session error, but this gateway opened no producer \
-                     session"
-                );
-                ErrorCode::Internal
-            }
             RefusalCode::Unspecified => {
                 tracing::error!(
                     ?refusal,

@@ -1,9 +1,8 @@
 //! Applies one entry: its commands in order, each producing an answer and effects.
 //!
 //! Must hold: the result depends on the state and the entry alone: no clock, no randomness, no
-//! iteration over an unordered collection. A rejected command changes only the records that
-//! deduplicate retries: its stored answer and its producer session's sequence number. Tests:
-//! tests/suite/apply, tests/suite/commands/refusals.rs.
+//! iteration over an unordered collection. A rejected command changes only its stored answer, which
+//! deduplicates retries. Tests: tests/suite/apply, tests/suite/commands/refusals.rs.
 
 use bytes::Bytes;
 use paxos::config::Configuration;
@@ -14,7 +13,6 @@ use rusqlite::Connection;
 
 use crate::features::administration::last_activity;
 use crate::features::cluster::nodes;
-use crate::features::producers::SequencePosition;
 use crate::features::sessions::revocation;
 use crate::features::{grant_sources, sign_in};
 use crate::model::applied::{Answer, AppliedEntry, Registered};
@@ -119,8 +117,7 @@ pub(crate) fn apply_entry(
         // A `Seal` changes the configuration (epochs.rs) and emits a cluster event below. `Noop` and `Ready`
         // do not change the state.
         EntryKind::Noop | EntryKind::Seal | EntryKind::Ready => {}
-        // A reserved kind that no leader writes. Producer sessions are opened by commands instead, because
-        // commands can share a slot and have a cid.
+        // The Paxos library offers this kind, but no replica writes it.
         EntryKind::RegisterSession => return Err(Error::UnknownKind { slot }.into()),
     }
     let mut context = Context {
@@ -215,8 +212,6 @@ impl Context<'_> {
         let Command {
             cid,
             author,
-            sender_session,
-            sender_seq,
             address,
             hourly_limits,
             body,
@@ -236,12 +231,8 @@ impl Context<'_> {
             let refusal = outcome::Result::Refusal(CommandRefusal::Skipped.to_wire());
             return Ok(command_outcome(&cid, author, slot, false, refusal));
         }
-        let position = SequencePosition::of(sender_session, sender_seq);
-        // Store a message's answer in advance, but not in a producer session, whose commands carry
-        // sequence numbers. Such a command may arrive out of order, and must then leave no stored
-        // answer.
-        let expected = match (&body, position) {
-            (command::Body::PostMessage(_), None) => self.expect_message(&cid, author)?,
+        let expected = match &body {
+            command::Body::PostMessage(_) => self.expect_message(&cid, author)?,
             _ => None,
         };
         let first = match expected {
@@ -249,12 +240,6 @@ impl Context<'_> {
             None => dedupe::find_answer(self.connection, &mut self.statements, &cid, author)?,
         };
         let policy = Policy::of(&body, self.rules);
-        if let Some(refusal) =
-            self.sequencing_refusal(author, position, first.is_some(), policy.retention)?
-        {
-            let refusal = outcome::Result::Refusal(refusal);
-            return Ok(command_outcome(&cid, author, slot, false, refusal));
-        }
         if first.as_ref().is_some_and(|first| first.is_deleted)
             && self.rules.has(Rule::WIPED_RETRIES)
         {
@@ -269,9 +254,6 @@ impl Context<'_> {
             }
         };
         self.add_retry_time(&mut outcome)?;
-        if let Some(position) = position {
-            self.advance_sequence(author, position)?;
-        }
         Ok(outcome)
     }
 
@@ -385,10 +367,6 @@ impl Context<'_> {
         match body {
             command::Body::CreateAccount(command) => self.create_account(author, &command),
             command::Body::RevokeSession(command) => self.revoke_session(author, &command),
-            command::Body::OpenSenderSession(_) => self.open_producer_session(author, index),
-            command::Body::CloseSenderSession(command) => {
-                self.close_producer_session(author, command)
-            }
             command::Body::CreateRoom(command) => self.create_room(author, &command),
             command::Body::JoinRoom(command) => self.join_room(author, &command),
             command::Body::LeaveRoom(command) => self.leave_room(author, &command),

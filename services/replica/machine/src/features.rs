@@ -34,7 +34,6 @@ pub(crate) mod mentions;
 pub(crate) mod messages;
 pub(crate) mod notifications;
 pub(crate) mod polls;
-pub(crate) mod producers;
 pub(crate) mod read_markers;
 pub(crate) mod retention;
 pub(crate) mod rooms;

@@ -64,7 +64,7 @@ pub use model::entry_codec;
 pub use model::error::Error;
 pub use model::error::QueryError;
 pub use model::failure::{Failure, Part, Step};
-pub use model::ids::{FileId, ProducerSessionId, RoomId, Seq, UserId};
+pub use model::ids::{FileId, RoomId, Seq, UserId};
 pub use model::refusal::{ReadRefusal, RegistrationRefusal, all_refusals};
 pub use model::roles::Role;
 pub use proto::versions::batch_version_needed;

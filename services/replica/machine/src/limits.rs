@@ -197,10 +197,6 @@ pub const HANDED_LINK_MS: u64 = 3 * 24 * 60 * 60 * 1000;
 pub const NAME_NUMBERS_TRIED: u64 = 50;
 pub const INVITATIONS_LISTED_MAX: usize = 1000;
 
-/// Open producer sessions per author, for all tabs and devices. Such a session keeps a client's
-/// commands in order. Opening another closes the oldest.
-pub const PRODUCER_SESSIONS_MAX: usize = 32;
-
 /// The most events that one command can emit. The worst case is a password change: it revokes the tokens of
 /// all bots that one access token created, with an event each, and emits two events itself.
 pub const COMMAND_EFFECTS_MAX: usize = (TOKENS_PER_PERSON_MAX as usize - 1) + 2;
@@ -274,7 +270,7 @@ pub const ROOMS_LISTED_MAX: usize = 10_000;
 /// Members in one response. With names of ordinary length, 50,000 stay below gRPC's size limit.
 pub const MEMBERS_LISTED_MAX: usize = 50_000;
 
-/// Rows in each of the caches of accounts, rooms, memberships and producer sessions: a few MiB. A
+/// Rows in each of the caches of accounts, rooms and memberships: a few MiB. A
 /// cache that exceeds the limit is cleared, which costs one lookup per row.
 pub const CACHED_ROWS_MAX: usize = 32_768;
 /// Cached prepared statements per connection: more than the crate has (query_plans.rs checks this). Only

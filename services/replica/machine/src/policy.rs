@@ -179,11 +179,6 @@ fn current(body: &Body) -> Policy {
         Body::JoinHuddle(_) => allow_in(AnyAccount, CHANGES_MESSAGES).wake_jobs(),
         Body::EndHuddle(_) => allow(Anonymous).retain(Retention::None).wake_jobs(),
 
-        // Producers.
-        Body::OpenSenderSession(_) | Body::CloseSenderSession(_) => {
-            allow(AnyAccount).retain(Recent)
-        }
-
         // Read markers and threads.
         Body::MarkRead(command) if !command.unread => {
             allow_in(AnyAccount, AS_MEMBER).retain(Retention::None)

@@ -11,7 +11,7 @@ use proto::v1::{Command, Outcome, SignInMethod, notice};
 
 use crate::kind::Kind;
 use crate::oracle::queries::QUERIES_WITH_MARKS;
-use crate::oracle::{accepted, is_out_of_order, sign_in};
+use crate::oracle::{accepted, sign_in};
 use crate::origin::{Origin, VERSIONS};
 use crate::step::Step;
 use crate::team::{Standing, Team};
@@ -25,7 +25,6 @@ pub(crate) enum Goal {
     Target(Standing),
     TargetIsAuthor,
     Retry,
-    OutOfOrder,
     /// A gateway has taken the lease that another one held before.
     LeaseTakenOver,
     /// A session has begun with this kind of second factor.
@@ -70,7 +69,7 @@ impl Coverage {
     /// The goals that were not reached.
     #[must_use]
     pub fn missed(&self) -> Vec<String> {
-        let mut goals = vec![Goal::TargetIsAuthor, Goal::Retry, Goal::OutOfOrder];
+        let mut goals = vec![Goal::TargetIsAuthor, Goal::Retry];
         goals.extend([
             Goal::LeaseTakenOver,
             Goal::Expired,
@@ -119,7 +118,6 @@ impl Coverage {
         self.commands += 1;
         match &command.body {
             _ if outcome.duplicate => self.reach(Goal::Retry),
-            _ if is_out_of_order(outcome) => self.reach(Goal::OutOfOrder),
             Some(body) if command.cid.len() == CID_BYTES => {
                 self.count_accounts(team, command.author, body);
                 if sign_in::is_replay(team, command.author, body) {

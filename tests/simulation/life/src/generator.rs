@@ -68,9 +68,9 @@ const FOUNDING: [Kind; 17] = [
     Kind::SendReminder,
 ];
 
-/// Lengths of a burst, each just above a limit of the machine: producer sessions; sessions, tokens
-/// and stored answers; reminders and uploads; edits that one entry erases.
-const BURSTS: [usize; 4] = [33, 65, 101, 257];
+/// Lengths of a burst, each just above a limit of the machine: sessions, tokens and stored answers;
+/// reminders and uploads; edits that one entry erases.
+const BURSTS: [usize; 3] = [65, 101, 257];
 
 pub(crate) struct Generator {
     random: Random,

@@ -46,8 +46,6 @@ kinds! {
     ChangeGroup = 3,
     DeleteGroup = 2,
     ChangeTeam = 2,
-    OpenSenderSession = 2,
-    CloseSenderSession = 2,
     CreateRoom = 2,
     OpenDirectRoom = 2,
     JoinRoom = 3,

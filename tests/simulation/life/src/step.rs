@@ -31,8 +31,8 @@ pub enum Step {
 /// An entry of the log.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Proposal {
-    /// Slots that shrinking has freed are filled with no-ops, because the ids of files, reminders
-    /// and producer sessions contain their slot.
+    /// Slots that shrinking has freed are filled with no-ops, because the ids of files and
+    /// reminders contain their slot.
     pub slot: u64,
     /// The leader's clock, milliseconds since 1970.
     pub at_ms: u64,

@@ -56,8 +56,6 @@ pub(crate) struct Team {
     pub(crate) reminders: BTreeMap<u64, (u64, u64)>,
     /// The room of each scheduled message, by its author and its id.
     pub(crate) scheduled: BTreeMap<(u64, Vec<u8>), u64>,
-    /// The account and the next number of each producer session.
-    pub(crate) producers: BTreeMap<u64, (u64, u64)>,
     /// The time of the last mail to each account that has an address.
     pub(crate) mails: BTreeMap<u64, u64>,
     /// The last holder of the lease for jobs, and when its lease ends.

@@ -19,7 +19,7 @@ pub const TIMEOUT_US: Micros = 700_000;
 #[derive(Clone, Debug)]
 pub struct Pending {
     pub command: Command,
-    /// `Batch`, or `RegisterSession` for the first command of a client that uses a producer
+    /// `Batch`, or `RegisterSession` for the first command of a client that uses a client
     /// session.
     pub kind: EntryKind,
     pub payload: Bytes,
@@ -36,7 +36,7 @@ pub struct Client {
     /// In the order in which they were created.
     pub pending: VecDeque<Pending>,
     next_cid: u32,
-    /// `None` if the client uses no producer session. Otherwise its id, once it is registered, and
+    /// `None` if the client uses no client session. Otherwise its id, once it is registered, and
     /// the number of the last command within it.
     session: Option<(Option<Slot>, u32)>,
     /// The replica to which it sends, as an index into [`crate::world::World::replicas`].

@@ -8,7 +8,7 @@ pub struct Command {
     pub client: u16,
     /// The client's id for the command, counted from 0. It stays the same over all retries.
     pub cid: u32,
-    /// The producer session and the command's number within it, counted from 1.
+    /// The client session and the command's number within it, counted from 1.
     pub session: Option<(Slot, u32)>,
 }
 

@@ -22,7 +22,7 @@ pub struct Knobs {
     pub weights: Vec<u64>,
     /// Clients that write.
     pub clients: usize,
-    /// Clients per 1,000 that use a producer session, and so may have several commands in flight.
+    /// Clients per 1,000 that use a client session, and so may have several commands in flight.
     pub sessions: u64,
     /// Commands that such a client keeps in flight.
     pub pipeline: usize,

@@ -1,7 +1,7 @@
 //! A small deterministic model of `state.db`.
 //!
 //! It implements the rules of the real state machine that the invariants check. A command,
-//! identified by client and `cid`, takes effect once. The commands of a producer session take
+//! identified by client and `cid`, takes effect once. The commands of a client session take
 //! effect in order. A node id is the slot in which its disk was first registered. A snapshot is a
 //! clone of the state.
 
@@ -13,7 +13,7 @@ use crate::command::Command;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct DiskId(pub u64);
 
-/// A producer session. Its id is the slot of its registration.
+/// A client session. Its id is the slot of its registration.
 #[derive(Clone, Debug)]
 struct Session {
     id: Slot,
@@ -35,9 +35,9 @@ pub enum Outcome {
         /// Whether it had taken effect before this entry.
         repeated: bool,
     },
-    /// The command overtook an earlier one of its producer session, and has no effect.
+    /// The command overtook an earlier one of its client session, and has no effect.
     Gap { command: Command },
-    /// A producer session was registered.
+    /// A client session was registered.
     Session {
         /// The registration.
         command: Command,

@@ -1,4 +1,4 @@
-//! How the log shows the commands for the cluster's own events, producer sessions, jobs and backups.
+//! How the log shows the commands for the cluster's own events, jobs and backups.
 
 use cluster_client::backup::record;
 use proto::v1::Notice;
@@ -8,8 +8,6 @@ use serde_json::{Value, json};
 
 pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
     Some(match body {
-        Body::OpenSenderSession(_) => ("open_sender_session", json!({})),
-        Body::CloseSenderSession(c) => ("close_sender_session", json!({"session": c.session})),
         Body::PostNotice(c) => ("post_notice", cluster_event(c.notice.as_ref())),
         // The error of a result may name the address of a program or a mailbox.
         Body::RenewLease(c) => (

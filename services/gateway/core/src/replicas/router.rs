@@ -198,8 +198,6 @@ pub(crate) fn command(author: UserId, cid: Cid, body: command::Body) -> Command 
         author: author.0,
         address: client_address::address_for(&body),
         body: Some(body),
-        // Browsers need no producer session (sequence numbers checked by the state machine): the
-        // `cid` prevents duplicates, and the web app's outbox keeps the order.
         ..Command::default()
     }
 }

@@ -32,11 +32,6 @@ impl RoomId {
     pub const CLUSTER: Self = Self(u32::MAX as u64);
 }
 
-/// A producer session, which keeps a client's commands in order. The id consists of the slot that
-/// opened it and the command's position in the batch. Never reused; 0 means none.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-pub struct ProducerSessionId(pub u64);
-
 /// A file: the slot that created it, and the command's position in the batch. Never reused.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct FileId(pub u64);
@@ -56,12 +51,6 @@ pub struct Seq(pub u64);
 impl fmt::Display for UserId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "user {}", self.0)
-    }
-}
-
-impl fmt::Display for ProducerSessionId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "producer session {}", self.0)
     }
 }
 
@@ -91,12 +80,6 @@ impl ToSql for Seq {
 }
 
 impl ToSql for FileId {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(to_sql(self.0).into())
-    }
-}
-
-impl ToSql for ProducerSessionId {
     fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
         Ok(to_sql(self.0).into())
     }

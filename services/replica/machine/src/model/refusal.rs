@@ -71,13 +71,7 @@ command_refusals! {
         "body: must have at most {} bytes", limits::MESSAGE_BYTES_MAX;
     ReplyTargetMissing = 17, BadRequest, "thread_not_found",
         "reply_to: there is no such message in this room";
-    // The next three reject commands that are out of order in a producer session, which numbers a
-    // client's commands. These rejections are never stored (producers.rs).
-    SequenceGap = 18, SequenceGap, "sequence_gap", "an earlier command of this producer session is missing";
-    SequenceUsed = 19, SequenceUsed, "sequence_used",
-        "another command of this producer session already has this number";
-    ProducerSessionClosed = 20, SenderSessionClosed, "producer_session_closed",
-        "the producer session is closed: open a new one";
+    // 18 to 20 are reserved.
     ClusterRoom = 21, Forbidden, "cluster_room_read_only",
         "the cluster room is read-only, and nobody can leave it";
     ClusterEventInvalid = 22, BadRequest, "invalid_cluster_event", "invalid cluster event";
@@ -460,14 +454,6 @@ impl CommandRefusal {
     pub(crate) const fn number(self) -> u64 {
         self as u64
     }
-
-    /// Whether the command was rejected only because it is out of order. It can succeed later.
-    pub(crate) const fn is_sequencing(self) -> bool {
-        matches!(
-            self,
-            Self::SequenceGap | Self::SequenceUsed | Self::ProducerSessionClosed
-        )
-    }
 }
 
 /// Every error that a command can get, for the manual.
@@ -509,7 +495,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=199).collect();
+        let expected: Vec<u64> = (1..=17).chain(21..=199).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(

@@ -11,7 +11,7 @@ use rusqlite::{Connection, params};
 
 use crate::limits;
 use crate::model::error::StorageError;
-use crate::model::ids::{ProducerSessionId, RoomId, UserId, from_sql, next, to_sql};
+use crate::model::ids::{RoomId, UserId, from_sql, next, to_sql};
 use crate::model::roles::Role;
 use crate::model::rules::Rules;
 use crate::storage::active_rules;
@@ -50,13 +50,6 @@ pub(crate) struct Room {
     pub(crate) has_controls: bool,
 }
 
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct ProducerSession {
-    pub(crate) author: UserId,
-    /// The highest sequence number that was answered. Newer than the row until `flush`.
-    pub(crate) last_seq: u64,
-}
-
 /// Cached rows and unwritten counters. Must be dropped when its transaction is rolled back.
 #[derive(Debug, Default)]
 pub(crate) struct Cache {
@@ -77,9 +70,6 @@ pub(crate) struct Cache {
     changed: BTreeSet<RoomId>,
     /// Whether a user is a member.
     members: BTreeMap<(RoomId, UserId), bool>,
-    producer_sessions: BTreeMap<ProducerSessionId, ProducerSession>,
-    /// Producer sessions whose `last_seq` is newer than their rows.
-    advanced: BTreeSet<ProducerSessionId>,
 }
 
 impl Cache {
@@ -277,48 +267,10 @@ impl Cache {
         self.members.insert((room, user), is_member);
     }
 
-    /// The producer session; `None` if it is closed or unknown.
-    pub(crate) fn producer_session(
-        &mut self,
-        connection: &Connection,
-        session: ProducerSessionId,
-    ) -> rusqlite::Result<Option<ProducerSession>> {
-        if let Some(known) = self.producer_sessions.get(&session) {
-            return Ok(Some(*known));
-        }
-        let found = connection.find_row(
-            "SELECT author, last_seq FROM producer_sessions WHERE id = ?1",
-            [session],
-            |row| {
-                Ok(ProducerSession {
-                    author: UserId(from_sql(row.get(0)?)),
-                    last_seq: from_sql(row.get(1)?),
-                })
-            },
-        )?;
-        if let Some(found) = found {
-            self.producer_sessions.insert(session, found);
-        }
-        Ok(found)
-    }
-
-    /// Records that the session's next sequence number was answered.
-    pub(crate) fn advance(&mut self, session: ProducerSessionId, advanced: ProducerSession) {
-        self.producer_sessions.insert(session, advanced);
-        self.advanced.insert(session);
-    }
-
-    /// Removes a session from the cache. Call it after the row was deleted.
-    pub(crate) fn forget_producer_session(&mut self, session: ProducerSessionId) {
-        self.producer_sessions.remove(&session);
-        self.advanced.remove(&session);
-    }
-
     /// Writes the changed counters: once per transaction instead of once per message.
     pub(crate) fn flush(&mut self, connection: &Connection) -> Result<(), StorageError> {
         self.flush_rooms(connection)?;
-        self.flush_accounts(connection)?;
-        self.flush_producer_sessions(connection)
+        self.flush_accounts(connection)
     }
 
     fn flush_accounts(&mut self, connection: &Connection) -> Result<(), StorageError> {
@@ -328,21 +280,6 @@ impl Cache {
             let account = self.accounts.get(&id).ok_or_else(|| missing(id))?;
             if statement.execute(params![id, to_sql(account.user_seq)])? != 1 {
                 return Err(missing(id));
-            }
-        }
-        Ok(())
-    }
-
-    fn flush_producer_sessions(&mut self, connection: &Connection) -> Result<(), StorageError> {
-        let mut statement = connection
-            .prepare_cached("UPDATE producer_sessions SET last_seq = ?2 WHERE id = ?1")?;
-        for id in std::mem::take(&mut self.advanced) {
-            let known = self.producer_sessions.get(&id);
-            let last_seq = known.map_or(0, |session| session.last_seq);
-            if statement.execute(params![id, to_sql(last_seq)])? != 1 {
-                return Err(StorageError::Damaged(format!(
-                    "{id} has no row but advanced"
-                )));
             }
         }
         Ok(())
@@ -377,12 +314,9 @@ impl Cache {
     /// lost.
     pub(crate) fn trim(&mut self) {
         assert!(
-            self.changed.is_empty() && self.numbered.is_empty() && self.advanced.is_empty(),
+            self.changed.is_empty() && self.numbered.is_empty(),
             "flushed by the transaction before"
         );
-        if self.producer_sessions.len() > limits::CACHED_ROWS_MAX {
-            self.producer_sessions.clear();
-        }
         if self.accounts.len() > limits::CACHED_ROWS_MAX {
             self.accounts.clear();
         }

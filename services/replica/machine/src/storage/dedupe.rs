@@ -7,9 +7,6 @@
 //! user's own second attempt. So a rejected cid stays rejected, and the user can safely send the same text
 //! under a new cid. Clients reuse a cid only while they have no answer.
 //!
-//! Errors for out-of-order commands (features/producers.rs) are the exception. They are not stored,
-//! and the same command can take effect once its sequence number is the next one.
-//!
 //! Only the cid counts, not the content: a cid that is reused for another command returns the first answer.
 //!
 //! By default, answers are kept forever; a message's answer takes about 32 bytes. For two groups of commands
@@ -17,14 +14,13 @@
 //!
 //! - Commands that are harmless to repeat, such as moving a read marker forward or adding a chunk to a file.
 //!   Nothing is stored, and a late copy is executed again.
-//! - Frequent commands whose late copy could undo the next change, such as personal settings, moving a read
-//!   marker back, and opening or closing a producer session. The latest [`limits::RECENT_ANSWERS_MAX`]
-//!   answers are stored.
+//! - Frequent commands whose late copy could undo the next change, such as personal settings and moving a
+//!   read marker back. The latest [`limits::RECENT_ANSWERS_MAX`] answers are stored.
 
 use paxos::ids::Slot;
 use proto::v1::{
     AccountCreated, Done, FileCreated, GroupCreated, InvitationCreated, MessagePosted, RoomChanged,
-    RoomEvent, SenderSessionOpened, outcome, room_event,
+    RoomEvent, outcome, room_event,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
 
@@ -44,7 +40,7 @@ mod kind {
     pub(super) const DONE: i64 = 3;
     pub(super) const ROOM_CHANGED: i64 = 4;
     pub(super) const REFUSAL: i64 = 5;
-    pub(super) const PRODUCER_SESSION_OPENED: i64 = 6;
+    // 6 is reserved.
     pub(super) const MESSAGE_PACKED: i64 = 7;
     pub(super) const INVITATION_CREATED: i64 = 40;
     pub(super) const FILE_CREATED: i64 = 41;
@@ -111,9 +107,6 @@ pub(crate) fn find_answer<'a>(
         }
         (kind::DONE, None) => outcome::Result::Done(Done {}),
         (kind::ROOM_CHANGED, Some(room)) => outcome::Result::RoomChanged(RoomChanged { room }),
-        (kind::PRODUCER_SESSION_OPENED, Some(session)) => {
-            outcome::Result::SenderSessionOpened(SenderSessionOpened { session })
-        }
         (kind::INVITATION_CREATED, Some(invitation)) => {
             outcome::Result::InvitationCreated(InvitationCreated { invitation })
         }
@@ -121,7 +114,6 @@ pub(crate) fn find_answer<'a>(
         (kind::GROUP_CREATED, Some(group)) => outcome::Result::GroupCreated(GroupCreated { group }),
         (kind::REFUSAL, Some(number)) => {
             let refusal = CommandRefusal::from_number(number)
-                .filter(|refusal| !refusal.is_sequencing())
                 .ok_or_else(|| StorageError::Damaged(format!("unknown refusal {number}")))?;
             outcome::Result::Refusal(refusal.to_wire())
         }
@@ -195,9 +187,6 @@ pub(crate) fn store_answer<'a>(
         (outcome::Result::RoomChanged(changed), None) => {
             (kind::ROOM_CHANGED, at_slot, Some(changed.room))
         }
-        (outcome::Result::SenderSessionOpened(opened), None) => {
-            (kind::PRODUCER_SESSION_OPENED, at_slot, Some(opened.session))
-        }
         (outcome::Result::InvitationCreated(created), None) => {
             (kind::INVITATION_CREATED, at_slot, Some(created.invitation))
         }
@@ -220,10 +209,6 @@ pub(crate) fn store_refusal<'a>(
     slot: Slot,
     refusal: CommandRefusal,
 ) -> Result<(), StorageError> {
-    assert!(
-        !refusal.is_sequencing(),
-        "a command out of order can succeed later"
-    );
     insert(
         connection,
         statements,

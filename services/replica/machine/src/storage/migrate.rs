@@ -32,7 +32,6 @@ const DROP_EVENT_INDEXES_7: &str = "
 /// [`SET_ASIDE_14`] renames next are only brought to format 14 here.
 const SET_ASIDE_7: &str = "
     DROP INDEX sessions_by_user;
-    DROP INDEX sender_sessions_by_author;
     DROP INDEX pins_by_room;
     DROP INDEX mentions_by_message;
     ALTER TABLE applied RENAME TO old_applied;
@@ -63,8 +62,6 @@ const COPY_7: &str = "
     INSERT INTO sessions (token_hash, user, device, created_slot, created_ms)
       SELECT s.token_hash, s.user, coalesce(d.device, ''), s.created_slot, s.created_ms
       FROM old_sessions s LEFT JOIN session_devices d ON d.token_hash = s.token_hash;
-    INSERT INTO producer_sessions (id, author, last_seq)
-      SELECT id, author, last_seq FROM sender_sessions;
     INSERT INTO notification_settings (user, room, level, favourite, muted_until_ms)
       SELECT user, room, level, favourite, 0 FROM room_wishes;
     INSERT INTO removed_messages (room, seq, user) SELECT room, seq, user FROM taken_away;
@@ -174,6 +171,8 @@ fn change_tables(connection: &mut Connection, from: i32) -> Result<(), StorageEr
     if from <= 14 {
         transaction.execute_batch(SET_ASIDE_14)?;
     }
+    // Formats 14 to 26 have this table, but no release writes to it.
+    transaction.execute_batch("DROP TABLE IF EXISTS producer_sessions")?;
     // The other new tables start empty, because they belong to rules that the old log never used.
     schema::create_missing(&transaction)?;
     if is_first_release {

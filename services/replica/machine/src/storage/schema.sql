@@ -295,18 +295,6 @@ CREATE TABLE message_calls (
     PRIMARY KEY (room, seq)
 ) STRICT, WITHOUT ROWID;
 
--- Open producer sessions: each orders the commands of one producer (producers.rs). Rows of closed
--- ones are deleted. Ids are never assigned twice, so a missing session is closed or never existed.
-CREATE TABLE producer_sessions (
-    id       INTEGER PRIMARY KEY, -- `slot << 16 | n`, with the command's position n in the
-                                  -- batch
-    author   INTEGER NOT NULL,
-    last_seq INTEGER NOT NULL     -- the highest answered number; 0 at first
-) STRICT;
-
--- To close an author's oldest sessions.
-CREATE INDEX producer_sessions_by_author ON producer_sessions (author, id);
-
 -- Rooms. A deleted one keeps its row, as accounts do (room_kind.rs). The cluster room has the id
 -- 2^32 - 1, and every account is in it without a row in `members` (cluster/events.rs). `head`,
 -- `messages` and `members` are stored because most reads need them. They are written once per
@@ -681,11 +669,11 @@ CREATE TABLE dedupe (
     cid    BLOB    NOT NULL CHECK (length(cid) = 16),
     author INTEGER NOT NULL, -- 0 for a sign-up
     kind   INTEGER NOT NULL, -- 1 message posted, 2 account created, 3 done, 4 room changed,
-                             -- 5 refusal, 6 producer session opened, 40 invitation created,
+                             -- 5 refusal, 40 invitation created,
                              -- 41 file created, 90 group created,
                              -- 7 message posted and since packed
     place  INTEGER NOT NULL, -- message posted: the `eid` of its event; packed: its `seq`; else the slot
-    number INTEGER,          -- the id of the account, room, session, invitation, file or group;
+    number INTEGER,          -- the id of the account, room, invitation, file or group;
                              -- packed: its room; refusal: its number (refusal.rs); else NULL
     PRIMARY KEY (cid, author)
 ) STRICT, WITHOUT ROWID;

@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 93] = [
+pub(crate) const TABLES: [Table; 92] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -192,11 +192,6 @@ pub(crate) const TABLES: [Table; 93] = [
         name: "message_calls",
         columns: "room, seq, calls",
         key: &["room", "seq"],
-    },
-    Table {
-        name: "producer_sessions",
-        columns: "id, author, last_seq",
-        key: &["id"],
     },
     Table {
         name: "rooms",

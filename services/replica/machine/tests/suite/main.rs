@@ -47,7 +47,6 @@ mod features {
     mod messages;
     mod notifications;
     mod polls;
-    mod producers;
     mod read_markers;
     mod retention;
     mod rooms;

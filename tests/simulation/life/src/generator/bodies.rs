@@ -204,19 +204,6 @@ impl Draw<'_> {
                     body!(RevokeInvitation { invitation }),
                 )
             }
-            Kind::OpenSenderSession => (
-                self.account(anyone),
-                Body::OpenSenderSession(v1::OpenSenderSession::default()),
-            ),
-            Kind::CloseSenderSession => {
-                let ids: Vec<u64> = team.producers.keys().copied().collect();
-                let session = self.id(&ids);
-                let owner = team.producers.get(&session).map(|(user, _)| *user);
-                (
-                    self.owner_or_any(owner),
-                    body!(CloseSenderSession { session }),
-                )
-            }
 
             // Rooms.
             Kind::CreateRoom => {

@@ -83,23 +83,7 @@ impl Draw<'_> {
             let other = earlier.filter(|_| self.random.per_mille(800));
             command.cid = other.map(|other| other.cid.clone()).unwrap_or_default();
         }
-        self.put_in_sequence(&mut command);
         command
-    }
-
-    fn put_in_sequence(&mut self, command: &mut Command) {
-        let producers = self.team.producers.iter();
-        let own = producers.filter(|(_, (user, _))| *user == command.author);
-        let own: Vec<(u64, u64)> = own.map(|(id, (_, next))| (*id, *next)).collect();
-        if let Some((session, next)) = self.random.pick_any(&own)
-            && self.chance(400)
-        {
-            command.sender_session = self.near(session);
-            command.sender_seq = self.near(next);
-        } else if self.rare() {
-            command.sender_session = self.random.pick(&EDGES);
-            command.sender_seq = self.random.pick(&EDGES);
-        }
     }
 
     pub(super) fn chance(&mut self, per_mille: u64) -> bool {

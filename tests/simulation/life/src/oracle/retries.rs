@@ -6,7 +6,7 @@ use proto::v1::command::Body;
 use proto::v1::outcome::Result as Answer;
 use proto::v1::{Command, Outcome};
 
-use crate::oracle::{accepted, is_out_of_order};
+use crate::oracle::accepted;
 use crate::violation::{Checked, require};
 
 /// The latest execution of each author and cid. The machine forgets the answers to some kinds of
@@ -16,9 +16,6 @@ pub(crate) struct Answers(BTreeMap<(u64, Vec<u8>), Outcome>);
 
 impl Answers {
     pub(crate) fn check(&mut self, command: &Command, outcome: &Outcome) -> Checked {
-        if is_out_of_order(outcome) {
-            return Ok(());
-        }
         // The time until an hourly limit ends is not stored, and is shorter for a later retry.
         let mut outcome = outcome.clone();
         if let Some(Answer::Refusal(refusal)) = &mut outcome.result {

@@ -9,7 +9,7 @@ use proto::v1::{
 };
 
 use crate::marks::{Place, mark, marks_in};
-use crate::oracle::{accepted, is_out_of_order};
+use crate::oracle::accepted;
 use crate::team::{Account, File, Message, Purpose, Team};
 
 impl Team {
@@ -21,7 +21,6 @@ impl Team {
         index: usize,
         now_ms: u64,
     ) {
-        self.learn_sequence(command, outcome);
         self.learn_refusal(command, outcome);
         let (Some(body), Some(answer)) = (&command.body, accepted(outcome)) else {
             return;
@@ -46,9 +45,6 @@ impl Team {
             }
             (Body::DeleteRoom(delete), _) => self.learn_room_deletion(delete.room, &delete.name),
             (_, Answer::AccountCreated(created)) => self.learn_account(body, created, outcome.slot),
-            (_, Answer::SenderSessionOpened(opened)) => {
-                self.producers.insert(opened.session, (author, 1));
-            }
             (Body::CreateBot(bot), _) => self.secrets.push((bot.account, bot.token_hash.clone())),
             (Body::CreateSession(session), _) => {
                 self.secrets.push((author, session.token_hash.clone()));
@@ -259,19 +255,6 @@ impl Team {
             Some(parent) => self.parents.insert(hash.clone(), parent.clone()),
             None => self.parents.remove(hash),
         };
-    }
-
-    fn learn_sequence(&mut self, command: &Command, outcome: &Outcome) {
-        let Some((owner, next)) = self.producers.get_mut(&command.sender_session) else {
-            return;
-        };
-        match &outcome.result {
-            _ if *owner != command.author => {}
-            Some(Answer::Refusal(refusal)) if is_out_of_order(outcome) => {
-                *next = refusal.next_sender_seq;
-            }
-            _ => *next += u64::from(command.sender_seq == *next),
-        }
     }
 
     /// Before batch version 12, a webhook was deleted even if its bot was an admin who could not be deactivated.

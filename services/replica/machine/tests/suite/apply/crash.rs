@@ -3,8 +3,7 @@
 use std::path::Path;
 
 use crate::support::{
-    Log, applied_crc, close_producer_session, create_room, in_sequence, join, leave,
-    open_producer_session, post, register, revoke, seal, sign_up,
+    Log, applied_crc, create_room, join, leave, post, register, revoke, seal, sign_up,
 };
 use bytes::Bytes;
 use machine::{Applied, Error, Machine, StateHash};
@@ -16,13 +15,9 @@ use proto::v1::{Batch, Command};
 
 /// A log that changes the main tables and their counters in nearly every slot.
 fn busy_log(slots: u64) -> Log {
-    let (mut log, mut sessions) = (Log::new(), Vec::new());
+    let mut log = Log::new();
     for n in 0..slots {
         let (cid, user) = (n * 10, n / 2 + 1);
-        // The producer session that the ninth command below opens.
-        let session = (Slot::FIRST.0 + log.entries.len() as u64) << 16 | 8;
-        sessions.push(session);
-        let older = sessions[sessions.len().saturating_sub(3)];
         log.batch(vec![
             sign_up(cid, &format!("person {n}"), n),
             create_room(cid + 1, user, &format!("room-{n}")),
@@ -32,9 +27,6 @@ fn busy_log(slots: u64) -> Log {
             post(cid + 5, user, 1, "in general"),
             revoke(cid + 6, user, n / 3),
             post(cid + 3, user, 1, "again"),
-            open_producer_session(cid + 7, user),
-            in_sequence(session, 1, post(cid + 8, user, 1, "in turn")),
-            close_producer_session(cid + 9, user, older),
         ]);
         if n % 2 == 1 {
             let address = format!("host-{n}:1");

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::support::logs::{any_log, any_ordered_log, session_id};
+use crate::support::logs::any_log;
 use crate::support::model::Model;
 use crate::support::{Log, as_replayed, room_effects, user_effects};
 use machine::{
@@ -109,12 +109,8 @@ fn produces_every_answer() {
     use proptest::test_runner::TestRunner;
     let mut runner = TestRunner::deterministic();
     let (mut seen, mut duplicates) = (BTreeMap::new(), 0);
-    for round in 0..120 {
-        let log = if round % 2 == 0 {
-            any_log().new_tree(&mut runner).unwrap().current()
-        } else {
-            any_ordered_log().new_tree(&mut runner).unwrap().current()
-        };
+    for _ in 0..120 {
+        let log = any_log().new_tree(&mut runner).unwrap().current();
         for outcome in run(&log, &[9999])
             .applied
             .iter()
@@ -126,7 +122,6 @@ fn produces_every_answer() {
                 outcome::Result::Done(_) => "done",
                 outcome::Result::RoomChanged(_) => "room changed",
                 outcome::Result::MessagePosted(_) => "message posted",
-                outcome::Result::SenderSessionOpened(_) => "producer session opened",
                 outcome::Result::InvitationCreated(_) => "invitation created",
                 outcome::Result::GroupCreated(_) => "group created",
                 outcome::Result::FileCreated(_) => "file created",
@@ -135,13 +130,9 @@ fn produces_every_answer() {
             *seen.entry(kind).or_insert(0) += 1;
         }
     }
-    assert_eq!(seen.len(), 5 + 9, "{seen:?}");
+    assert_eq!(seen.len(), 4 + 6, "{seen:?}");
     assert!(seen.values().all(|count| *count >= 10), "{seen:?}");
     assert!(duplicates >= 100, "{duplicates}");
-}
-
-fn either_log() -> impl Strategy<Value = Log> {
-    prop_oneof![any_log(), any_ordered_log()]
 }
 
 fn config() -> ProptestConfig {
@@ -156,7 +147,7 @@ proptest! {
 
     /// Property: answers, effects and state do not depend on how the log is divided into calls.
     #[test]
-    fn ignores_the_size_of_calls(log in either_log(), sizes in vec(1..9_usize, 1..5)) {
+    fn ignores_the_size_of_calls(log in any_log(), sizes in vec(1..9_usize, 1..5)) {
         let (one_by_one, cut, at_once) = (run(&log, &[1]), run(&log, &sizes), run(&log, &[9999]));
         prop_assert_eq!(&one_by_one.applied, &cut.applied);
         prop_assert_eq!(&one_by_one.applied, &at_once.applied);
@@ -168,7 +159,7 @@ proptest! {
     /// Property: a replica that installs a snapshot and continues from there has the same answers,
     /// effects and state as one that applied everything.
     #[test]
-    fn continues_from_any_snapshot(log in either_log(), cut in any::<Index>()) {
+    fn continues_from_any_snapshot(log in any_log(), cut in any::<Index>()) {
         let whole = run(&log, &[5]);
         let (before, after) = log.entries.split_at(cut.index(log.entries.len()));
         let directory = tempfile::tempdir().unwrap();
@@ -214,7 +205,7 @@ proptest! {
 
     /// Property: every answer, including those to retries, equals that of a naive model.
     #[test]
-    fn answers_like_the_model(log in either_log()) {
+    fn answers_like_the_model(log in any_log()) {
         let mut model = Model::default();
         let applied = run(&log, &[4]).applied;
         let batches = applied.iter().filter(|entry| !entry.outcomes.is_empty());
@@ -223,8 +214,7 @@ proptest! {
             prop_assert_eq!(entry.outcomes.len(), commands.len());
             for (index, command) in commands.iter().enumerate() {
                 let outcome = &entry.outcomes[index];
-                let session = session_id(entry.slot, index);
-                let (expected, duplicate) = model.apply(command, entry.timestamp.0, session);
+                let (expected, duplicate) = model.apply(command, entry.timestamp.0);
                 let found = match outcome.result.clone().unwrap() {
                     outcome::Result::Refusal(refusal) => Err(refusal.code()),
                     answer => Ok(answer),
@@ -274,7 +264,7 @@ proptest! {
     /// Property (claim C1): `seq` and `msg_no` of each room, and `user_seq` of each user, are 1, 2,
     /// 3 …
     #[test]
-    fn numbers_events_without_gaps(log in either_log()) {
+    fn numbers_events_without_gaps(log in any_log()) {
         let run = run(&log, &[2]);
         let (mut seqs, mut msg_nos) = (BTreeMap::new(), BTreeMap::new());
         let mut user_seqs = BTreeMap::new();
@@ -397,14 +387,14 @@ proptest! {
     /// user and room, with edits, deletions and read markers in between. And each message of
     /// history has the result of all its changes.
     #[test]
-    fn counts_unread_messages_like_the_model(log in either_log()) {
+    fn counts_unread_messages_like_the_model(log in any_log()) {
         let mut model = Model::default();
         let run = run(&log, &[4]);
         let batches = run.applied.iter().filter(|entry| !entry.outcomes.is_empty());
         let inputs = commands(&log).into_iter().filter(|commands| !commands.is_empty());
         for (entry, commands) in batches.zip(inputs) {
-            for (index, command) in commands.iter().enumerate() {
-                let _ = model.apply(command, entry.timestamp.0, session_id(entry.slot, index));
+            for command in &commands {
+                let _ = model.apply(command, entry.timestamp.0);
             }
         }
         let mut reader = run.machine.reader().unwrap();

@@ -1,9 +1,6 @@
 //! The work per command, and the rows that it leaves behind, are limited.
 
-use crate::support::{
-    Fixture, command, delete, edit, in_sequence, mark_read, open_producer_session, post,
-    room_effects, user_effects,
-};
+use crate::support::{Fixture, command, delete, edit, mark_read, post, room_effects, user_effects};
 use machine::search::{Index, Search};
 use machine::{Caller, HistoryRange, Related, RoomId, Seq, UserId};
 use paxos::ids::Slot;
@@ -159,16 +156,11 @@ fn replaces_events_of_settings() {
 #[test]
 fn ignores_late_copies_of_settings() {
     let mut fixture = Fixture::with_people(&["Ann", "Bob"]);
-    let outcome::Result::SenderSessionOpened(opened) =
-        fixture.fresh(|cid| open_producer_session(cid, 1))
-    else {
-        panic!("not opened");
-    };
     for _ in 0..4 {
         fixture.fresh(|cid| post(cid, 2, GENERAL, "hi"));
     }
-    let first = in_sequence(opened.session, 1, mark_read(1, 1, GENERAL, 4));
-    let second = in_sequence(opened.session, 2, mark_read(2, 1, GENERAL, 6));
+    let first = mark_read(1, 1, GENERAL, 4);
+    let second = mark_read(2, 1, GENERAL, 6);
     for command in [&first, &second, &first, &second] {
         let answer = fixture.one(command.clone());
         assert!(

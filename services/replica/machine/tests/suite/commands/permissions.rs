@@ -87,8 +87,6 @@ create_session          all
 revoke_session          all
 set_password            all
 change_profile          all
-open_producer_session   all
-close_producer_session  all
 create_file             all
 delete_file             all
 set_picture             all

@@ -137,7 +137,12 @@ const TABLES_14: &str = "
     file_chunks file_usage";
 
 /// Turns a file of the current format into one of format 26.
-const FORMAT_26: &str = "DROP TABLE invitation_parents; PRAGMA user_version = 26;";
+const FORMAT_26: &str = "
+    DROP TABLE invitation_parents; DROP TABLE confirmations;
+    CREATE TABLE producer_sessions (id INTEGER PRIMARY KEY, author INTEGER NOT NULL,
+      last_seq INTEGER NOT NULL) STRICT;
+    CREATE INDEX producer_sessions_by_author ON producer_sessions (author, id);
+    PRAGMA user_version = 26;";
 
 /// Turns a file of format 26 into one of format 23.
 const FORMAT_23: &str = "

@@ -2,16 +2,13 @@
 
 use machine::RoomId;
 use paxos::entry::EntryKind;
-use paxos::ids::Slot;
 use proptest::collection::vec;
 use proptest::prelude::*;
-use proptest::sample::Index;
 use proto::v1::{Command, command::Body};
 
 use crate::support::{
-    Log, close_producer_session, command, create_room, delete, edit, elected, in_sequence, join,
-    leave, mark_read, node_unreachable, open_producer_session, pin, react, register, reply, revoke,
-    seal, sign_up, unpin, unreact,
+    Log, command, create_room, delete, edit, elected, join, leave, mark_read, node_unreachable,
+    pin, react, register, reply, revoke, seal, sign_up, unpin, unreact,
 };
 
 fn any_body() -> impl Strategy<Value = Body> {
@@ -120,65 +117,6 @@ pub(crate) fn any_log() -> impl Strategy<Value = Log> {
                 }
                 _ => {}
             }
-        }
-        log
-    })
-}
-
-/// The id of a producer session that is opened by the command with this index.
-pub(crate) fn session_id(slot: Slot, index: usize) -> u64 {
-    slot.0 << 16 | index as u64
-}
-
-/// A random log with producer sessions: used in order and out of order, closed, foreign and unknown
-/// ones.
-pub(crate) fn any_ordered_log() -> impl Strategy<Value = Log> {
-    let step = (
-        0..48_u64,
-        1..4_u64,
-        any_body(),
-        0..10_u8,
-        any::<Index>(),
-        1..4_u64,
-    );
-    vec(vec(step, 0..8), 1..24).prop_map(|batches| {
-        let mut log = Log::new();
-        log.batch(vec![
-            sign_up(999, "Owner", 999),
-            sign_up(998, "Second", 998),
-            open_producer_session(997, 1),
-            open_producer_session(996, 2),
-        ]);
-        let first = Slot::FIRST;
-        // For each attempt to open a session: its id if the attempt succeeds, its author, and the
-        // last sequence number used.
-        let mut sessions = vec![(session_id(first, 2), 1, 0), (session_id(first, 3), 2, 0)];
-        for steps in batches {
-            let slot = Slot(first.0 + log.entries.len() as u64);
-            let mut batch = Vec::new();
-            for (number, author, body, kind, pick, step) in steps {
-                let pick = pick.index(sessions.len());
-                let (session, owner, sent) = sessions[pick];
-                let sample = command(number, author, body);
-                batch.push(match kind {
-                    0 => {
-                        sessions.push((session_id(slot, batch.len()), author, 0));
-                        open_producer_session(number, author)
-                    }
-                    1 => close_producer_session(number, author, session),
-                    // A session of another author, or an unknown one.
-                    2 => in_sequence(session, step, sample),
-                    3 => in_sequence(step, step, sample),
-                    // Mostly the next number, sometimes an old one, or one too high.
-                    4..=8 => {
-                        let seq = sent + step - 1;
-                        sessions[pick].2 = seq.min(sent + 1);
-                        in_sequence(session, seq, command(number, owner, sample.body.unwrap()))
-                    }
-                    _ => sample,
-                });
-            }
-            log.batch(batch);
         }
         log
     })

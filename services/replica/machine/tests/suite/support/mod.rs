@@ -18,11 +18,10 @@ use paxos::config::Seal;
 use paxos::entry::{Chain, Entry, EntryKind};
 use paxos::ids::{Ballot, Epoch, NodeId, Slot, Timestamp};
 use proto::v1::{
-    AddReaction, AppendFile, CloseSenderSession, Command, CreateAccount, CreateFile, CreateRoom,
-    DeleteMessage, EditMessage, Effect, FileChunk, JoinRoom, LeaderElected, LeaveRoom, MarkRead,
-    NodeHeard, NodeSilent, OpenSenderSession, Outcome, PinMessage, PostMessage, Refusal,
-    RefusalCode, RemoveReaction, RevokeSession, UnpinMessage, command::Body, effect, notice::Kind,
-    outcome, room_event,
+    AddReaction, AppendFile, Command, CreateAccount, CreateFile, CreateRoom, DeleteMessage,
+    EditMessage, Effect, FileChunk, JoinRoom, LeaderElected, LeaveRoom, MarkRead, NodeHeard,
+    NodeSilent, Outcome, PinMessage, PostMessage, Refusal, RefusalCode, RemoveReaction,
+    RevokeSession, UnpinMessage, command::Body, effect, notice::Kind, outcome, room_event,
 };
 use rusqlite::types::Value;
 use uuid::Uuid;
@@ -249,28 +248,6 @@ pub fn revoke(number: u64, author: u64, token_number: u64) -> Command {
         token_hash: token(token_number),
     };
     command(number, author, Body::RevokeSession(body))
-}
-
-pub fn open_producer_session(number: u64, author: u64) -> Command {
-    command(
-        number,
-        author,
-        Body::OpenSenderSession(OpenSenderSession {}),
-    )
-}
-
-pub fn close_producer_session(number: u64, author: u64, session: u64) -> Command {
-    let body = CloseSenderSession { session };
-    command(number, author, Body::CloseSenderSession(body))
-}
-
-/// Gives the command a position in a producer session.
-pub fn in_sequence(session: u64, seq: u64, command: Command) -> Command {
-    Command {
-        sender_session: session,
-        sender_seq: seq,
-        ..command
-    }
 }
 
 pub fn create_room(number: u64, author: u64, name: &str) -> Command {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use proto::v1::{
     AccountCreated, Command, Done, MessagePosted, PostMessage, RefusalCode, RoomChanged,
-    SenderSessionOpened, command::Body, notice::Kind, outcome::Result as Answer,
+    command::Body, notice::Kind, outcome::Result as Answer,
 };
 
 #[derive(Default)]
@@ -42,60 +42,32 @@ pub(crate) struct Model {
     sessions: BTreeMap<Vec<u8>, u64>,
     rooms: Vec<Room>,
     answers: BTreeMap<(u64, Bytes), Expected>,
-    /// The author and the last number of each open producer session.
-    producers: BTreeMap<u64, (u64, u64)>,
     /// Whether a leader has reported an election.
     has_cluster_room: bool,
 }
 
 impl Model {
-    /// Returns the result, and whether the command is a retry. `session_id`: the id of the producer
-    /// session that the command may open.
-    pub(crate) fn apply(
-        &mut self,
-        command: &Command,
-        timestamp_ms: u64,
-        session_id: u64,
-    ) -> (Expected, bool) {
+    /// Returns the result, and whether the command is a retry.
+    pub(crate) fn apply(&mut self, command: &Command, timestamp_ms: u64) -> (Expected, bool) {
         if command.cid.len() != 16 {
             return (Err(RefusalCode::BadRequest), false);
         }
         let key = (command.author, command.cid.clone());
         let first = self.answers.get(&key).cloned();
-        let (session, seq) = (command.sender_session, command.sender_seq);
-        let is_numbered = (session, seq) != (0, 0);
-        let producer = self.producers.get(&session).copied();
-        let last = producer.filter(|(author, _)| *author == command.author);
-        let last = last.map(|(_, last)| last);
         // Answers to read markers are not stored, because repeating the command changes nothing.
         let is_marker = matches!(command.body, Some(Body::MarkRead(_)));
-        match last {
-            None if is_numbered && first.is_none() => {
-                return (Err(RefusalCode::SenderSessionClosed), false);
-            }
-            Some(last) if seq > last + 1 => return (Err(RefusalCode::SequenceGap), false),
-            Some(last) if seq <= last && first.is_none() && !is_marker => {
-                return (Err(RefusalCode::SequenceUsed), false);
-            }
-            _ => {}
-        }
         let duplicate = first.is_some();
         let answer = first.unwrap_or_else(|| {
             let body = command.body.clone().unwrap();
-            self.execute(command.author, body, timestamp_ms, session_id)
+            self.execute(command.author, body, timestamp_ms)
         });
         if duplicate || !is_marker {
             self.answers.insert(key, answer.clone());
         }
-        if let Some(producer) = self.producers.get_mut(&session)
-            && last.is_some_and(|last| seq == last + 1)
-        {
-            producer.1 = seq;
-        }
         (answer, duplicate)
     }
 
-    fn execute(&mut self, author: u64, body: Body, timestamp_ms: u64, session_id: u64) -> Expected {
+    fn execute(&mut self, author: u64, body: Body, timestamp_ms: u64) -> Expected {
         if let Body::CreateAccount(create) = body {
             return self.sign_up(author, create.name.trim(), create.token_hash);
         }
@@ -113,14 +85,6 @@ impl Model {
                 Some(owner) if *owner != author => Err(RefusalCode::Forbidden),
                 _ => {
                     self.sessions.remove(&revoke.token_hash);
-                    Ok(Answer::Done(Done {}))
-                }
-            },
-            Body::OpenSenderSession(_) => Ok(self.open(author, session_id)),
-            Body::CloseSenderSession(close) => match self.producers.get(&close.session) {
-                Some((owner, _)) if *owner != author => Err(RefusalCode::Forbidden),
-                _ => {
-                    self.producers.remove(&close.session);
                     Ok(Answer::Done(Done {}))
                 }
             },
@@ -158,16 +122,6 @@ impl Model {
             Body::PostMessage(post) => self.post(author, &post, timestamp_ms),
             change => self.change(author, change),
         }
-    }
-
-    fn open(&mut self, author: u64, session: u64) -> Answer {
-        self.producers.insert(session, (author, 0));
-        let own = |(_, (owner, _)): &(&u64, &(u64, u64))| *owner == author;
-        if self.producers.iter().filter(own).count() > 32 {
-            let oldest = *self.producers.iter().find(own).unwrap().0;
-            self.producers.remove(&oldest);
-        }
-        Answer::SenderSessionOpened(SenderSessionOpened { session })
     }
 
     fn post(&mut self, author: u64, post: &PostMessage, timestamp_ms: u64) -> Expected {

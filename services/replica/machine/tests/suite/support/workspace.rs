@@ -56,8 +56,6 @@ pub(crate) const fn name(body: &Body) -> &'static str {
     match body {
         Body::CreateAccount(_) => "create_account",
         Body::RevokeSession(_) => "revoke_session",
-        Body::OpenSenderSession(_) => "open_producer_session",
-        Body::CloseSenderSession(_) => "close_producer_session",
         Body::CreateRoom(_) => "create_room",
         Body::JoinRoom(_) => "join_room",
         Body::LeaveRoom(_) => "leave_room",
@@ -525,7 +523,6 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
             colour: Some(1),
             ..ChangeProfile::default()
         }),
-        Body::OpenSenderSession(OpenSenderSession {}),
         Body::CreateFile(CreateFile {
             name: "plan.pdf".to_owned(),
             ..CreateFile::default()
@@ -602,7 +599,6 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         Body::RecordTestMail(RecordTestMail {}),
         Body::RecordBackup(RecordBackup::default()),
         Body::SetTeamLogo(SetTeamLogo::default()),
-        Body::CloseSenderSession(CloseSenderSession { session: 0 }),
         Body::SetSignUpMode(SetSignUpMode {
             mode: SignUpMode::Open.into(),
             team: None,

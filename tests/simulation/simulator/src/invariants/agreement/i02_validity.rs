@@ -1,7 +1,7 @@
 //! I2 Validity: only requested values are decided.
 //!
 //! Lamport, *Paxos Made Simple* (2001), section 2.1: only a value that has been proposed may be
-//! chosen. Clients request commands and producer sessions, hosts request node ids, and the operator
+//! chosen. Clients request commands and client sessions, hosts request node ids, and the operator
 //! requests changes of voters.
 
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! I11: the commands of a producer session take effect in order, without a gap.
+//! I11: the commands of a client session take effect in order, without a gap.
 //!
 //! Lamport, *How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs*
 //! (1979), for program order; Hunt et al., *ZooKeeper* (ATC 2010), section 2.3, for FIFO client
@@ -13,7 +13,7 @@ use crate::violation::{Verdict, ensure};
 
 const NAME: &str = "I11";
 
-/// The last command of each producer session.
+/// The last command of each client session.
 #[derive(Clone, Debug, Default)]
 pub struct SessionOrder {
     last: BTreeMap<Slot, u32>,
@@ -40,7 +40,7 @@ impl SessionOrder {
             ensure!(
                 NAME,
                 number == before + 1,
-                "producer session {session}: command {number} takes effect at {at}, after \
+                "client session {session}: command {number} takes effect at {at}, after \
                  {before}"
             );
         }
