@@ -169,6 +169,7 @@ async fn compare(
             }
         }
     }
+    lines.extend(verdict::remove_other_formats(&mut compared));
     let mut verdict = Verdict::of(compared);
     find_first_difference(members, slot, &mut verdict).await;
     print_verdict(slot, &verdict, lines, output)?;
@@ -232,7 +233,10 @@ async fn hash(member: &Member, slot: u64) -> Hashed {
     let request = async {
         let channel = remote::channel(&member.address).await?;
         let mut admin = AdminClient::new(channel).max_decoding_message_size(ROW_BYTES_MAX);
-        let answer = admin.hash_state(HashStateRequest { slot });
+        let answer = admin.hash_state(HashStateRequest {
+            slot,
+            checks_format: true,
+        });
         let describe = |status: &GetStatusResponse| match status.hashed_rows {
             0 => "is hashing its state".to_owned(),
             rows => format!("has hashed {} of its state", counted(rows, "row", "rows")),
@@ -258,6 +262,7 @@ async fn hash(member: &Member, slot: u64) -> Hashed {
             address: member.address.clone(),
             chain: found.chain,
             state: found.hash,
+            format: found.format,
             row: row.map_err(|error| format!("{error:#}")),
             differs_from: None,
             unavailable_chunks: member.unavailable_chunks,

@@ -12,9 +12,8 @@ use ops::backoff::Backoff;
 use paxos::ids::{NodeId, Slot};
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::peer_client::PeerClient;
-use proto::v1::{CompareStateRequest, SharedFinding};
+use proto::v1::{CompareStateRequest, CompareStateResponse, SharedFinding};
 use tokio::time::sleep;
-use tonic::Code;
 
 use super::{Voters, connect};
 use crate::errors::RpcError;
@@ -125,26 +124,36 @@ async fn slot_ahead(member: &Member) -> Slot {
     Slot(now.0 + speed * COMPARE_AHEAD_INTERVALS)
 }
 
-/// The hash of a voter's state, if it answers.
+/// The hash of a voter's state, if it answers with a comparable one.
 async fn ask(member: &Member, node: NodeId, slot: Slot) -> Option<Vec<u8>> {
     let mut peer = PeerClient::new(connect(member, node).await.ok()?);
     let request = CompareStateRequest {
         hello: Some(member.local_node.hello(node)),
         slot: slot.0,
+        checks_format: true,
     };
     // No timeout, because hashing time grows with the state. The connection's keepalive detects a silent
     // voter.
-    match peer.compare_state(request).await {
-        Ok(answer) => Some(answer.into_inner().hash),
-        // An older version cannot compare states but can send a snapshot, so it counts as differing.
-        Err(status) if status.code() == Code::Unimplemented => Some(Vec::new()),
-        Err(_) => None,
-    }
+    comparable(peer.compare_state(request).await.ok()?.into_inner())
+}
+
+/// A hash of another format says nothing about this replica's state, so its voter counts as silent.
+fn comparable(answer: CompareStateResponse) -> Option<Vec<u8>> {
+    (answer.format == machine::limits::FORMAT_VERSION).then_some(answer.hash)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn ignores_a_hash_of_another_format() {
+        let own = machine::limits::FORMAT_VERSION;
+        for (format, expected) in [(0, None), (own, Some(vec![7])), (own + 1, None)] {
+            let hash = vec![7];
+            assert_eq!(comparable(CompareStateResponse { hash, format }), expected);
+        }
+    }
 
     #[test]
     fn gives_up_a_state_only_if_another_voter_has_a_different_one() {

@@ -1,6 +1,6 @@
 //! The service for operators and the membership service.
 
-mod backup;
+pub(super) mod backup;
 pub(super) mod changes;
 mod commands;
 mod deep_check;
@@ -216,8 +216,10 @@ impl admin_server::Admin for Admin {
         request: Request<pb::HashStateRequest>,
     ) -> Result<Response<pb::HashStateResponse>, Status> {
         let member = self.0.member()?;
-        let slot = Slot(request.into_inner().slot);
-        Ok(Response::new(backup::hash(&member, slot).await?))
+
+        Ok(Response::new(
+            backup::hash(&member, request.into_inner()).await?,
+        ))
     }
 
     async fn list_users(

@@ -28,6 +28,7 @@ use crate::genesis::Cluster;
 use crate::lifecycle::stage::{Member, Shared};
 use crate::peers::VERSION;
 use crate::peers::directory::Directory;
+use crate::rpc::admin::backup::require_format_check;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Peer(pub(crate) Arc<Shared>);
@@ -99,9 +100,11 @@ impl peer_server::Peer for Peer {
         let request = request.into_inner();
         let member = self.0.member()?;
         authenticate_caller(&member, &request.hello.unwrap_or_default())?;
+        require_format_check(request.checks_format)?;
         let (_, hash) = member.pinned_states.hash_at(Slot(request.slot)).await?;
         Ok(Response::new(CompareStateResponse {
             hash: hash.0.to_vec(),
+            format: machine::limits::FORMAT_VERSION,
         }))
     }
 }

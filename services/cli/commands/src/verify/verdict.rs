@@ -13,6 +13,8 @@ pub(super) struct Compared {
     pub(super) chain: Vec<u8>,
     /// Hash of its state.
     pub(super) state: Vec<u8>,
+    /// Format of its state, on which the hash depends.
+    pub(super) format: i32,
     /// Chain in its log row; `None` if the row is compacted.
     pub(super) row: Result<Option<Vec<u8>>, String>,
     /// First slot at which its log differs from the reference, once it is known.
@@ -166,6 +168,19 @@ impl Verdict {
     }
 }
 
+/// Keeps the replicas with the most common state format, and returns a line for each other one.
+/// Formats differ during a rolling upgrade, and hashes of different formats are not comparable.
+pub(super) fn remove_other_formats(compared: &mut Vec<Compared>) -> Vec<Line> {
+    let count = |format| compared.iter().filter(|one| one.format == format).count();
+    let formats = compared.iter().map(|one| one.format);
+    let kept = formats.max_by_key(|format| (count(*format), *format));
+    let why = "it runs another release than the compared replicas; finish the upgrade";
+    compared
+        .extract_if(.., |one| Some(one.format) != kept)
+        .map(|one| Line::absent(&one.name, &one.address, why.to_owned()))
+        .collect()
+}
+
 /// Abbreviates a hash.
 fn short(hash: &[u8]) -> String {
     HEXLOWER.encode(hash.get(..6).unwrap_or(hash))
@@ -189,6 +204,7 @@ mod tests {
             address: format!("{name}:1"),
             chain: vec![chain; 32],
             state: vec![state; 32],
+            format: 27,
             row: Ok(Some(vec![chain; 32])),
             differs_from: None,
             unavailable_chunks: 0,
@@ -219,6 +235,21 @@ mod tests {
             differing.differs_from = Some(1030);
         }
         assert!(results(&log)[0].contains("from slot 1030"), "{log:?}");
+    }
+
+    #[test]
+    fn compares_only_equal_formats() {
+        for formats in [[0, 0, 27], [27, 27, 0]] {
+            let mut all = vec![one("r1", 1, 1), one("r2", 1, 1), one("r3", 1, 9)];
+            for (one, format) in all.iter_mut().zip(formats) {
+                one.format = format;
+            }
+            let left_out = super::remove_other_formats(&mut all);
+            assert!(
+                matches!(&left_out[..], [line] if line.name == "r3" && line.result.starts_with("not compared"))
+            );
+            assert!(Verdict::of(all).is_equal());
+        }
     }
 
     #[test]

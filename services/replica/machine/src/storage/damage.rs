@@ -42,8 +42,7 @@ use sha2::{Digest as _, Sha256};
 use crate::model::error::{Error, StorageError};
 use crate::model::ids::EventId;
 use crate::storage::durable::with_suffix;
-use crate::storage::tables::TABLES;
-use crate::storage::{checksum, event_rows, schema};
+use crate::storage::{checksum, event_rows, schema, tables};
 
 /// The tables that get a `quick_check` at startup. Their size does not depend on the number of
 /// messages.
@@ -134,7 +133,7 @@ pub(crate) fn check_rows(
     rows: u32,
 ) -> Result<CheckCursor, StorageError> {
     let name = CHECKED_TABLES.get(from.table).copied().unwrap_or_default();
-    let Some(table) = TABLES.iter().find(|table| table.name == name) else {
+    let Some(table) = tables::all()?.iter().find(|table| table.name == name) else {
         return Ok(CheckCursor::default());
     };
     let mut statement = connection.prepare_cached(&table.rows_after())?;
@@ -248,8 +247,8 @@ fn for_each_event(
     connection: &Connection,
     mut visit: impl FnMut(&rusqlite::Row<'_>, usize) -> Result<(), StorageError>,
 ) -> Result<(), StorageError> {
-    for table in TABLES {
-        if !CHECKED_TABLES.contains(&table.name) {
+    for table in tables::all()? {
+        if !CHECKED_TABLES.contains(&table.name.as_str()) {
             continue;
         }
         let mut statement = connection.prepare(&table.rows())?;
@@ -265,7 +264,7 @@ fn for_each_event(
 /// Checks that the first and last row of each table can be read, and that no event lies above the
 /// applied slot.
 fn require_edges(connection: &Connection, applied: Slot) -> Result<(), StorageError> {
-    for table in TABLES {
+    for table in tables::all()? {
         for query in table.edges() {
             let mut statement = connection.prepare_cached(&query)?;
             let columns = statement.column_count();

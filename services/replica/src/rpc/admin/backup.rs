@@ -52,11 +52,27 @@ pub(super) async fn backup(
     Ok(Box::pin(pieces))
 }
 
-pub(super) async fn hash(member: &Member, slot: Slot) -> Result<pb::HashStateResponse, RpcError> {
-    let (applied, hash) = member.pinned_states.hash_at(slot).await?;
+pub(super) async fn hash(
+    member: &Member,
+    request: pb::HashStateRequest,
+) -> Result<pb::HashStateResponse, RpcError> {
+    require_format_check(request.checks_format)?;
+    let (applied, hash) = member.pinned_states.hash_at(Slot(request.slot)).await?;
     Ok(pb::HashStateResponse {
         slot: applied.slot.0,
         chain: applied.chain.0.to_vec(),
         hash: hash.0.to_vec(),
+        format: machine::limits::FORMAT_VERSION,
     })
+}
+
+// COMPAT(1.1): delete this function with the fields `checks_format`.
+/// Withholds the hash from a caller that would compare it with hashes of another format, and so take
+/// a healthy replica for a corrupt one.
+pub(in crate::rpc) fn require_format_check(checks_format: bool) -> Result<(), RpcError> {
+    if checks_format {
+        return Ok(());
+    }
+    let why = "this replica runs a newer release than the caller; compare again after the upgrade";
+    Err(RpcError::PreconditionFailed(why.to_owned()))
 }
