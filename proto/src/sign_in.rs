@@ -2,27 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use crate::v1::change_sign_in::Change;
 use crate::v1::provider::Kind;
 use crate::v1::{
-    AccountSignIn, ChangeSignIn, Factors, Grants, LdapDirectory, OpenIdProvider, Provider, Role,
+    AccountSignIn, Factors, Grants, LdapDirectory, OpenIdProvider, Provider, Role,
     SecondFactorRule, SignInPolicy,
 };
 
 const DEFAULT_RECHECK_MINUTES: u32 = 60;
-
-impl ChangeSignIn {
-    /// Whether the command has a field that batch version 12 lacks.
-    pub(crate) const fn controls_sync(&self) -> bool {
-        match &self.change {
-            Some(Change::Sync(_)) => true,
-            Some(Change::Provider(provider)) => {
-                matches!(provider.openid(), Some(openid) if openid.recheck_minutes.is_some())
-            }
-            _ => false,
-        }
-    }
-}
 
 impl Factors {
     /// Recovery codes alone do not count.

@@ -334,7 +334,6 @@ impl Service {
         v1::HeartbeatResponse {
             heartbeat_ms: self.0.heartbeat_ms,
             servers: self.all_servers(state, now),
-            streams_heartbeats: true,
         }
     }
 

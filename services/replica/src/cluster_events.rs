@@ -13,7 +13,6 @@ pub(crate) mod interruptions;
 mod observer;
 pub(crate) mod outages;
 
-use machine::limits::BATCH_VERSION_BUG_EVENTS;
 use paxos::status::RoleName;
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::submit_response::Kind;
@@ -61,9 +60,7 @@ pub(crate) async fn post(member: &Member) {
             pending = None;
         }
         let reports = member.reported_voters.get();
-        let may_post_bugs = posts_bugs
-            && status.role == RoleName::Leader
-            && member.signals.has_rules(BATCH_VERSION_BUG_EVENTS);
+        let may_post_bugs = posts_bugs && status.role == RoleName::Leader;
         let event = observer.next_event(member.now(), &status, &reports);
         let event = event.or_else(|| member.findings.next_event().filter(|_| may_post_bugs));
         if let Some(event) = event {

@@ -93,9 +93,8 @@ impl Membership {
         }
     }
 
-    /// Sends heartbeats until the task is aborted. It begins with a unary call, and switches to a
-    /// stream if the service supports one. Only unary calls report failures, so a broken stream is
-    /// always followed by a unary call.
+    /// Sends heartbeats until the task is aborted. It begins with a unary call, and then switches to a
+    /// stream. Only unary calls report failures, so a broken stream is always followed by a unary call.
     pub(crate) async fn send_heartbeats(&mut self, shared: &Shared, member: &Arc<Member>) {
         let mut wait = HEARTBEAT_INTERVAL_MIN;
         let mut registered = false;
@@ -116,13 +115,11 @@ impl Membership {
                     shared.set_wrong_cluster(None);
                     let response = response.into_inner();
                     wait = process_response(member, &response.servers, response.heartbeat_ms);
-                    if response.streams_heartbeats {
-                        let client = &mut self.client;
-                        let sent = stream::send(client, shared, member, &mut missed, wait);
-                        let error = status_text(&Box::pin(sent).await);
-                        tracing::debug!(error, "the heartbeat stream has ended");
-                        registered = false;
-                    }
+                    let client = &mut self.client;
+                    let sent = stream::send(client, shared, member, &mut missed, wait);
+                    let error = status_text(&Box::pin(sent).await);
+                    tracing::debug!(error, "the heartbeat stream has ended");
+                    registered = false;
                 }
                 Err(status) => {
                     registered = false;

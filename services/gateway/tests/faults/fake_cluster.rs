@@ -68,8 +68,10 @@ pub(crate) struct Faults {
     pub(crate) tail_repeats: u64,
     /// Its log streams stay open, but send nothing.
     pub(crate) tail_stalls: bool,
-    /// Has neither `Query` nor `WatchStatus`, and ends its stream at a new command, like a replica of a release.
-    pub(crate) is_release: bool,
+    /// Runs the previous release, which does not know the newest commands.
+    pub(crate) is_previous_release: bool,
+    /// Knows no kind of query.
+    pub(crate) lacks_queries: bool,
 }
 
 /// The answers that replicas hold back after reading the state.
@@ -115,8 +117,6 @@ pub(crate) struct FakeCluster {
     relay_messages: Mutex<BTreeMap<u64, broadcast::Sender<RelayMessage>>>,
     membership: Mutex<String>,
     pub(crate) membership_down: Mutex<bool>,
-    /// The membership service has no stream, like that of a release.
-    pub(crate) membership_is_release: Mutex<bool>,
     pub(crate) heartbeats: Mutex<u64>,
     pub(crate) traffic: watch::Sender<Traffic>,
     pub(crate) held: watch::Sender<Held>,
@@ -145,7 +145,6 @@ impl FakeCluster {
             relay_messages: Mutex::default(),
             membership: Mutex::default(),
             membership_down: Mutex::new(false),
-            membership_is_release: Mutex::new(false),
             heartbeats: Mutex::new(0),
             traffic: watch::Sender::default(),
             held: watch::channel(Held::Nothing).0,
@@ -164,7 +163,8 @@ impl FakeCluster {
                 state: Arc::clone(&cluster.state),
                 tail_repeats: 0,
                 tail_stalls: false,
-                is_release: false,
+                is_previous_release: false,
+                lacks_queries: false,
             };
             lock(&cluster.faults).insert(node, faults);
             let chat = Grpc::builder()
@@ -429,13 +429,13 @@ impl FakeReplica {
         if !*lock(&self.cluster.quorum) {
             return refuse(Reason::NoQuorum, 0);
         }
-        if machine::batch_version_needed(&command) >= proto::versions::BATCH_VERSION_GUARDED {
-            if self.faults(|faults| faults.is_release) {
+        if machine::batch_version_needed(&command) > machine::limits::BATCH_VERSION_PREVIOUS {
+            if self.faults(|faults| faults.is_previous_release) {
                 return Err(Status::invalid_argument("unknown kind of command"));
             }
             if lock(&self.cluster.faults)
                 .values()
-                .any(|faults| faults.is_release)
+                .any(|faults| faults.is_previous_release)
             {
                 return refuse(Reason::Upgrading, 0);
             }

@@ -81,26 +81,6 @@ async fn receives_slots_while_a_socket_shows_them() {
     shown.await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn polls_the_services_of_a_release() {
-    let cluster = FakeCluster::start().await;
-    cluster.create_owner();
-    *cluster.membership_is_release.lock().unwrap() = true;
-    for node in 1..=3 {
-        cluster.fault(node, |faults| faults.is_release = true);
-    }
-    let gateway = Gateway::start(cluster.options()).await;
-    let mut alice = gateway.person("alice").await;
-    cluster.set_leader(2);
-    let shown = alice.wait_for(|frame| frame["t"] == "cluster" && frame["leader"] == 2);
-    shown.await;
-    wait_for_traffic(&cluster, |all| all.server_polls >= 3).await;
-    assert_eq!(cluster.traffic.borrow().status_requests, 0);
-
-    cluster.fault(1, |faults| faults.is_release = false);
-    wait_for_traffic(&cluster, |all| all.status_requests > 0).await;
-}
-
 /// The followers of a quiet cluster elect another leader only when something makes them check on theirs.
 #[tokio::test(flavor = "multi_thread")]
 async fn alerts_the_followers_when_a_command_waits_for_a_silent_leader() {

@@ -1,8 +1,8 @@
-//! A gateway of today with replicas of a release, as during a rolling upgrade.
+//! A gateway with replicas of the previous release, as during a rolling upgrade.
 
 use std::time::Duration;
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::client::{GENERAL, Gateway, SOON, cid, start};
 use crate::fake_cluster::FakeCluster;
@@ -14,46 +14,34 @@ async fn refuses_new_commands_until_all_voters_know_them_and_delays_no_other() {
         let cluster = FakeCluster::start().await;
         let set_released = |is_release| {
             for node in released.clone() {
-                cluster.fault(node, |faults| faults.is_release = is_release);
+                cluster.fault(node, |faults| faults.is_previous_release = is_release);
             }
         };
-        let mut options = cluster.options();
-        options.smtp_url = "smtp://127.0.0.1:1".to_owned();
-        options.mail_from = "chat@example.org".to_owned();
-        options.public_url = "https://chat.example.org/".to_owned();
         let (_, token) = Gateway::start(cluster.options())
             .await
             .sign_up("alice")
             .await;
         set_released(true);
-        let gateway = Gateway::start(options).await;
-        let post = async |path: &str, mut body: Value| {
-            body["cid"] = json!(cid());
-            gateway
-                .send("POST", &format!("/api/v1/{path}"), &token, &body)
-                .await
-        };
-        let at_ms = ops::clock::now_ms() + 3_600_000;
-        let later = json!({"room": GENERAL, "body": "later", "at_ms": at_ms});
-        let messages = format!("rooms/{GENERAL}/messages");
-        let (mail, scheduled, posted) = tokio::join!(
-            post("jobs/test-mail", json!({"email": "alice@example.org"})),
-            post("later/scheduled", later),
-            post(&messages, json!({"body": "now"})),
+        let gateway = Gateway::start(cluster.options()).await;
+        // The download writes an audit entry that the previous release does not know.
+        let download = || gateway.get("/api/v1/audit.csv", Some(&token));
+        let messages = format!("/api/v1/rooms/{GENERAL}/messages");
+        let message = json!({"cid": cid(), "body": "now"});
+        let ((status, body), posted) = tokio::join!(
+            download(),
+            gateway.send("POST", &messages, &token, &message)
         );
         assert_eq!(posted.0, 201, "{}", posted.1);
-        for (status, body) in [mail, scheduled] {
-            assert_eq!(
-                (status, &body["error"]["temporary"]),
-                (503, &json!(true)),
-                "{body}"
-            );
-            assert!(body.to_string().contains("finish the upgrade"), "{body}");
-        }
+        assert_eq!(
+            (status, &body["error"]["temporary"]),
+            (503, &json!(true)),
+            "{body}"
+        );
+        assert!(body.to_string().contains("finish the upgrade"), "{body}");
 
         set_released(false);
         let accepted = async {
-            while post("groups", json!({"name": "design"})).await.0 != 201 {
+            while download().await.0 != 200 {
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
         };
@@ -66,7 +54,7 @@ async fn explains_a_read_that_no_replica_knows() {
     let (cluster, gateway) = start().await;
     let (_, token) = gateway.sign_up("alice").await;
     for node in 1..=3 {
-        cluster.fault(node, |faults| faults.is_release = true);
+        cluster.fault(node, |faults| faults.lacks_queries = true);
     }
     for path in ["/api/v1/jobs", "/api/v1/later"] {
         let (status, body) = gateway.get(path, Some(&token)).await;

@@ -45,13 +45,13 @@ pub fn encode_batch(commands: Vec<Command>) -> Bytes {
 }
 
 /// Like [`encode_batch`]. `current` says whether all voters understand [`limits::BATCH_VERSION`]. If not, the
-/// batch gets the version of the first release.
+/// batch gets the version of the previous release.
 #[must_use]
 pub fn encode_batch_for(commands: Vec<Command>, current: bool) -> Bytes {
     let version = if current {
         limits::BATCH_VERSION
     } else {
-        limits::BATCH_VERSION_RELEASED
+        limits::BATCH_VERSION_PREVIOUS
     };
     Bytes::from(Batch { version, commands }.encode_to_vec())
 }

@@ -5,7 +5,7 @@
 //! the log means, and needs a new batch version.
 
 pub use proto::limits::*;
-pub use proto::versions::BATCH_VERSION_RELEASED;
+pub use proto::versions::BATCH_VERSION_PREVIOUS;
 
 /// The oldest SQLite that this binary accepts. Earlier ones can corrupt a WAL that several connections use
 /// (the WAL-reset bug, fixed in 3.51.3).
@@ -23,8 +23,8 @@ pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this binary understands. It writes this version once all voters understand
 /// it. rules.rs lists what each version has changed.
 pub const BATCH_VERSION: u32 = 15;
-/// The first batch version that includes the cluster events about bugs.
-pub const BATCH_VERSION_BUG_EVENTS: u32 = 12;
+/// The batch version of the first release. Its rules apply until the first batch with a higher version.
+pub const BATCH_VERSION_OLDEST: u32 = 7;
 /// The lag at which the continuous archive counts as behind. The alert in docker/observe uses the
 /// same limit.
 pub const ARCHIVE_LAG_MS_MAX: u64 = 5 * 60_000;

@@ -240,7 +240,7 @@ pub(crate) const fn is_formatting(c: char) -> bool {
 mod tests {
     use super::*;
 
-    const BOTH: [Rules; 2] = [Rules::RELEASED, Rules::CURRENT];
+    const BOTH: [Rules; 2] = [Rules::OLDEST, Rules::CURRENT];
 
     /// Property: lengths count characters after trimming.
     #[test]
@@ -295,7 +295,7 @@ mod tests {
             ("Rene\u{301}", "rene\u{301}"),
             ("❤\u{fe0f}", "❤"),
         ] {
-            assert_eq!(person(name, Rules::RELEASED).unwrap().folded, key);
+            assert_eq!(person(name, Rules::OLDEST).unwrap().folded, key);
         }
     }
 }

@@ -10,7 +10,6 @@ use proto::v1::admin_client::AdminClient;
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::submit_response::Kind;
 use proto::v1::{self as pb, GetStatusRequest, Outage};
-use proto::versions::BATCH_VERSION_OUTAGES;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
@@ -62,10 +61,8 @@ pub(crate) async fn post(member: &Member) {
     };
     let submit = async {
         while let Some(outage) = waiting.recv().await {
-            if member.signals.has_rules(BATCH_VERSION_OUTAGES) {
-                submit_with_retries(member, outage).await;
-                sleep(CLUSTER_EVENTS_REFILL_INTERVAL).await;
-            }
+            submit_with_retries(member, outage).await;
+            sleep(CLUSTER_EVENTS_REFILL_INTERVAL).await;
         }
     };
     tokio::join!(observe, measure, submit);

@@ -8,12 +8,11 @@ use futures_util::future::join_all;
 use machine::{Failure, Reader};
 use ops::backoff::Backoff;
 use paxos::ids::NodeId;
-use proto::v1::admin_client::AdminClient;
 use proto::v1::compare_failure_response::Experience;
 use proto::v1::peer_client::PeerClient;
-use proto::v1::{CompareFailureRequest, GetStatusRequest, ReportSkippedRequest};
+use proto::v1::{CompareFailureRequest, ReportSkippedRequest};
 use tokio::time::{Instant, sleep, timeout};
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::{Voters, connect};
 use crate::errors::RpcError;
@@ -93,25 +92,8 @@ async fn ask(member: &Member, node: NodeId, failure: &Failure) -> Result<Experie
         hello: Some(member.local_node.hello(node)),
         failure: Some(failure.to_wire()),
     };
-    let mut peer = PeerClient::new(channel.clone());
-    match peer.compare_failure(request).await {
-        Ok(answer) => Ok(answer.into_inner().experience()),
-        // An older version never skips a step, so its applied slot is enough to tell.
-        Err(status) if status.code() == Code::Unimplemented => {
-            let mut admin = AdminClient::new(channel);
-            let status = admin
-                .get_status(GetStatusRequest::default())
-                .await?
-                .into_inner();
-            let is_asked =
-                status.node == node.0 && status.cluster_id == member.cluster.cluster_id.to_string();
-            Ok(match is_asked && status.applied >= failure.step.slot.0 {
-                true => Experience::Applied,
-                false => Experience::NotYet,
-            })
-        }
-        Err(status) => Err(status),
-    }
+    let answer = PeerClient::new(channel).compare_failure(request).await?;
+    Ok(answer.into_inner().experience())
 }
 
 /// Tells each new leader which steps this replica has skipped. A leader that was unreachable at the time may

@@ -151,9 +151,7 @@ fn readiness(status: &GetStatusResponse, slot: Slot, force: bool) -> Readiness {
             chunks(failed)
         ));
     }
-    // An older version reports neither a slot nor reasons, so all its unavailable chunks count as failed.
-    let of_older_program = (status.missing_chunks == 0).then_some(status.applied);
-    if status.files_checked_to.or(of_older_program) < Some(slot.0) {
+    if status.files_checked_to < Some(slot.0) {
         return Readiness::Fetching(match status.missing_chunks {
             0 | u64::MAX => "has not checked all its files yet; wait until it has".to_owned(),
             count => format!("lacks {}; wait until it has caught up", chunks(count)),
@@ -179,7 +177,6 @@ mod tests {
         [untried, failed, doubtful, lost]: [u64; 4],
     ) -> [&'static str; 2] {
         let status = GetStatusResponse {
-            applied: 2000,
             files_checked_to: checked_to,
             missing_chunks: untried + failed + doubtful,
             unavailable_chunks: failed + doubtful + lost,
@@ -214,9 +211,6 @@ mod tests {
                 ["stuck", "ready"],
             ),
             ("lost", Some(2000), [0, 0, 0, 1], ["ready"; 2]),
-            ("older, complete", None, [0, 0, 0, 0], ["ready"; 2]),
-            ("older, fetching", None, [1, 0, 0, 0], ["fetching"; 2]),
-            ("older, failed", None, [0, 1, 0, 0], ["stuck"; 2]),
         ] {
             assert_eq!(verdicts(checked_to, chunks), expected, "{case}");
         }

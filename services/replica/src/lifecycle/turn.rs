@@ -9,7 +9,6 @@ use futures_util::future::join_all;
 use paxos::ids::NodeId;
 use paxos::quorum::Quorum;
 use tokio::time::{sleep, timeout};
-use tonic::Code;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
@@ -69,12 +68,8 @@ async fn ask(member: &Member, node: NodeId) -> Option<Voter> {
     let mut serves = [false; 2];
     for (service, serves) in [STAYING, READY].into_iter().zip(&mut serves) {
         let service = service.to_owned();
-        *serves = match client.check(HealthCheckRequest { service }).await {
-            Ok(answer) => answer.into_inner().status() == ServingStatus::Serving,
-            // An older version does not know this service name, and never delays its shutdown.
-            Err(status) if status.code() == Code::NotFound => true,
-            Err(_) => return None,
-        };
+        let answer = client.check(HealthCheckRequest { service }).await.ok()?;
+        *serves = answer.into_inner().status() == ServingStatus::Serving;
     }
     let [is_staying, is_ready] = serves;
     Some(Voter {

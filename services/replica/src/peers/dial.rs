@@ -9,9 +9,11 @@ use std::time::Duration;
 
 use ops::backoff::Backoff;
 use ops::shutdown::Token;
-use proto::v1::{PeerFrame, PeerReply, peer_frame::Kind};
-use tokio::time::Instant;
+use proto::v1::admin_client::AdminClient;
+use proto::v1::{GetStatusRequest, PeerFrame, PeerReply, peer_frame::Kind};
+use proto::versions::{TooOld, require_supported};
 use tokio::time::error::Elapsed;
+use tokio::time::{Instant, timeout};
 use tonic::{Code, Status};
 
 pub(crate) use grpc::endpoint;
@@ -43,6 +45,8 @@ enum Ended {
     Timeout,
     #[error("rejected by the peer: {0}")]
     Rejected(String),
+    #[error(transparent)]
+    TooOld(#[from] TooOld),
     #[error("the stream broke: {0}")]
     Broken(String),
 }
@@ -135,6 +139,11 @@ fn report(peer: &Peer, address: &str, ended: &Ended, log_throttle: &mut LogThrot
                 tracing::error!(%node, address, why, "a peer rejected this replica");
             }
         }
+        Ended::TooOld(error) => {
+            if log_throttle.should_log() {
+                tracing::error!(%node, address, %error, "a peer's release is too old");
+            }
+        }
         _ => {
             if log_throttle.should_log_if_lasting() {
                 tracing::warn!(
@@ -167,20 +176,44 @@ async fn stream(
     ended
 }
 
-/// Checks the answer to the hello, and opens the outbox.
-fn open(
+/// Checks the answer to the hello, and opens the outbox. A peer that is too old gets no messages,
+/// because it would stop at the first batch that it cannot apply.
+async fn open(
     peer: &Peer,
+    tls: &tls::Mutual,
     address: &str,
     transport: Transport,
     reply: Option<PeerReply>,
 ) -> Result<(), Ended> {
-    let node = reply.ok_or_else(Ended::closed)?.node;
+    let PeerReply {
+        node,
+        batch_version,
+        ..
+    } = reply.ok_or_else(Ended::closed)?;
     if node != peer.node.0 {
         return Err(Ended::Rejected(format!("the peer is node {node}")));
     }
+    require_supported(match batch_version {
+        0 => Box::pin(ask_batch_version(peer, tls, address)).await?,
+        reported => reported,
+    })?;
     tracing::info!(node = %peer.node, address, ?transport, "connected to a peer");
     peer.outbox.set_open(true);
     Ok(())
+}
+
+// COMPAT(1.1): delete this function. A reply without a batch version then means that the peer is too old.
+/// Reads the batch version from the peer's status, because neither 1.1.0 nor older releases put it
+/// in their reply.
+async fn ask_batch_version(peer: &Peer, tls: &tls::Mutual, address: &str) -> Result<u32, Ended> {
+    let unreachable = |error: tonic::transport::Error| Ended::Unreachable(error.into());
+    let endpoint = endpoint(address).map_err(unreachable)?;
+    let connecting = tls.connect(&endpoint, &[tls::Role::Replica]);
+    let channel = peer.distance.connect(connecting).await?;
+    let mut admin = AdminClient::new(channel.map_err(unreachable)?);
+    let limit = peer.distance.timeout(limits::PEER_HELLO_TIMEOUT);
+    let status = timeout(limit, admin.get_status(GetStatusRequest::default())).await??;
+    Ok(status.into_inner().batch_version)
 }
 
 /// Handles a reply after the first. `None` means that the peer has closed the stream.

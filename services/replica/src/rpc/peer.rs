@@ -18,6 +18,7 @@ use proto::v1::{
     PeerFrame, PeerHello, PeerReply, ReportSkippedRequest, ReportSkippedResponse, SnapshotPiece,
     SnapshotRequest,
 };
+use proto::versions::require_supported;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 use uuid::Uuid;
@@ -58,7 +59,7 @@ impl peer_server::Peer for Peer {
         let request = request.into_inner();
         let member = self.0.member()?;
         let to = authenticate_caller(&member, &request.hello.clone().unwrap_or_default())?;
-        let pieces = member.snapshots.serve(to, request).await?;
+        let pieces = member.snapshots.serve(to, request)?;
         Ok(Response::new(Box::pin(ReceiverStream::new(pieces))))
     }
 
@@ -124,8 +125,8 @@ fn reject(hello: &PeerHello, why: String) -> RpcError {
     RpcError::UnknownPeer(why)
 }
 
-/// Checks that the caller is the node that it claims to be, and that it meant to reach this replica. The
-/// error text is for the caller's operator.
+/// Checks that the caller is the node that it claims to be, that it meant to reach this replica, and that
+/// its release is supported. The error text is for the caller's operator.
 fn authenticate(
     cluster: &Cluster,
     directory: &Directory,
@@ -168,6 +169,7 @@ fn authenticate(
             hello.from, hello.disk_id
         ));
     }
+    require_supported(hello.batch_version).map_err(|error| error.to_string())?;
     Ok(from)
 }
 
@@ -213,7 +215,7 @@ mod tests {
             disk_id: Uuid::from_u128(2).to_string(),
             process: 7,
             address: "h:2".to_owned(),
-            batch_version: 0,
+            batch_version: proto::versions::BATCH_VERSION_PREVIOUS,
         }
     }
 
@@ -262,6 +264,20 @@ mod tests {
                     ..hello()
                 },
                 "lost its disk",
+            ),
+            (
+                PeerHello {
+                    batch_version: 13,
+                    ..hello()
+                },
+                "older than 1.1.0",
+            ),
+            (
+                PeerHello {
+                    batch_version: 0,
+                    ..hello()
+                },
+                "stop all services",
             ),
         ];
         for (hello, reason) in cases {

@@ -119,7 +119,6 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
         files_checked_to: Some(files.checked_to.map_or(0, |slot| slot.0)),
         doubtful_chunks: files.chunks.doubtful,
         lost_chunks: files.chunks.lost,
-        streams_status: true,
         zone: shared.zone.clone(),
         hashed_rows: member.pinned_states.hashed_rows(),
         deep_check: member.deep_check.progress(),

@@ -84,7 +84,7 @@ impl Snapshots {
     }
 
     /// Starts a transfer.
-    pub(crate) async fn serve(
+    pub(crate) fn serve(
         &self,
         to: impl Display + Send + Sync + 'static,
         request: SnapshotRequest,
@@ -94,21 +94,13 @@ impl Snapshots {
             .try_acquire_owned()
             .map_err(|_| RpcError::TooMany("snapshot transfers"))?;
         let at_least = Slot(request.at_least);
-        // Older versions expect the manifest as soon as the call returns.
-        let ready = match request.with_progress {
-            true => None,
-            false => Some(self.current(at_least).await?),
-        };
         let (sender, receiver) = mpsc::channel(SNAPSHOT_CHUNKS_READY_MAX);
         let this = self.clone();
         tokio::spawn(async move {
             let _permit = permit;
-            let ready = match ready {
-                Some(ready) => Ok(ready),
-                None => tokio::select! {
-                    ready = this.current(at_least) => ready,
-                    () = this.report_progress(&sender) => return,
-                },
+            let ready = tokio::select! {
+                ready = this.current(at_least) => ready,
+                () = this.report_progress(&sender) => return,
             };
             let (snapshot, took) = match ready {
                 Ok(ready) => ready,

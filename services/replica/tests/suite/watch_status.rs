@@ -47,7 +47,6 @@ async fn reports_slots_only_when_they_are_wanted() {
     cluster.commit(sign_up("alice")).await;
     let mut watch = Watch::open(&cluster, 0).await;
     let mut status = watch.ask(false).await;
-    assert!(status.streams_status);
     // A new leader commits before its first heartbeat round has ended, and sends another status when it has.
     while !(status.quorum_connected && status.epoch_ready) {
         status = watch.next().await.expect("open");

@@ -46,7 +46,7 @@ async fn two_versions_are_one_cluster() -> Result<()> {
     old_ctl(&old, &cluster, &["backup", &format!("{backup}-old")]).await?;
     old_ctl(&old, &cluster, &["verify", "--deep"]).await?;
 
-    upgrade_replicas(&mut cluster, &mut load).await?;
+    upgrade_replicas(&old, &mut cluster, &mut load).await?;
     for index in 0..cluster.gateways.len() {
         upgrade(&mut cluster.gateways[index])?;
         keep_chatting(&cluster, &mut load).await?;
@@ -100,7 +100,7 @@ async fn keep_chatting(cluster: &Cluster, load: &mut Workload) -> Result<()> {
 /// Upgrades the followers first. After the first follower, the old leader is killed and restarted.
 /// After the second, each of the three replicas leads for a while: two new ones and the last old
 /// one.
-async fn upgrade_replicas(cluster: &mut Cluster, load: &mut Workload) -> Result<()> {
+async fn upgrade_replicas(old: &Path, cluster: &mut Cluster, load: &mut Workload) -> Result<()> {
     let first = cluster.leader(TIMEOUT).await?;
     let followers = cluster.others(first);
     upgrade_replica(cluster, load, followers[0]).await?;
@@ -108,6 +108,12 @@ async fn upgrade_replicas(cluster: &mut Cluster, load: &mut Workload) -> Result<
     keep_chatting(cluster, load).await?;
     cluster.replicas[first].process.restart()?;
     wait_until_caught_up(cluster, first).await?;
+    // Both versions of the command compare the two old replicas, and neither blames the new one.
+    let (by_new, is_ok) = cluster.ctl(&["verify"]).await?;
+    ensure!(is_ok, "{by_new}");
+    for output in [by_new, old_ctl(old, cluster, &["verify"]).await?] {
+        ensure!(output.contains("logs and states are equal"), "{output}");
+    }
 
     upgrade_replica(cluster, load, followers[1]).await?;
     for target in [followers[0], first, followers[1]] {

@@ -13,9 +13,12 @@ mod pictures;
 mod polls;
 mod sign_in;
 mod teams;
+mod versions;
 
 use machine::Applied;
-use machine::limits::{BATCH_VERSION, BATCH_VERSION_RELEASED, REGISTER_NODE_VERSION};
+use machine::limits::{
+    BATCH_VERSION, BATCH_VERSION_OLDEST, BATCH_VERSION_PREVIOUS, REGISTER_NODE_VERSION,
+};
 use proto::v1::{Batch, Command, RegisterNode};
 use simulator::environment::random::Random;
 
@@ -199,12 +202,12 @@ impl Generator {
                 .collect()
         };
         self.sent.extend(commands.iter().take(5).cloned());
-        // A new leader writes the oldest version until it knows those of all voters.
+        // A new leader writes an older version until it knows those of all voters.
         let is_new_leader = team.version == self.version && self.random.per_mille(20);
-        let version = if is_new_leader {
-            BATCH_VERSION_RELEASED
-        } else {
-            self.version
+        let version = match (is_new_leader, self.version) {
+            (true, BATCH_VERSION) => BATCH_VERSION_PREVIOUS,
+            (true, _) => BATCH_VERSION_OLDEST,
+            (false, version) => version,
         };
         Batch {
             version,
@@ -215,7 +218,7 @@ impl Generator {
 
     /// Now and then the cluster moves on to a later release, or directly to this program.
     fn upgrade(&mut self) {
-        let is_first = self.version == BATCH_VERSION_RELEASED;
+        let is_first = self.version == BATCH_VERSION_OLDEST;
         if self.version < BATCH_VERSION && self.random.per_mille(if is_first { 30 } else { 15 }) {
             let mut later = VERSIONS.to_vec();
             later.retain(|version| *version > self.version);
@@ -251,7 +254,7 @@ impl Generator {
             };
             let command = draw.command(kind, &self.sent);
             // No leader proposes a newer command while a voter runs a release.
-            if machine::batch_version_needed(&command) <= self.version {
+            if versions::first_version(&command) <= self.version {
                 return command;
             }
         }

@@ -24,7 +24,8 @@
 //! | `unread` | A room's unread count matches its messages. |
 //! | `erased` | An erased account keeps no personal details. |
 //!
-//! To add a command, give it a weight in `kind.rs` and draw its fields in `generator/bodies.rs`.
+//! To add a command, give it a weight and a batch version in `kind.rs`, and draw its fields in
+//! `generator/bodies.rs`.
 
 #![allow(
     clippy::needless_update,

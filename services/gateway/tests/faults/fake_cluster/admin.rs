@@ -162,7 +162,6 @@ impl Membership for FakeMembership {
         Ok(Response::new(HeartbeatResponse {
             heartbeat_ms: HEARTBEAT_MS,
             servers: Vec::new(),
-            streams_heartbeats: !*lock(&self.0.membership_is_release),
         }))
     }
 

@@ -124,7 +124,7 @@ impl Chat for FakeReplica {
         &self,
         request: Request<QueryRequest>,
     ) -> Result<Response<QueryResponse>, Status> {
-        if self.faults(|faults| faults.is_release) {
+        if self.faults(|faults| faults.lacks_queries) {
             return Err(Status::unimplemented(""));
         }
         let kind = Some(self.answer(request.into_inner()).await?);

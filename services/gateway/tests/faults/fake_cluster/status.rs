@@ -35,11 +35,10 @@ impl FakeReplica {
             leader,
             epoch: 1,
             voters: vec![1, 2, 3],
-            batch_version: match self.faults(|faults| faults.is_release) {
-                true => 0,
+            batch_version: match self.faults(|faults| faults.is_previous_release) {
+                true => machine::limits::BATCH_VERSION_PREVIOUS,
                 false => machine::limits::BATCH_VERSION,
             },
-            streams_status: !self.faults(|faults| faults.is_release),
             decided: applied,
             applied,
             quorum_connected: *lock(&self.cluster.quorum),
@@ -61,9 +60,6 @@ impl FakeReplica {
                 _ = changed.changed(), if sent.is_some() => None,
             };
             let status = self.status().await.ok()?;
-            if !status.streams_status {
-                return None;
-            }
             if let Some(request) = request {
                 wants_slots = request.slots;
                 self.cluster.count(|all| all.status_requests += 1);

@@ -567,6 +567,7 @@ pub(super) mod tests {
         v1::GetStatusResponse {
             cluster_id: "6b1f".to_owned(),
             cluster_name: "local".to_owned(),
+            batch_version: proto::versions::BATCH_VERSION_PREVIOUS,
             node,
             phase: v1::get_status_response::Phase::Member.into(),
             role: role.to_owned(),

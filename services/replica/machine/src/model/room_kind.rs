@@ -79,7 +79,7 @@ mod tests {
         assert_eq!(people_of(DIRECT, &key).unwrap(), [1, 20, 300]);
         assert_eq!(people_of(PRIVATE, "+7").unwrap(), [0; 0]);
         for key in [key, private_key(RoomId(7))] {
-            assert!(crate::names::room(&key, Rules::RELEASED).is_err(), "{key}");
+            assert!(crate::names::room(&key, Rules::OLDEST).is_err(), "{key}");
             assert!(crate::names::room(&key, Rules::CURRENT).is_err(), "{key}");
         }
         assert!(people_of(DIRECT, "general").is_err());

@@ -4,7 +4,10 @@
 //! So a change of behaviour takes effect at the first batch with the version that introduced it. A leader
 //! writes such a batch once all voters understand it ([`crate::encode_batch_for`]). From that slot on, the
 //! new rules apply to every batch, even if a new leader does not yet know the versions of all voters and
-//! writes an older version again.
+//! writes the previous version again.
+//!
+//! No leader writes a version below [`limits::BATCH_VERSION_PREVIOUS`]. The rules of lower versions remain
+//! to replay old archives, and the log in an old data directory.
 //!
 //! To add a rule, declare a [`Rule`] constant with the next unreleased version, and check [`Rules::has`] in
 //! the command. A new field of a command also needs a rule: older replicas skip the field, so all replicas
@@ -36,9 +39,7 @@ impl Rule {
     pub(crate) const AUDIT_LOG: Self = Self(11);
 
     /// The cluster room reports skipped steps, and failed checks that a majority of replicas shares.
-    pub(crate) const BUG_EVENTS: Self = Self(limits::BATCH_VERSION_BUG_EVENTS);
-    /// The cluster room reports outages.
-    pub(crate) const OUTAGE_EVENTS: Self = Self(proto::versions::BATCH_VERSION_OUTAGES);
+    pub(crate) const BUG_EVENTS: Self = Self(12);
     /// An integration's account keeps its role, and cannot get a password or a session.
     pub(crate) const PROGRAM_ACCOUNTS: Self = Self(12);
     /// A thread has followers and read markers, and a reply can also go to the room.
@@ -110,6 +111,8 @@ impl Rule {
     /// Delayed push notifications are stored for the next gateway that runs the background jobs.
     pub(crate) const DELAYED_PUSHES: Self = Self(13);
 
+    /// The cluster room reports outages.
+    pub(crate) const OUTAGE_EVENTS: Self = Self(14);
     /// A backup or test restore is dated by its sender's clock if the log's time is ahead of it.
     pub(crate) const BACKUP_CLOCK: Self = Self(14);
     /// `@here` and groups mention exactly their members, however many they are.
@@ -166,7 +169,7 @@ pub(crate) struct Rules(u32);
 
 impl Rules {
     /// The rules of the first release, commit 34fe70b.
-    pub(crate) const RELEASED: Self = Self(limits::BATCH_VERSION_RELEASED);
+    pub(crate) const OLDEST: Self = Self(limits::BATCH_VERSION_OLDEST);
 
     pub(crate) const CURRENT: Self = Self(limits::BATCH_VERSION);
 

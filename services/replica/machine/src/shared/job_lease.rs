@@ -40,8 +40,8 @@ pub(crate) fn forget_cluster(connection: &Connection, now_ms: u64) -> Result<(),
 }
 
 impl Context<'_> {
-    /// Rejects the command while a gateway holds the job lease. Older gateways claim notifications
-    /// and webhook deliveries without the lease, and would send the same ones as the lease holder.
+    /// Rejects the command while a gateway holds the job lease. For the claims of notifications,
+    /// emails and webhook deliveries, which only old logs contain.
     pub(crate) fn require_no_lease(&self) -> Result<(), CommandError> {
         if read(self.connection)?.lease_until_ms > self.timestamp.0 {
             return Err(CommandRefusal::LeaseHeld.into());

@@ -5,11 +5,13 @@ use rusqlite::Connection;
 use crate::model::rules::Rules;
 use crate::storage::sql::Sql as _;
 
-/// The rules after all applied batches.
+/// The rules after all applied batches. A state without a row has the oldest rules: it may come from the
+/// first release, or be empty and about to replay that release's log. In a new cluster, the first batch
+/// raises the rules before any command runs.
 pub(crate) fn stored(connection: &Connection) -> rusqlite::Result<Rules> {
     let version: Option<u32> =
         connection.find_value("SELECT version FROM rules WHERE id = 1", [])?;
-    Ok(version.map_or(Rules::RELEASED, Rules::of_version))
+    Ok(version.map_or(Rules::OLDEST, Rules::of_version))
 }
 
 /// Stores the rules of `batch_version` if they are newer than `before`, the rules so far. Returns

@@ -38,7 +38,7 @@ pub(super) async fn stream(
     let (mut replies, mut writer) = framing::split(connection);
     writer.send([hello]).await.map_err(broken)?;
     let first = timeout(hello_timeout, next_reply(&mut replies)).await??;
-    open(peer, address, Transport::Direct, first)?;
+    open(peer, tls, address, Transport::Direct, first).await?;
     let is_answered = AtomicBool::new(true);
     let read = async {
         loop {

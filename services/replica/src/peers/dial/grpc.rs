@@ -1,4 +1,4 @@
-//! The stream to a peer as the gRPC call `Exchange`, which every version supports.
+//! The stream to a peer as the gRPC call `Exchange`, which also passes through gRPC proxies.
 
 use std::convert::Infallible;
 use std::future::ready;
@@ -44,7 +44,7 @@ pub(super) async fn stream(
     let response = timeout(hello_timeout, client.exchange(body)).await??;
     let mut replies = response.into_inner();
     let first = timeout(hello_timeout, replies.message()).await??;
-    open(peer, address, Transport::Grpc, first)?;
+    open(peer, tls, address, Transport::Grpc, first).await?;
     loop {
         take_reply(peer, replies.message().await?)?;
     }

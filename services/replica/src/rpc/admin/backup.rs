@@ -29,7 +29,7 @@ pub(super) async fn backup(
         offset: request.offset,
         hello: None,
     };
-    let pieces = member.snapshots.serve("a backup", request).await?;
+    let pieces = member.snapshots.serve("a backup", request)?;
     let cluster = Arc::clone(&member.cluster);
     let named = move |piece: pb::SnapshotPiece| pb::BackupPiece {
         kind: piece.kind.map(|kind| match kind {

@@ -202,7 +202,7 @@ fn is_understood(command: &pb::Command, member: &Member) -> bool {
     let needed = batch_version_needed(command);
     // `has_rules` changes only when a batch is applied. In an idle cluster, this command may be the
     // first since the last voter was upgraded, so also check the voters' reported versions.
-    needed <= machine::limits::BATCH_VERSION_RELEASED
+    needed <= machine::limits::BATCH_VERSION_PREVIOUS
         || member.signals.has_rules(needed)
         || member.signals.all_understand_newest()
 }
@@ -214,13 +214,7 @@ pub(in crate::rpc) fn unmet_condition(command: &pb::Command, member: &Member) ->
         return Some(Reason::Overloaded);
     }
     if !is_understood(command, member) {
-        // An older gateway would mistake `Upgrading` for a change of leader.
-        let is_guarded = batch_version_needed(command) >= proto::versions::BATCH_VERSION_GUARDED;
-        return Some(if is_guarded {
-            Reason::Upgrading
-        } else {
-            Reason::Overloaded
-        });
+        return Some(Reason::Upgrading);
     }
     let (Some(Body::AppendFile(append))
     | Some(Body::Import(pb::Import {

@@ -62,6 +62,7 @@ pub(super) async fn admit(
     // This cannot fail: the channel is empty.
     let _ = replies.try_send(Ok(PeerReply {
         node: member.cluster.node.0,
+        batch_version: machine::limits::BATCH_VERSION,
         ..PeerReply::default()
     }));
     let caller = Caller {

@@ -245,16 +245,21 @@ async fn makes_a_snapshot_of_what_is_applied_but_not_committed() {
     let slot = environment.apply(&mut thread, sign_up()).await;
     let (data, signals) = (environment.directory.path(), &environment.listeners.signals);
     let snapshots = Snapshots::new(data, data.join("state.db"), Arc::clone(signals));
-    let served = snapshots
-        .serve(
-            "a test",
-            proto::v1::SnapshotRequest {
-                at_least: slot.0,
-                ..Default::default()
-            },
-        )
-        .await;
-    served.expect("the snapshot has the slot");
+    let served = snapshots.serve(
+        "a test",
+        proto::v1::SnapshotRequest {
+            at_least: slot.0,
+            ..Default::default()
+        },
+    );
+    let mut pieces = served.expect("no other transfer runs");
+    loop {
+        let piece = pieces.recv().await.expect("a manifest follows");
+        let piece = piece.expect("the snapshot has the slot").kind;
+        if matches!(piece, Some(proto::v1::snapshot_piece::Kind::Manifest(_))) {
+            break;
+        }
+    }
 }
 
 /// The indexing thread does not run here, so each search updates the index itself.

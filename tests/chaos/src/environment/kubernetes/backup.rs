@@ -24,14 +24,16 @@ impl Kubernetes {
         let mut pieces = admin
             .backup(BackupRequest {
                 at_least,
-                with_progress: false,
                 ..BackupRequest::default()
             })
             .await?
             .into_inner();
-        let first = pieces.message().await?.and_then(|piece| piece.kind);
-        let Some(backup_piece::Kind::Header(header)) = first else {
-            bail!("{name} sent a backup without a header");
+        let header = loop {
+            match pieces.message().await?.and_then(|piece| piece.kind) {
+                Some(backup_piece::Kind::Progress(_)) => {}
+                Some(backup_piece::Kind::Header(header)) => break header,
+                _ => bail!("{name} sent a backup without a header"),
+            }
         };
         let mut draft = PartialBackup::begin(target, Manifest::from_wire(&header, 0)?)?;
         while let Some(piece) = pieces.message().await? {

@@ -1,6 +1,5 @@
 //! Gets the list of servers from the membership service, and sends this gateway's heartbeats. Once the
-//! cluster is bootstrapped, both use one stream. An older membership service that has no streams is polled
-//! instead.
+//! cluster is bootstrapped, both use one stream.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -87,14 +86,14 @@ async fn poll(
             let health = health(&view.borrow());
             heartbeat(options, cluster_id, connections, health)
         };
-        let mut streams = false;
+        let mut is_accepted = false;
         if let Some(cluster_id) = &cluster_id {
             let sent = timeout(MEMBERSHIP_TIMEOUT, client.heartbeat(request(cluster_id))).await;
             interval = MEMBERSHIP_INTERVAL;
             if let Ok(Ok(response)) = sent {
                 let response = response.into_inner();
                 interval = wanted_interval(response.heartbeat_ms).min(MEMBERSHIP_INTERVAL);
-                streams = response.streams_heartbeats;
+                is_accepted = true;
             }
         }
         if updates
@@ -104,7 +103,7 @@ async fn poll(
         {
             return;
         }
-        if streams && let Some(cluster_id) = &cluster_id {
+        if is_accepted && let Some(cluster_id) = &cluster_id {
             let request = || request(cluster_id);
             Box::pin(follow_stream(&mut client, request, view.clone(), updates)).await;
         }

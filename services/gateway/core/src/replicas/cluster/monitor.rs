@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use proto::v1::{GatewayInfo, GetServersResponse, GetStatusResponse, Server};
+use proto::versions::require_supported;
 use rand::seq::IteratorRandom as _;
 use tls::tunnel::Tunnel;
 use tokio::sync::{mpsc, watch};
@@ -12,6 +13,7 @@ use tokio::time::Instant;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::replicas::channels::{Channels, replica_endpoint};
+use crate::telemetry::logs::LogThrottle;
 use frames::ids::NodeId;
 
 use super::pace::Pace;
@@ -79,6 +81,7 @@ pub(super) struct Monitor {
     waiting_for: String,
     gateways: Vec<GatewayInfo>,
     commands_fail: bool,
+    too_old_log: LogThrottle,
     /// The replicas by address, because an address can be known before the replica's id.
     replicas: BTreeMap<String, PolledReplica>,
 }
@@ -103,6 +106,7 @@ impl Monitor {
             waiting_for: View::empty().waiting_for,
             gateways: Vec::new(),
             commands_fail: false,
+            too_old_log: LogThrottle::default(),
             replicas: BTreeMap::new(),
         };
         for seed in seeds {
@@ -276,6 +280,14 @@ impl Monitor {
             return;
         };
         let was_reachable = replica.status().is_some();
+        if let PollResult::Status(status, _) = &result
+            && let Err(error) = require_supported(status.batch_version)
+        {
+            if self.too_old_log.due() {
+                tracing::error!(address, %error, "ignoring a replica whose release is too old");
+            }
+            result = PollResult::Failed;
+        }
         if let PollResult::Status(status, _) = &result {
             // A replica cannot report that it has gone silent. So poll all replicas when this one
             // reports a new leader or a lost peer.
@@ -454,8 +466,31 @@ fn has_lost_peer(before: &GetStatusResponse, now: &GetStatusResponse) -> bool {
 #[cfg(test)]
 mod tests {
     use ops::background::Background;
+    use proto::versions::BATCH_VERSION_PREVIOUS;
 
     use super::*;
+
+    #[tokio::test]
+    async fn ignores_a_replica_that_is_too_old_until_it_is_upgraded() {
+        let background = Background::start().expect("threads");
+        let channels = Arc::new(Channels::new(tls::Mutual::plain(), background));
+        let (updates, _inbox) = mpsc::channel(1);
+        let (view, _reader) = watch::channel(Arc::new(View::empty()));
+        let seeds = ["127.0.0.1:1".to_owned()];
+        let mut monitor = Monitor::new(channels, Pace::default(), updates, view, &seeds);
+        for (batch_version, is_used) in [(0, false), (13, false), (14, true), (13, false)] {
+            let status = GetStatusResponse {
+                cluster_id: "id".to_owned(),
+                node: 1,
+                batch_version,
+                ..GetStatusResponse::default()
+            };
+            let result = PollResult::Status(Box::new(status), Duration::ZERO);
+            monitor.record(&seeds[0], None, result);
+            let view = monitor.current_view();
+            assert_eq!(view.nodes[0].status.is_some(), is_used, "{batch_version}");
+        }
+    }
 
     /// The test never yields, so no poller runs and no connection is opened.
     #[tokio::test]
@@ -473,6 +508,7 @@ mod tests {
         for seed in &seeds {
             let status = GetStatusResponse {
                 cluster_id: "id".to_owned(),
+                batch_version: BATCH_VERSION_PREVIOUS,
                 node: 1,
                 ..GetStatusResponse::default()
             };
@@ -534,6 +570,7 @@ mod tests {
             });
             let status = GetStatusResponse {
                 cluster_id: "id".to_owned(),
+                batch_version: BATCH_VERSION_PREVIOUS,
                 node,
                 peers: peers.collect(),
                 ..GetStatusResponse::default()

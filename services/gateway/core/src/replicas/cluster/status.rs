@@ -1,5 +1,5 @@
 //! Tracks the status of one replica, over a stream of changes if possible. Falls back to polling if the
-//! replica runs an older version, is not a cluster member, or does not respond.
+//! replica is not a cluster member, or does not respond.
 
 use std::error::Error as _;
 use std::io;
@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use proto::v1::admin_client::AdminClient;
 use proto::v1::chat_client::ChatClient;
+use proto::v1::get_status_response::Phase;
 use proto::v1::{GetStatusRequest, GetStatusResponse, WatchStatusRequest};
 use tls::tunnel::Tunnel;
 use tokio::sync::{mpsc, watch};
@@ -80,7 +81,9 @@ impl StatusSource {
             .response(request)
             .await?
             .map(tonic::Response::into_inner);
-        let streams = status.as_ref().is_some_and(|status| status.streams_status);
+        let streams = status
+            .as_ref()
+            .is_some_and(|status| status.phase() == Phase::Member);
         match status {
             Some(status) => self.report_status(status).await,
             None if is_refused => self.report(PollResult::Refused).await,

@@ -7,7 +7,7 @@ use proto::v1::not_accepted::Reason;
 use proto::v1::progress::Stage;
 use proto::v1::submit_response::Kind;
 use proto::v1::{Command, NotAccepted, Outcome, Progress, SubmitRequest, SubmitResponse};
-use proto::versions::{BATCH_VERSION_GUARDED, batch_version_needed};
+use proto::versions::{BATCH_VERSION_PREVIOUS, batch_version_needed};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Notify, mpsc};
 use tokio::time::{Duration, Instant, sleep};
@@ -428,12 +428,12 @@ impl Actor {
     }
 }
 
-/// Whether the leader's version is too old to know the command. Such a leader would close the
-/// stream, which carries the commands of all users of this gateway. A leader that knows the command
-/// checks the versions of the other voters itself.
+/// Whether the leader's version is too old to know the command. Such a leader would drop a new field.
+/// At a new kind of command it would close the stream, which carries the commands of all users of this
+/// gateway. A leader that knows the command checks the versions of the other voters itself.
 fn is_too_new(command: &Command, cluster: &Cluster, leader: NodeId) -> bool {
     let needed = batch_version_needed(command);
-    if needed < BATCH_VERSION_GUARDED {
+    if needed <= BATCH_VERSION_PREVIOUS {
         return false;
     }
     let view = cluster.view();

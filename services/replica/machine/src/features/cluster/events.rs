@@ -215,8 +215,7 @@ impl Context<'_> {
     }
 }
 
-/// Stores an outage as a `Heard` event with a flag. During an upgrade, older gateways that do not know
-/// outages then show it as the leader's return.
+/// Stores an outage as a `Heard` event with a flag.
 fn as_stored(event: Notice) -> Notice {
     let Some(Kind::Outage(outage)) = event.kind else {
         return event;

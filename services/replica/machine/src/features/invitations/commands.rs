@@ -89,7 +89,7 @@ impl Context<'_> {
         }
         let is_unlimited = invitation.uses == 0;
         if is_unlimited {
-            // Older releases do not know unlimited invitations, so store the highest count for them.
+            // An unlimited invitation stores the highest count, which never decreases.
             invitation.uses = limits::INVITATION_USES_MAX;
         }
         let terms = Terms {

@@ -1,10 +1,8 @@
 //! Commands for notification preferences, push subscriptions and the progress of sending.
 //!
 //! Gateways send the notifications, because only they reach the internet. The holder of the job
-//! lease (jobs.rs) reports its progress. A gateway of the second release instead claims a range of
-//! events before it sends. If it dies before it has sent them, another gateway claims the range
-//! after [`limits::NOTIFICATIONS_CLAIM_MS`]. Progress is not written while no message notifies
-//! anyone.
+//! lease (jobs.rs) reports its progress. Progress is not written while no message notifies anyone.
+//! `ClaimNotifications` remains only to replay old logs.
 //! Tests: tests/suite/features/notifications.rs.
 
 use prost::Message as _;

@@ -71,10 +71,7 @@ fn due_rooms(
         ..GetRetentionResponse::default()
     };
     if found.is_on {
-        // Gateways of earlier releases expect all rooms at once.
-        let limit = request
-            .after_room
-            .map_or(-1, |_| limits::RETENTION_ROOMS_PAGE as i64);
+        let limit = limits::RETENTION_ROOMS_PAGE as i64;
         let rooms = rooms(connection, request.after_room.unwrap_or(0), limit)?;
         let last = rooms.last().filter(|_| rooms.len() as i64 == limit);
         found.next_room = last.map_or(0, |(room, ..)| room.0);

@@ -136,8 +136,7 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    /// Checks that a password alone may sign the user in. Older gateways also send the command that
-    /// calls this, `CreateSession`, so it uses error codes that they know.
+    /// Checks that a password alone may sign the user in.
     pub(crate) fn require_password_suffices(&mut self, user: UserId) -> Result<(), CommandError> {
         if !self.rules.has(Rule::SIGN_IN) {
             return Ok(());

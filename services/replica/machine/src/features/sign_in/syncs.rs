@@ -65,7 +65,7 @@ impl Context<'_> {
             provider.refresh_groups = command.refresh_groups.or(provider.refresh_groups);
             record_unconfirmed(&mut provider, command.unconfirmed, self.timestamp.0);
         } else if let Some(held) = &mut command.held {
-            // A replica of release 1.0 does not know these fields, and stores the provider without them.
+            // Batch version 13 stores the provider without these fields.
             (held.removed, held.roles, held.groups) = (0, Vec::new(), Vec::new());
         }
         if let Some(held) = &mut command.held {

@@ -31,6 +31,23 @@ fn never_returns_to_older_rules() {
     assert_eq!(version(&fixture), Some(15));
 }
 
+/// A leader's first batch has at least the previous release's rules, in a new cluster and after an old log.
+#[test]
+fn raises_the_rules_with_the_first_batch_of_a_leader() {
+    for (are_all_current, expected) in [(false, 14), (true, 15)] {
+        for has_old_log in [false, true] {
+            let mut fixture = Fixture::new();
+            if has_old_log {
+                fixture.log.released_batch(vec![sign_up(1, "Ann", 1)]);
+            }
+            let payload = machine::encode_batch_for(vec![post(2, 1, 1, "hi")], are_all_current);
+            fixture.log.push(paxos::entry::EntryKind::Batch, payload);
+            fixture.machine.apply(&fixture.log.entries).unwrap();
+            assert_eq!(version(&fixture), Some(expected));
+        }
+    }
+}
+
 /// Property: a replica stops if its state has rules that it does not know, even when the next batch
 /// has a known version.
 #[test]

@@ -184,16 +184,6 @@ fn refuses_a_lease_beyond_its_limits() {
 
 /// An older replica would stop at a command that it does not know.
 #[test]
-fn holds_the_commands_back_until_all_voters_know_them() {
-    for body in [
-        Body::RenewLease(lease(1, 0)),
-        Body::RecordTestMail(RecordTestMail {}),
-    ] {
-        assert_eq!(machine::batch_version_needed(&command(1, 0, body)), 12);
-    }
-}
-
-#[test]
 fn refuses_the_claims_of_a_release_while_a_lease_runs() {
     let mut f = team();
     start_push(&mut f);

@@ -63,10 +63,11 @@ impl Log {
         self.push(EntryKind::Batch, payload.into())
     }
 
-    /// A batch as leaders write it while a voter still runs the first release.
+    /// A batch as the first release wrote it.
     pub fn released_batch(&mut self, commands: Vec<Command>) -> Entry {
-        let payload = machine::encode_batch_for(commands, false);
-        self.push(EntryKind::Batch, payload)
+        let version = machine::limits::BATCH_VERSION_OLDEST;
+        let payload = prost::Message::encode_to_vec(&proto::v1::Batch { version, commands });
+        self.push(EntryKind::Batch, payload.into())
     }
 
     pub fn push(&mut self, kind: EntryKind, payload: Bytes) -> Entry {

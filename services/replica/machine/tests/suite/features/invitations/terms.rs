@@ -1,6 +1,6 @@
 //! Invitations that expire or have unlimited uses, and what someone without an account learns about one.
 
-use machine::{Role, UserId, batch_version_needed, limits};
+use machine::{Role, UserId, limits};
 use proto::v1::command::Body;
 use proto::v1::{
     CheckInvitationResponse, CreateInvitationWithTerms, InvitationState, RefusalCode,
@@ -141,10 +141,6 @@ fn tells_why_an_invitation_has_ended() {
 
 #[test]
 fn stores_nothing_new_during_an_upgrade() {
-    assert_eq!(
-        batch_version_needed(&command(1, OWNER, with_terms(500, 1, 1))),
-        12
-    );
     let mut f = Fixture::new();
     let owner = f.newcomer("Owner", None);
     f.under_released_rules(0, owner);
