@@ -9,8 +9,9 @@
 //! mention several members only if it has the permission or the previous text did.
 //! Tests: tests/suite/features/mentions.rs.
 
+pub(crate) mod old_rules;
+
 use std::collections::BTreeSet;
-use std::collections::btree_map::{BTreeMap, Entry};
 
 use prost::Message as _;
 use proto::names::has_at_sign;
@@ -30,8 +31,6 @@ use crate::permissions::bots::is_granted;
 use crate::shared::context::Context;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
-
-const RELEASED_ONLINE_USERS_MAX: usize = 1000;
 
 /// A message's text, with what is needed to resolve its mentions.
 #[derive(Clone, Copy)]
@@ -53,7 +52,41 @@ pub(crate) struct Mentioned {
     calls: Option<StoredCalls>,
 }
 
+/// The accounts behind a text's mentions. Both sets may contain the author.
+#[derive(Default)]
+struct Resolved {
+    /// The accounts that the text names, and [`WHOLE_ROOM`] for `@room`.
+    named: BTreeSet<u64>,
+    /// The members of `@here` and groups.
+    expanded: BTreeSet<u64>,
+    /// What an edit needs to know. `None` if the text has neither `@here` nor a group.
+    calls: Option<StoredCalls>,
+}
+
 impl Mentioned {
+    fn new(resolved: Resolved, author: UserId) -> Self {
+        let Resolved {
+            mut named,
+            mut expanded,
+            calls,
+        } = resolved;
+        let is_large = expanded.len() > limits::CALLED_MEMBERS_MAX;
+        named.remove(&author.0);
+        expanded.remove(&author.0);
+        if is_large {
+            // The bitmaps store only accounts. `@here` expands to `WHOLE_ROOM` beside `@room`, or in an
+            // edit of a message that the old rules stored.
+            named.extend(expanded.take(&WHOLE_ROOM));
+        } else {
+            named.append(&mut expanded);
+        }
+        Self {
+            listed: Vec::from_iter(named),
+            audience: Vec::from_iter(expanded),
+            calls,
+        }
+    }
+
     /// Stores the mentions. The message's event must exist, and its earlier mentions must have been deleted.
     pub(crate) fn store(
         &self,
@@ -189,13 +222,29 @@ impl Context<'_> {
         may_call_several: bool,
         before: Option<StoredCalls>,
     ) -> Result<Mentioned, StorageError> {
+        let resolved = self.resolve(
+            text,
+            may_call_several,
+            before.and_then(|before| before.here),
+        )?;
+        if !self.rules.has(Rule::EXACT_AUDIENCES) {
+            return Ok(old_rules::mentioned(resolved, text.author, self.rules));
+        }
+        Ok(Mentioned::new(resolved, text.author))
+    }
+
+    /// Expands each mention. `here_before` is what `@here` selected in the text before an edit.
+    fn resolve(
+        &mut self,
+        text: Text<'_>,
+        may_call_several: bool,
+        mut here_before: Option<Ids>,
+    ) -> Result<Resolved, StorageError> {
         // Bots repeat what users wrote, such as a reminder or a slash command. If a bot's mentions included
         // users from its other rooms, a guest could use it to discover accounts and their ids.
         let members_only =
             self.rules.has(Rule::EXACT_NAMES) && self.known_account(text.author)?.role == Role::Bot;
-        let mut called_before = before.and_then(|before| before.here);
-        let mut calls: Option<StoredCalls> = None;
-        let (mut called, mut expanded) = (BTreeSet::new(), BTreeSet::new());
+        let mut resolved = Resolved::default();
         let mentions = self.parse_mentions(text)?;
         let names_room = mentions.iter().any(|one| matches!(one, Mention::Room));
         for mention in mentions {
@@ -206,80 +255,46 @@ impl Context<'_> {
                             .cache
                             .is_member(self.connection, text.room, UserId(user))?
                     {
-                        called.insert(user);
+                        resolved.named.insert(user);
                     }
                 }
                 _ if !may_call_several => {}
-                Mention::Room => called.extend([WHOLE_ROOM]),
+                Mention::Room => resolved.named.extend([WHOLE_ROOM]),
                 Mention::Here => {
-                    let here = match called_before.take() {
+                    let here = match here_before.take() {
                         Some(here) => here,
-                        None => self.online_members(text, names_room)?,
+                        None => Ids {
+                            ids: self.here(text, names_room)?,
+                        },
                     };
-                    expanded.extend(&here.ids);
-                    calls.get_or_insert_default().here = Some(here);
+                    resolved.expanded.extend(&here.ids);
+                    resolved.calls.get_or_insert_default().here = Some(here);
                 }
                 Mention::Group(group) => {
-                    expanded.extend(self.group_members_in(text.room, group)?);
-                    calls.get_or_insert_default();
+                    resolved
+                        .expanded
+                        .extend(self.group_members_in(text.room, group)?);
+                    resolved.calls.get_or_insert_default();
                 }
             }
         }
-        let mut audience = Vec::new();
-        if expanded.len() > limits::CALLED_MEMBERS_MAX {
-            if self.rules.has(Rule::EXACT_AUDIENCES) {
-                expanded.remove(&text.author.0);
-                // An edit can inherit `WHOLE_ROOM` from an `@here` that an earlier release stored.
-                called.extend(expanded.take(&WHOLE_ROOM));
-                audience = std::mem::take(&mut expanded).into_iter().collect();
-            } else if let Some(calls) = &mut calls
-                && self.rules.has(Rule::HERE_IN_LARGE_TEAMS)
-            {
-                let ids: Vec<u64> = expanded.union(&called).copied().collect();
-                calls.audience = (!ids.contains(&WHOLE_ROOM)).then_some(Ids { ids });
-            }
-        }
-        called.extend(within_limit(expanded, text.author));
-        called.remove(&text.author.0);
-        Ok(Mentioned {
-            listed: called.into_iter().collect(),
-            audience,
-            calls,
-        })
+        Ok(resolved)
     }
 
-    /// The members that `@here` selects. If presence is unknown, it selects all members. They are
-    /// then listed one by one, because `WHOLE_ROOM` would also show a thread reply in the room.
-    /// `names_room` says that the text also has `@room`, so that `WHOLE_ROOM` can be used.
-    fn online_members(&self, text: Text<'_>, names_room: bool) -> rusqlite::Result<Ids> {
-        let online = text.online.map(|online| &online.ids);
-        let limit = match self.rules.has(Rule::HERE_IN_LARGE_TEAMS) {
-            true => limits::ONLINE_USERS_MAX,
-            false => RELEASED_ONLINE_USERS_MAX,
-        };
-        let Some(online) = online.filter(|ids| ids.len() <= limit) else {
-            let ids = match self.rules.has(Rule::EXACT_AUDIENCES) && !names_room {
-                true => self.other_active_members(text)?,
-                false => vec![WHOLE_ROOM],
-            };
-            return Ok(Ids { ids });
-        };
-        let mut is_active_member = self.connection.prepare_cached(
-            "SELECT 1 FROM members m CROSS JOIN accounts a ON a.id = m.user
-             WHERE m.room = ?1 AND m.user = ?2 AND a.deactivated_slot = 0",
-        )?;
-        let mut members = BTreeSet::new();
-        for user in online {
-            if is_active_member.exists(params![text.room, to_sql(*user)])? {
-                members.insert(*user);
-            }
+    /// The members that `@here` selects: the online ones, or all if presence is unknown. `names_room`
+    /// says that the text also has `@room`.
+    fn here(&self, text: Text<'_>, names_room: bool) -> rusqlite::Result<Vec<u64>> {
+        if !self.rules.has(Rule::EXACT_AUDIENCES) {
+            return old_rules::here(self.connection, text, self.rules);
         }
-        members.remove(&text.author.0);
-        let ids = match self.rules.has(Rule::HERE_IN_LARGE_TEAMS) {
-            true => members.into_iter().collect(),
-            false => within_limit(members, text.author),
-        };
-        Ok(Ids { ids })
+        match text.online {
+            Some(online) if online.ids.len() <= limits::ONLINE_USERS_MAX => {
+                online_members(self.connection, text, online).map(Vec::from_iter)
+            }
+            _ if names_room => Ok(vec![WHOLE_ROOM]),
+            // List the members one by one, because `WHOLE_ROOM` would also show a thread reply in the room.
+            _ => self.other_active_members(text),
+        }
     }
 
     /// The active members of a group who are in the room.
@@ -304,6 +319,26 @@ impl Context<'_> {
     }
 }
 
+/// The room's active members among the online users, without the author.
+fn online_members(
+    connection: &Connection,
+    text: Text<'_>,
+    online: &Ids,
+) -> rusqlite::Result<BTreeSet<u64>> {
+    let mut is_active_member = connection.prepare_cached(
+        "SELECT 1 FROM members m CROSS JOIN accounts a ON a.id = m.user
+         WHERE m.room = ?1 AND m.user = ?2 AND a.deactivated_slot = 0",
+    )?;
+    let mut members = BTreeSet::new();
+    for user in &online.ids {
+        if is_active_member.exists(params![text.room, to_sql(*user)])? {
+            members.insert(*user);
+        }
+    }
+    members.remove(&text.author.0);
+    Ok(members)
+}
+
 fn stored(
     connection: &Connection,
     room: RoomId,
@@ -314,40 +349,4 @@ fn stored(
         "SELECT calls FROM message_calls WHERE room = ?1 AND seq = ?2",
         params![room, message],
     )
-}
-
-/// Caches the real recipients of messages that were stored as mentioning the whole room only
-/// because `@here` or a group had too many members. That happened before [`Rule::EXACT_AUDIENCES`].
-#[derive(Default)]
-pub(crate) struct Audiences(BTreeMap<(RoomId, Seq), Option<Ids>>);
-
-impl Audiences {
-    /// Whether the user is outside the message's real audience, and so must not be notified of the mention.
-    pub(crate) fn excludes(
-        &mut self,
-        connection: &Connection,
-        room: RoomId,
-        message: Seq,
-        user: u64,
-    ) -> Result<bool, StorageError> {
-        let audience = match self.0.entry((room, message)) {
-            Entry::Occupied(known) => known.into_mut(),
-            Entry::Vacant(unknown) => {
-                unknown.insert(stored(connection, room, message)?.and_then(|calls| calls.audience))
-            }
-        };
-        Ok(audience
-            .as_ref()
-            .is_some_and(|users| users.ids.binary_search(&user).is_err()))
-    }
-}
-
-/// The members without the author, or just `WHOLE_ROOM` if they are too many. Under
-/// [`Rule::EXACT_AUDIENCES`], large audiences are stored as bitmaps instead.
-fn within_limit(mut members: BTreeSet<u64>, author: UserId) -> Vec<u64> {
-    members.remove(&author.0);
-    match members.len() <= limits::CALLED_MEMBERS_MAX {
-        true => members.into_iter().collect(),
-        false => vec![WHOLE_ROOM],
-    }
 }

@@ -6,7 +6,7 @@ use std::cell::Cell;
 use proto::v1::{ListMailAddressesRequest, ListMailAddressesResponse, MailAddress};
 use rusqlite::Connection;
 
-use crate::features::mentions::audience::Audiences;
+use crate::features::mentions::audience::old_rules::Audiences;
 use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::sessions::unverified::Unverified;
 use crate::features::threads::thread_states::with_news;

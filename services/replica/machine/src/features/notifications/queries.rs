@@ -27,7 +27,7 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
-use crate::features::mentions::audience::Audiences;
+use crate::features::mentions::audience::old_rules::Audiences;
 use crate::features::mentions::blocks;
 use crate::features::mentions::rows::WHOLE_ROOM;
 use crate::features::notifications::mail_queries;
