@@ -84,10 +84,7 @@ impl Language {
     }
 
     pub async fn of_user(reads: &Reads, user: UserId) -> Result<&'static Self, Error> {
-        let request = GetNotificationPreferencesRequest {
-            user: user.0,
-            ..Default::default()
-        };
+        let request = GetNotificationPreferencesRequest { user: user.0 };
         let preferences = reads.query(request).await?.preferences;
         Ok(Self::of(&preferences.unwrap_or_default().language))
     }

@@ -8,10 +8,7 @@ use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 
 pub async fn of(replicas: &Replicas, user: UserId) -> Result<Vec<SidebarSection>, Error> {
-    let request = GetNotificationPreferencesRequest {
-        user: user.0,
-        ..Default::default()
-    };
+    let request = GetNotificationPreferencesRequest { user: user.0 };
     let found = replicas.reads.query(request).await?.sections;
     Ok(found.into_iter().map(Into::into).collect())
 }

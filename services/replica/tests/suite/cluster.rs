@@ -311,10 +311,7 @@ async fn answers_every_kind_of_read_on_a_follower() {
     let chat = cluster.chat(follower).await;
 
     let token_hash = token_hash("alice");
-    let request = pb::GetSessionRequest {
-        token_hash,
-        ..pb::GetSessionRequest::default()
-    };
+    let request = pb::GetSessionRequest { token_hash };
     let session = query(&chat, conditions(min_slot, false), request)
         .await
         .expect("signed up");
@@ -363,7 +360,6 @@ async fn rejects_invalid_reads_with_a_status_code() {
 
     let request = pb::GetSessionRequest {
         token_hash: token_hash("bob"),
-        ..Default::default()
     };
     assert_eq!(
         query(&chat, conditions(0, false), request)

@@ -110,7 +110,6 @@ async fn meets_the_conditions_of_a_query() {
         assert_eq!(code(&jobs), expected, "user {user}");
     }
     let credentials = GetCredentialsRequest {
-        shard: 0,
         of: Some(Of::User(owner)),
     };
     let unconfirmed = query(&follower, conditions(0, false), credentials).await;

@@ -116,7 +116,6 @@ async fn admit_person_of_provider(cluster: &Cluster) -> Result<Account> {
     let mut chat = ChatClient::new(cluster.channel(cluster.leader(SOON).await?).await?);
     let settings = GetSettingsRequest {
         with_providers: true,
-        ..Default::default()
     };
     let query = QueryRequest {
         linearizable: true,

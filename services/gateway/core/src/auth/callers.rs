@@ -141,7 +141,6 @@ impl Auth {
         }
         let request = GetSessionRequest {
             token_hash: caller.token_hash.to_vec(),
-            ..Default::default()
         };
         let found = self.replicas.reads.query_leader(request).await?;
         Ok(is_confirmed(

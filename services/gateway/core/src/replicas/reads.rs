@@ -244,7 +244,6 @@ impl Reads {
     ) -> Result<Option<Me>, Error> {
         let request = GetSessionRequest {
             token_hash: token_hash.to_vec(),
-            ..Default::default()
         };
         let session = match self.query_at(min_slot, request.clone()).await {
             // A lagging replica may not know a new session yet, and the client has no slot to wait for. So
@@ -267,7 +266,6 @@ impl Reads {
     pub(crate) async fn confirms_sessions(&self) -> bool {
         let request = GetSessionRequest {
             token_hash: vec![0; 32],
-            ..Default::default()
         };
         let answer = self.query_at(Slot(0), request).await;
         answer.is_err_and(|status| status.code() == Code::NotFound)
@@ -301,7 +299,6 @@ impl Reads {
             room: room.0,
             range: Some(range),
             limit,
-            ..Default::default()
         };
         Ok(convert::events(self.query_at(min_slot, request).await?))
     }

@@ -147,7 +147,6 @@ impl Session {
             let request = ListPeopleRequest {
                 user: user.0,
                 selection,
-                ..Default::default()
             };
             let _turn = app.admission.read(user).await;
             let found = app.replicas.reads.query(request).await?.people;

@@ -62,7 +62,6 @@ async fn threads(
         user: caller.user.id.0,
         cursor: params.cursor,
         limit: params.limit.get()?,
-        ..Default::default()
     };
     replicas.router.markers.settle(caller.user.id).await;
     let answer = replicas.reads.query_at(params.min_slot, request).await?;

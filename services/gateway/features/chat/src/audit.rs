@@ -134,7 +134,6 @@ async fn read(
         user: admin.user.id.0,
         before,
         limit: AUDIT_READ,
-        ..Default::default()
     };
     let found = replicas.reads.query_as_admin(request).await?;
     let is_full = found.entries.len() >= AUDIT_READ as usize;

@@ -32,7 +32,6 @@ async fn list(
 ) -> Result<Json<BlockedAnswer>, Error> {
     let request = GetNotificationPreferencesRequest {
         user: caller.user.id.0,
-        ..Default::default()
     };
     let blocked = replicas.reads.query(request).await?.blocked;
     let people = blocked.into_iter().map(UserId).collect();

@@ -153,10 +153,7 @@ async fn check(
 
 async fn has_access(replicas: &Replicas, room: RoomId, person: &HuddlePeer) -> Result<bool, Error> {
     read(replicas, person.id, room).await?;
-    let request = ListSessionsRequest {
-        user: person.id.0,
-        ..Default::default()
-    };
+    let request = ListSessionsRequest { user: person.id.0 };
     let mut sessions = replicas.reads.query(request).await?.sessions.into_iter();
     Ok(sessions.any(|session| {
         (session.until_ms == 0 || session.until_ms > now_ms())

@@ -98,7 +98,6 @@ async fn members(
         user: caller.user.id.0,
         room: room_id(&room)?.0,
         selection: query.selection()?,
-        ..Default::default()
     };
     let found = replicas.reads.query_at(query.min_slot, request).await?;
     let members = found.members.into_iter();
@@ -139,7 +138,6 @@ async fn events(
             room: room.0,
             range: Some(Range::After(after.0)),
             limit: 1,
-            ..GetHistoryRequest::default()
         };
         if let Ok(Some(latest)) = reads.query_leader(request).await
             && after.0 > latest.head
@@ -258,7 +256,6 @@ async fn related(
         before,
         after: query.after.unwrap_or_default().0,
         limit: query.limit.get()?,
-        ..Default::default()
     };
     let found = replicas.reads.query_at(query.min_slot, request).await?;
     Ok(Json(answers::messages(found)))

@@ -27,7 +27,6 @@ async fn get(
 ) -> Result<Json<StorageAnswer>, Error> {
     let request = GetStorageRequest {
         user: admin.user.id.0,
-        ..Default::default()
     };
     let answer = replicas.reads.query_as_admin(request).await?;
     let accounts = answer.accounts.into_iter().map(|account| AccountStorage {

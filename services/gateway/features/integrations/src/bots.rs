@@ -63,10 +63,7 @@ async fn with_token(
     bot: PersonEntry,
     known: &[BotInfo],
 ) -> Result<Option<BotEntry>, Error> {
-    let request = v1::ListSessionsRequest {
-        user: bot.id.0,
-        ..Default::default()
-    };
+    let request = v1::ListSessionsRequest { user: bot.id.0 };
     let sessions = replicas.reads.query(request).await?.sessions;
     // A revoked token is deleted, but an expired one stays in the state.
     let is_valid = |token: &&v1::SessionInfo| token.until_ms == 0 || token.until_ms > now_ms();

@@ -59,7 +59,6 @@ async fn list(
 ) -> Result<Json<HooksAnswer>, Error> {
     let request = ListHooksRequest {
         user: admin.user.id.0,
-        ..Default::default()
     };
     let answer = replicas.reads.query(request).await?;
     let hooks = answer.hooks.into_iter().map(|hook| HookEntry {
@@ -161,10 +160,7 @@ async fn receive(
     let Ok(secret_hash) = secret_hash("webhook", secret) else {
         return Err(unknown);
     };
-    let request = GetHookRequest {
-        secret_hash,
-        ..Default::default()
-    };
+    let request = GetHookRequest { secret_hash };
     // The leader knows a webhook that was created a moment ago.
     let found = integrations.replicas.reads.query_leader(request).await;
     let hook = found.map_err(unavailable)?.ok_or(unknown)?;

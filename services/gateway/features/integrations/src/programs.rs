@@ -23,10 +23,7 @@ use gateway_core::replicas::Replicas;
 
 /// Slash commands and outgoing webhooks, the newest first. `UserId(0)`: with their secrets.
 pub async fn hooks(replicas: &Replicas, user: UserId) -> Result<Vec<OutgoingHook>, Error> {
-    let request = ListOutgoingHooksRequest {
-        user: user.0,
-        ..Default::default()
-    };
+    let request = ListOutgoingHooksRequest { user: user.0 };
     Ok(replicas.reads.query(request).await?.hooks)
 }
 

@@ -35,7 +35,6 @@ pub(super) async fn list(
     let request = ListNotificationsRequest {
         after,
         user: user.0,
-        ..Default::default()
     };
     match reads.query_at(min_slot, request).await {
         Ok(page) => Ok(Some(page)),

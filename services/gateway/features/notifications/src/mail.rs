@@ -86,7 +86,6 @@ impl MailJob {
                 user: user.map_or(0, |user| user.0),
                 paged: true,
                 after_user,
-                ..Default::default()
             };
             let page = self.replicas.reads.query(request).await?;
             addresses.extend(page.addresses);
@@ -230,10 +229,7 @@ impl Kind for MailJob {
         };
         // Taken before the checks, so that a jump of the clock cannot prolong their result.
         let now = now_ms();
-        let request = GetNotificationPreferencesRequest {
-            user: user.0,
-            ..Default::default()
-        };
+        let request = GetNotificationPreferencesRequest { user: user.0 };
         let reads = &self.replicas.reads;
         let stored = reads.query(request).await?;
         let unread = unread::read(reads, user, &stored.blocked, address.sent_ms, now).await?;

@@ -13,10 +13,7 @@ pub(crate) async fn read_with_key(
     replicas: &Replicas,
     user: UserId,
 ) -> Result<v1::GetNotificationPreferencesResponse, Error> {
-    let request = GetNotificationPreferencesRequest {
-        user: user.0,
-        ..Default::default()
-    };
+    let request = GetNotificationPreferencesRequest { user: user.0 };
     let mut found = replicas.reads.query_at(Slot(0), request).await?;
     if found.private_key.is_empty() {
         found.private_key = cluster_key::get(replicas).await?;

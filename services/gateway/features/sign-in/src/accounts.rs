@@ -283,7 +283,6 @@ async fn sessions(
 ) -> Result<Json<SessionsAnswer>, Error> {
     let request = ListSessionsRequest {
         user: caller.user.id.0,
-        ..Default::default()
     };
     let sessions = auth.replicas.reads.query(request).await?.sessions;
     let sessions = sessions.into_iter().map(|session| SessionEntry {

@@ -124,7 +124,6 @@ impl SignIn {
     async fn setup(&self) -> Result<Setup, Error> {
         let request = GetSettingsRequest {
             with_providers: true,
-            ..Default::default()
         };
         let found = self.replicas().reads.query(request).await?;
         let is_closed = found.sign_up() == SignUpMode::Closed;

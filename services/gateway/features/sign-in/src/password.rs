@@ -287,10 +287,7 @@ pub(super) async fn credentials(
     auth: &Auth,
     of: Of,
 ) -> Result<Option<GetCredentialsResponse>, Error> {
-    let request = GetCredentialsRequest {
-        of: Some(of),
-        ..Default::default()
-    };
+    let request = GetCredentialsRequest { of: Some(of) };
     auth.replicas.reads.query_leader(request).await
 }
 

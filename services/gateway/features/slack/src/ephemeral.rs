@@ -98,10 +98,7 @@ impl Actor {
 
     /// An ephemeral message has no command, so the state machine cannot check this.
     async fn require_not_blocked_by(&self, user: u64) -> Result<(), Failure> {
-        let request = GetNotificationPreferencesRequest {
-            user,
-            ..Default::default()
-        };
+        let request = GetNotificationPreferencesRequest { user };
         let blocked = self.slack.replicas.reads.query(request).await?.blocked;
         if blocked.contains(&self.id.0) {
             let remedy = "this person does not accept direct messages from you";

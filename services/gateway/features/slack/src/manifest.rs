@@ -121,10 +121,7 @@ fn base_url(typed: &str) -> Result<Option<String>, Error> {
 }
 
 async fn current(admin: &Actor, bot: Option<u64>) -> Result<Current, Error> {
-    let request = ListOutgoingHooksRequest {
-        user: admin.id.0,
-        ..Default::default()
-    };
+    let request = ListOutgoingHooksRequest { user: admin.id.0 };
     let hooks = admin.query(request).await?.hooks.into_iter();
     let mut current = Current {
         taken_commands: hooks.map(|hook| hook.command).collect(),

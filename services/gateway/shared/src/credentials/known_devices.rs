@@ -49,7 +49,6 @@ pub async fn issue(auth: &Auth, UserId(user): UserId, headers: &HeaderMap) -> Op
 async fn account_and_key(auth: &Auth, user: u64) -> Option<(GetCredentialsResponse, Key)> {
     let request = GetCredentialsRequest {
         of: Some(Of::User(user)),
-        ..Default::default()
     };
     let account = auth.replicas.reads.query_leader(request).await.ok()??;
     let key = if !account.password.is_empty() {

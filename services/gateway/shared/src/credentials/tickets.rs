@@ -26,7 +26,6 @@ pub async fn issue_ticket(replicas: &Replicas, user: UserId, ticket: &str) -> Re
 pub async fn has_ticket(replicas: &Replicas, user: UserId, ticket: &str) -> Result<bool, Error> {
     let request = GetCredentialsRequest {
         of: Some(Of::User(user.0)),
-        ..Default::default()
     };
     let found = replicas.reads.query_leader(request).await?;
     let account = found.and_then(|found| found.sign_in).unwrap_or_default();

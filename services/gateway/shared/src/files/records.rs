@@ -64,7 +64,6 @@ pub async fn find(
     let request = GetFileRequest {
         user: caller.user.id.0,
         file: file.0,
-        ..Default::default()
     };
     let reads = &files.replicas.reads;
     if latest {

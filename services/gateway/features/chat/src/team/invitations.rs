@@ -44,7 +44,6 @@ async fn list(
     let request = ListInvitationsRequest {
         user: admin.user.id.0,
         now_ms: ops::clock::now_ms(),
-        ..Default::default()
     };
     let answer = replicas.reads.query_as_admin(request).await?;
     let invitations = answer.invitations.into_iter();

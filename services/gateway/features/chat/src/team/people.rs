@@ -74,7 +74,6 @@ async fn read(
     let request = ListPeopleRequest {
         user: user.0,
         selection,
-        ..Default::default()
     };
     let found = reads.query_at(min_slot, request).await?;
     Ok(PeopleAnswer {

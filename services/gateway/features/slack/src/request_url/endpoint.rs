@@ -24,10 +24,7 @@ pub(super) struct Endpoint {
 impl Endpoint {
     /// `None`: the bot has no valid token.
     pub(super) async fn of(bot: &Actor, urls: BotUrls) -> Result<Option<Self>, Error> {
-        let request = ListSessionsRequest {
-            user: bot.id.0,
-            ..Default::default()
-        };
+        let request = ListSessionsRequest { user: bot.id.0 };
         let tokens = bot.slack.replicas.reads.query(request).await?.sessions;
         let oldest = tokens
             .into_iter()

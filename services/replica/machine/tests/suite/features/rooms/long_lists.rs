@@ -32,7 +32,6 @@ fn filters_rooms_before_the_limit_and_pages_the_rest() {
             user: BOB,
             selection,
             after,
-            ..ListRoomsRequest::default()
         };
         let page = reader.select_rooms(&request).unwrap();
         let ids: Vec<u64> = page.rooms.iter().map(|room| room.room).collect();
