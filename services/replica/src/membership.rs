@@ -97,14 +97,11 @@ impl Membership {
     /// stream. Only unary calls report failures, so a broken stream is always followed by a unary call.
     pub(crate) async fn send_heartbeats(&mut self, shared: &Shared, member: &Arc<Member>) {
         let mut wait = HEARTBEAT_INTERVAL_MIN;
-        let mut registered = false;
         let mut missed = MissedVoters::default();
         loop {
-            if !registered {
-                // Register again, in case the membership service has lost its data. If it rejects the
-                // registration, it also rejects the heartbeat, which reports the reason.
-                registered = self.register_once(shared).await.is_ok();
-            }
+            // Register again, in case the membership service has lost its data. If it rejects the
+            // registration, it also rejects the heartbeat, which reports the reason.
+            let _ = self.register_once(shared).await;
             match self
                 .client
                 .heartbeat(heartbeat(shared, member, &mut missed))
@@ -119,12 +116,8 @@ impl Membership {
                     let sent = stream::send(client, shared, member, &mut missed, wait);
                     let error = status_text(&Box::pin(sent).await);
                     tracing::debug!(error, "the heartbeat stream has ended");
-                    registered = false;
                 }
-                Err(status) => {
-                    registered = false;
-                    self.handle_rejection(shared, &status);
-                }
+                Err(status) => self.handle_rejection(shared, &status),
             }
             tokio::time::sleep(wait).await;
         }

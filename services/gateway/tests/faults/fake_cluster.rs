@@ -279,17 +279,6 @@ impl FakeCluster {
         }
     }
 
-    /// For tests with replicas of a release, which cannot create the first owner for this gateway.
-    pub(crate) fn create_owner(&self) {
-        let owner = CreateAccount {
-            name: "owner".to_owned(),
-            token_hash: vec![1; 32],
-            trial: true,
-            ..CreateAccount::default()
-        };
-        self.apply(0, command::Body::CreateAccount(owner));
-    }
-
     /// The texts of a room's messages, in order.
     pub(crate) fn bodies(&self, room: u64) -> Vec<String> {
         let state = lock(&self.state);

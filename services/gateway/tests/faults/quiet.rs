@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::client::{GENERAL, Gateway, SOON, cid, start};
+use crate::client::{GENERAL, SOON, cid, start};
 use crate::fake_cluster::{FakeCluster, OnSubmit, Traffic};
 
 async fn wait_for_traffic(cluster: &FakeCluster, is_enough: impl Fn(&Traffic) -> bool) {

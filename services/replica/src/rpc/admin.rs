@@ -216,7 +216,6 @@ impl admin_server::Admin for Admin {
         request: Request<pb::HashStateRequest>,
     ) -> Result<Response<pb::HashStateResponse>, Status> {
         let member = self.0.member()?;
-
         Ok(Response::new(
             backup::hash(&member, request.into_inner()).await?,
         ))

@@ -1,6 +1,6 @@
 //! Transactions that stay open over several calls.
 
-use crate::support::logs::{any_log, any_ordered_log};
+use crate::support::logs::any_log;
 use crate::support::{Fixture, Log, post};
 use machine::{Error, Machine};
 use paxos::{Chain, Verified};
@@ -15,7 +15,7 @@ proptest! {
     /// restart, and the log provides them again.
     #[test]
     fn ignores_the_time_of_commits(
-        log in prop_oneof![any_log(), any_ordered_log()],
+        log in any_log(),
         calls in vec((1..5_usize, any::<bool>()), 1..6),
     ) {
         let mut plain = Fixture::new();

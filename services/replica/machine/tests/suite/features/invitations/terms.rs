@@ -8,7 +8,7 @@ use proto::v1::{
 };
 
 use crate::support::team::{OWNER, invitation};
-use crate::support::{Fixture, command, token};
+use crate::support::{Fixture, token};
 
 const HOUR_MS: u64 = 3_600_000;
 
