@@ -253,8 +253,6 @@ pub const SNAPSHOT_TRANSFERS_MAX: usize = 2;
 pub const SNAPSHOT_BYTES_PER_SECOND: u64 = 64 * 1024 * 1024;
 /// Snapshot chunks that are buffered between the disk and the network, at the sender and at the receiver.
 pub const SNAPSHOT_CHUNKS_READY_MAX: usize = 2;
-/// How long a replica of version 1.0 may take to make a snapshot. It reports no progress.
-pub const SNAPSHOT_SILENT_TIMEOUT: Duration = Duration::from_secs(300);
 /// How often a replica that is making a snapshot reports its progress.
 pub const SNAPSHOT_PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 /// If nothing arrives for this time, the snapshot is fetched from another replica. A chunk takes 9 s at

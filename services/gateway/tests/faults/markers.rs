@@ -127,7 +127,7 @@ async fn shows_users_their_own_waiting_markers() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn holds_no_marker_of_a_client_of_a_release() {
+async fn holds_no_marker_of_a_client_with_default_options() {
     let mut reader = Reader::with("").await;
     let (head, before) = (reader.head, reader.cluster.slot());
     reader.read(head - 1).await;

@@ -9,7 +9,7 @@ import type { RoomSync } from "./room-sync.ts";
 import { UNREAD_MAX } from "./unread.ts";
 
 export interface ThreadUnread {
-  /** Undefined until the gateway has reported it, which a released gateway never does. */
+  /** Undefined until the gateway has reported it. */
   following: boolean | undefined;
   /** The unread replies follow this event. */
   read: Seq;

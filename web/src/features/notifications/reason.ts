@@ -12,9 +12,7 @@ import { callIn } from "../video-calls/link.ts";
 const CALL_AGE_MS_MAX = 120_000;
 
 /** The part of `RoomSync` that is used. */
-export type Room = Pick<RoomSync, "kind" | "level" | "muted_until_ms" | "is_system"> & {
-  log: Pick<RoomSync["log"], "pieces">;
-};
+export type Room = Pick<RoomSync, "kind" | "level" | "muted_until_ms" | "is_system">;
 
 export function notifies(
   room: Room,
@@ -23,7 +21,8 @@ export function notifies(
   preferences: NotificationPreferences,
   now: Date,
 ): event is MessageEvent {
-  if (event.kind !== "message" || event.author.id === own_id || event.imported || room.is_system) return false;
+  if (event.kind !== "message" || event.author.id === own_id || event.imported || room.is_system)
+    return false;
   if (room.level === "nothing" || room.muted_until_ms > now.getTime()) return false;
   if (isQuiet(preferences, now)) return false;
   if (event.following) return true;
@@ -33,7 +32,6 @@ export function notifies(
     room.kind === "direct" ||
     room.level === "all" ||
     event.mentions?.some((user) => user === own_id || user === ROOM_MENTION) === true ||
-    (event.reply_to !== undefined && !event.also_in_room && takesPart(room, event.reply_to, own_id)) ||
     hasKeyword(event.body, preferences.keywords)
   );
 }
@@ -60,18 +58,4 @@ export function isQuiet(preferences: NotificationPreferences, now: Date): boolea
   return quiet_from <= quiet_until
     ? quiet_from <= minute && minute < quiet_until
     : minute >= quiet_from || minute < quiet_until;
-}
-
-/** For the replies of a released gateway, which does not say who follows: as far as the thread is loaded. */
-function takesPart({ log }: Room, thread: number, own_id: number): boolean {
-  return log.pieces.some(
-    (piece) =>
-      piece.kind === "loaded" &&
-      piece.events.some(
-        (event) =>
-          event.kind === "message" &&
-          (event.seq === thread || event.reply_to === thread) &&
-          (event.author.id === own_id || event.mentions?.includes(own_id) === true),
-      ),
-  );
 }

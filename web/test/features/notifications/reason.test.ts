@@ -19,8 +19,7 @@ const NONE: NotificationPreferences = {
 };
 
 function room(changed: Partial<Room> = {}): Room {
-  const log = { pieces: [] };
-  return { kind: "public", level: "mentions", muted_until_ms: 0, is_system: false, log, ...changed };
+  return { kind: "public", level: "mentions", muted_until_ms: 0, is_system: false, ...changed };
 }
 
 function message(changed: Partial<MessageEvent> = {}): MessageEvent {
@@ -43,13 +42,9 @@ test("notifies of what concerns the user", () => {
   const keywords = ["Zürich", "db down"];
   assert.equal(check(room(), message({ body: "the DB, down again" }), { ...NONE, keywords }), true);
   assert.equal(check(room(), message({ body: "zurichsee" }), { ...NONE, keywords }), false);
-  const own = message({ seq: 2, author: { id: ME, name: "Me" } });
-  const log = { pieces: [{ kind: "loaded" as const, from: 1, to: 4, events: [own] }] };
-  assert.equal(check(room({ log }), message({ reply_to: 2 })), true);
-  assert.equal(check(room({ log }), message({ reply_to: 3 })), false);
 });
 
-test("notifies of a reply by who follows its thread, whatever is loaded", () => {
+test("notifies of a reply by who follows its thread", () => {
   const check = (where: Room, changed: Partial<MessageEvent>, preferences = NONE) =>
     notifies(where, message({ reply_to: 2, ...changed }), ME, preferences, NOON);
   const thread_only = true;
@@ -57,13 +52,14 @@ test("notifies of a reply by who follows its thread, whatever is loaded", () => 
   assert.equal(check(room(), { thread_only, mentions: [ME] }), true);
   assert.equal(check(room(), { thread_only, body: "db down" }, { ...NONE, keywords: ["db"] }), true);
   assert.equal(check(room({ level: "nothing" }), { thread_only, following: true }), false);
-  assert.equal(check(room(), { thread_only, following: true }, { ...NONE, paused_until_ms: Infinity }), false);
-  // The user has left this thread of their own.
-  const own = message({ seq: 2, author: { id: ME, name: "Me" } });
-  const log = { pieces: [{ kind: "loaded" as const, from: 2, to: 2, events: [own] }] };
-  for (const where of [room({ log }), room({ level: "all" }), room({ kind: "direct" })])
+  assert.equal(
+    check(room(), { thread_only, following: true }, { ...NONE, paused_until_ms: Infinity }),
+    false,
+  );
+  // The user does not follow this thread.
+  for (const where of [room(), room({ level: "all" }), room({ kind: "direct" })])
     assert.equal(check(where, { thread_only }), false);
-  assert.equal(check(room({ log }), { also_in_room: true }), false);
+  assert.equal(check(room(), { also_in_room: true }), false);
   assert.equal(check(room(), { also_in_room: true, following: true }), true);
   assert.equal(check(room({ level: "all" }), { also_in_room: true }), true);
 });

@@ -20,7 +20,7 @@ use crate::errors::status_text;
 use crate::failpoints;
 use crate::limits::{
     PEER_CONNECT_TIMEOUT_MAX, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_RETRY_DELAY,
-    SNAPSHOT_SILENT_TIMEOUT, SNAPSHOT_STALL_TIMEOUT,
+    SNAPSHOT_STALL_TIMEOUT,
 };
 use crate::log_throttle::LogThrottle;
 use crate::metrics::METRICS;
@@ -127,7 +127,7 @@ async fn attempt(
             let connecting = timeout(PEER_CONNECT_TIMEOUT_MAX, connecting);
             let channel = connecting.await.map_err(|_| Failure::Timeout)??;
             let mut client = PeerClient::new(channel);
-            let answer = timeout(SNAPSHOT_SILENT_TIMEOUT, client.snapshot(request)).await;
+            let answer = timeout(SNAPSHOT_STALL_TIMEOUT, client.snapshot(request)).await;
             let answer = answer.map_err(|_| Failure::Timeout)?;
             let pieces = answer.map_err(|status| Failure::Rejected(status_text(&status)))?;
             (

@@ -88,7 +88,7 @@ impl Context<'_> {
                 answered: running.caller == 0,
             });
             self.rewrite_message(room, seq, |message| message.huddle = huddle)?;
-            // Every released gateway and client accepts the removal of a reaction without an emoji.
+            // The documented event for a huddle's change is the removal of a reaction without an emoji.
             let ended = room_event::Kind::ReactionRemoved(ReactionEvent {
                 target: seq.0,
                 huddle,

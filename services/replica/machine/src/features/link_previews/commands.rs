@@ -251,9 +251,8 @@ impl Context<'_> {
             "INSERT OR REPLACE INTO link_previews (room, seq, previews) VALUES (?1, ?2, ?3)",
             params![room, seq, after.encode_to_vec()],
         )?;
-        // Signal the change as the removal of a reaction without an emoji. Every release passes that event
-        // on, and it changes nothing and is never unread. With a new kind of event, older gateways would drop
-        // it, see a gap in `seq`, and fail on every page of history that contains it.
+        // Signal the change as the removal of a reaction without an emoji. docs/protocol.md documents this
+        // form. It changes nothing and is never unread.
         let changed = ReactionEvent {
             target: seq.0,
             ..ReactionEvent::default()

@@ -171,8 +171,7 @@ impl Context<'_> {
         })
     }
 
-    /// Emits the removal of a reaction without an emoji, which every released gateway and client accepts
-    /// (see link_previews/commands.rs).
+    /// Emits the removal of a reaction without an emoji, which is the documented event for a poll's change.
     fn report_poll_change(&mut self, PollId { room, seq }: PollId) -> Result<(), StorageError> {
         let changed = room_event::Kind::ReactionRemoved(ReactionEvent {
             target: seq.0,
