@@ -6,7 +6,7 @@ use std::io;
 use super::{Settings, defaults, render};
 
 /// Relative to the folder of a service, in which cargo runs its tests.
-const MANUAL: &str = "../../../docs/operate/settings.md";
+const MANUAL: &str = "../../docs/operate/settings.md";
 const END: &str = "<!-- End of the generated table -->";
 
 /// For a unit test of each service: compares the table in the manual with the declaration of `T`,
