@@ -110,6 +110,15 @@ test("shows equal cards, a sound once, and the end of a long name", async () => 
   await alice.id("close-panel").click();
 });
 
+test("shows no preview of a file that only has the name of a text", async () => {
+  await post("no text", [
+    file("zeros.txt", Buffer.concat([Buffer.from("text ".repeat(250)), Buffer.alloc(2000, 1)])),
+  ]);
+  const message = alice.message("no text");
+  await message.getByTestId("file-preview").click();
+  await expect(message.getByRole("status")).toContainText("isn't text");
+});
+
 /** The size at which each image is drawn, after checking that no part of it is cut off. */
 async function drawnSizes(person, text) {
   const sizes = [];

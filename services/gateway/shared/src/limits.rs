@@ -69,6 +69,8 @@ pub(crate) const FILE_CHUNK_TIMEOUT: Duration = Duration::from_mins(10);
 pub(crate) const FILE_NEARBY_ROUND_TRIP: Duration = Duration::from_millis(30);
 /// How long a chunk is offered again while no majority takes it: an election, or a restart.
 pub const FILE_STORE_TIMEOUT: Duration = Duration::from_secs(30);
+/// How much of a file its text preview shows.
+pub const TEXT_PREVIEW_BYTES: u64 = 4000;
 /// How long a download waits for a replica that may have the next chunk.
 pub const FILE_READ_TIMEOUT: Duration = Duration::from_secs(15);
 pub const FILE_RETRY_DELAY: Duration = Duration::from_millis(250);

@@ -21,3 +21,49 @@ pub fn guess(text: &[u8]) -> &'static Encoding {
     detector.feed(text.get(..length).unwrap_or(text), false);
     detector.guess(None, Utf8Detection::Allow)
 }
+
+/// Decodes the start of a text file. If the file `is_cut`, an incomplete last character is left out.
+pub fn decode_start(bytes: &[u8], is_cut: bool) -> String {
+    // The decoder lets a byte order mark override the guess.
+    let mut decoder = guess(bytes).new_decoder();
+    let capacity = decoder.max_utf8_buffer_length(bytes.len());
+    let mut text = String::with_capacity(capacity.unwrap_or_default());
+    let _ = decoder.decode_to_string(bytes, &mut text, !is_cut);
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each text as a short file, and as a long one that is cut at five bytes in a row.
+    #[test]
+    fn decodes_short_and_cut_files() {
+        let cases = include_str!("../../../../tests/support/cases/encodings.json");
+        let cases: Vec<(String, String)> = serde_json::from_str(cases).unwrap();
+        for (label, short) in cases {
+            let own = Encoding::for_label(label.as_bytes()).unwrap();
+            let long: String = (0..900).map(|line| format!("{line};{short}\r\n")).collect();
+            let encode = |text: &str| {
+                let marked = format!("\u{feff}{text}");
+                let units = || marked.encode_utf16();
+                [
+                    own.encode(text).0.into_owned(),
+                    text.into(),
+                    marked.clone().into(),
+                    units().flat_map(u16::to_le_bytes).collect(),
+                    units().flat_map(u16::to_be_bytes).collect::<Vec<u8>>(),
+                ]
+            };
+            for bytes in encode(&short) {
+                assert_eq!(decode_start(&bytes, false), short, "{label}");
+            }
+            for bytes in encode(&long) {
+                for length in 3996..=4000 {
+                    let start = decode_start(&bytes[..length], true);
+                    assert!(start.len() > 1000 && long.starts_with(&start), "{start}");
+                }
+            }
+        }
+    }
+}

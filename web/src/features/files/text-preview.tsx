@@ -8,22 +8,19 @@ import { fileWords } from "./texts/words.ts";
 import { words } from "../../core/i18n/language.ts";
 import { fileAddress } from "./address.ts";
 
-const PREVIEW_BYTES = 4_000;
+/** Above this share of control characters and undecodable bytes, a file is not text. */
+const UNREADABLE_SHARE_MAX = 0.05;
 
 type Preview = { text: string } | "loading" | "notText" | "notLoaded";
 
-async function load({ id, name, size }: File): Promise<Preview> {
-  const [answer, { textStart }] = await Promise.all([
-    fetch(fileAddress(id, name), { headers: { Range: `bytes=0-${PREVIEW_BYTES - 1}` } }),
-    import("./text-start.ts"),
-  ]);
+async function load({ id, name }: File): Promise<Preview> {
+  // COMPAT(1.1): delete the header. Its gateways ignore `text`, and would send the whole file.
+  const answer = await fetch(`${fileAddress(id, name)}?text`, { headers: { Range: "bytes=0-3999" } });
   if (!answer.ok) return "notLoaded";
-  const isCut = size > PREVIEW_BYTES;
-  // A proxy may ignore the range.
-  const bytes = new Uint8Array(await answer.arrayBuffer()).subarray(0, PREVIEW_BYTES);
-  const text = textStart(bytes, isCut)?.replace(/\r\n?/g, "\n");
-  if (text === undefined) return "notText";
-  return { text: isCut ? `${text.slice(0, text.lastIndexOf("\n") + 1 || undefined)}…` : text };
+  const text = (await answer.text()).replace(/\r\n?/g, "\n");
+  // The escape character begins the colours of a log.
+  const unreadable = text.replaceAll("\x1b", "").match(/[^\P{Cc}\s]|\ufffd/gu)?.length ?? 0;
+  return unreadable > Math.max(1, text.length * UNREADABLE_SHARE_MAX) ? "notText" : { text };
 }
 
 export function TextPreview({ file }: { file: File }) {

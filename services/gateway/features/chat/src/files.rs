@@ -58,6 +58,8 @@ struct DownloadQuery {
     save: Option<String>,
     /// If present, returns a thumbnail of at most 800 × 800 pixels.
     preview: Option<String>,
+    /// If present, returns the first 4,000 bytes as UTF-8 text, whatever their encoding is.
+    text: Option<String>,
 }
 
 /// `GET /api/v1/files/{id}`, and the same with a name behind it, which is for people.
@@ -79,6 +81,9 @@ async fn download(
         ));
     }
     let (user, save) = (caller.user.id, query.save.is_some());
+    if query.text.is_some() {
+        return Ok(files.text_start(user, found).await?.into_response());
+    }
     let response = match query.preview {
         Some(_) => files.preview(user, found, &headers).await?,
         None => files.download(user, found, &headers, save).await?,

@@ -19,7 +19,9 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::range::{Part, parse_range};
 use super::{Files, media_type, names};
-use crate::limits::{DOWNLOAD_PIECE_BYTES, DOWNLOAD_WAIT_TIMEOUT, DOWNLOAD_WINDOW};
+use crate::limits::{
+    DOWNLOAD_PIECE_BYTES, DOWNLOAD_WAIT_TIMEOUT, DOWNLOAD_WINDOW, TEXT_PREVIEW_BYTES,
+};
 use frames::ids::{FileId, UserId};
 use gateway_core::convert;
 use gateway_core::errors::Error;
@@ -83,6 +85,25 @@ impl Files {
             }
         }
         Ok(response)
+    }
+
+    /// The start of the file as UTF-8 text. If the file goes on, the text ends with a whole line and `…`.
+    pub async fn text_start(&self, user: UserId, found: GetFileResponse) -> Result<String, Error> {
+        let file = convert::file(found.file.unwrap_or_default());
+        if file.size == 0 {
+            return Ok(String::new());
+        }
+        let part = 0..file.size.min(TEXT_PREVIEW_BYTES);
+        let is_cut = part.end < file.size;
+        let body = self.body(user, file.id, found.chunks, part).await?;
+        let bytes = axum::body::to_bytes(body, usize::MAX).await;
+        let bytes = bytes.map_err(|_| Error::overloaded("cannot read the file now", 1000))?;
+        let mut text = content::encoding::decode_start(&bytes, is_cut);
+        if is_cut {
+            text.truncate(text.rfind(['\n', '\r']).map_or(text.len(), |at| at + 1));
+            text.push('…');
+        }
+        Ok(text)
     }
 
     /// The content as the body of a response, which counts as one of the user's downloads.

@@ -50,6 +50,23 @@ test("shares a 12-megapixel photo and its thumbnail with the room only", async (
   for (const query of ["", "?preview"]) await expectStatus(outsider, 404, `GET /files/${id}${query}`);
 });
 
+test("shows the start of a text file as UTF-8, to the room only", async () => {
+  const [ann, outsider] = [await team.signUp(), await team.signUp()];
+  const room = await ann.create(team.newName("room"), { private: true });
+  const line = Buffer.from("d0d5c3fb2cb3c7cad00ad5c5ceb02cb1b1bea90a", "hex");
+  const files = [
+    await ann.upload("short.csv", line),
+    await ann.upload("long.csv", Buffer.concat([Buffer.from("id\n"), Buffer.alloc(line.length * 300, line)])),
+  ];
+  await ann.post(room, "In GBK", { files });
+  const { headers, bytes } = await ann.send("GET", `/files/${files[0]}?text`);
+  const text = "姓名,城市\n张伟,北京\n";
+  assert.deepEqual([headers["content-type"], String(bytes)], ["text/plain; charset=utf-8", text]);
+  assert.equal(headers["x-content-type-options"], "nosniff");
+  assert.equal(String(await ann.bytes(`/files/${files[1]}?text`)), `id\n${text.repeat(199)}姓名,城市\n…`);
+  await expectStatus(outsider, 404, `GET /files/${files[0]}?text`);
+});
+
 test("finds the current text of messages in the user's rooms, the newest first", async () => {
   const [ann, bob] = [await team.signUp(), await team.signUp()];
   const shared = await ann.create(team.newName("room"), { members: [bob] });
