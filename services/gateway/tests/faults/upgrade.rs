@@ -58,7 +58,8 @@ async fn explains_a_read_that_no_replica_knows() {
     }
     for path in ["/api/v1/jobs", "/api/v1/later"] {
         let (status, body) = gateway.get(path, Some(&token)).await;
-        assert_eq!(status, 500, "{body}");
+        assert_eq!(status, 503, "{body}");
+        assert_eq!(body["error"]["reason"], "upgrade_in_progress");
         assert!(body.to_string().contains("finish the upgrade"), "{body}");
     }
 }

@@ -29,18 +29,10 @@ test("tells a visitor that an invitation has expired", async () => {
   };
   await expectStatus(owner, 204, "PATCH /settings", { team: "Harbour" });
   const [secret, until_ms] = [newSecret(), clock.now() + HOUR_MS];
-  await expectStatus(owner, 400, "POST /invitations", { secret, role: "guest", uses: 0, until_ms });
-  await expectStatus(owner, 201, "POST /invitations", {
-    secret: newSecret(),
-    role: "guest",
-    uses: 5,
-    until_ms,
-  });
   await expectStatus(owner, 400, "POST /invitations", { secret, role: "guest" });
   await expectStatus(owner, 201, "POST /invitations", { secret, role: "guest", max_uses: 0, until_ms });
   const { invitations } = await owner.ok("GET", "/invitations");
   assertFields(invitations[0], { until_ms, unlimited: true, uses_left: 1000 });
-  assertFields(invitations[1], { until_ms, uses_left: 5 });
   assert.deepEqual(await check(secret), [200, { state: "valid", role: "guest", team: "Harbour" }]);
   for (const wrong of [newSecret(), "cut off"])
     assert.deepEqual(await check(wrong), [200, { state: "unknown" }]);

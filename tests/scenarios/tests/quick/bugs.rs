@@ -333,7 +333,10 @@ async fn backs_up_and_restores_a_state_whose_checksum_fails_everywhere() -> Resu
     let path = |name: &str| directory.path().join(name).display().to_string();
     let (backup, data, port) = (path("backup"), path("new"), ports::block(24).to_string());
     let (said, is_made) = cluster.ctl(&["backup", &backup]).await?;
-    ensure!(is_made && said.contains("bug: a check fails"), "{said}");
+    ensure!(
+        is_made && said.contains("the backup: a check fails"),
+        "{said}"
+    );
     let restore = ["restore", &backup, "--data", &data, "--port", &port];
     let (said, is_made) = scenarios::process::chatterctl(&restore).await?;
     ensure!(is_made, "{said}");

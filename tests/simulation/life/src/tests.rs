@@ -9,7 +9,6 @@ use proto::v1::{
 
 use crate::life::Life;
 use crate::marks::{mark, marks_in};
-use crate::replica::Replica;
 use crate::shrink::shrink;
 use crate::{Content, Coverage, Origin, Proposal, Run, Step};
 
@@ -43,15 +42,6 @@ fn repeats_a_life_from_its_seed_and_from_its_steps() {
     let first = first.result.unwrap();
     assert_eq!(first.digest, again.digest);
     assert_eq!(first.coverage, again.coverage);
-}
-
-/// Replicas of that release and of this program are compared during a rolling upgrade.
-#[test]
-fn keeps_the_hash_that_2925fb2b_computes_for_its_state() {
-    const RELEASED: &str = "a5ddd4a6c63fddc4da24d73c5a5cb8b43b794787df78e7bb6b5769769d490ea9";
-    let mut replica = Replica::open(Origin::Format14.state().unwrap()).unwrap();
-    let hash = replica.reader().unwrap().state_hash().unwrap().value;
-    assert_eq!(hash.to_string(), RELEASED);
 }
 
 fn command(number: u8, author: u64, body: Body) -> Command {

@@ -172,6 +172,9 @@ impl Drop for Cluster {
 /// The parent of the data directories, and a shared lock on it for the life of this process. A test
 /// process that finds no other one running deletes the directories of earlier runs.
 static ROOT: LazyLock<(PathBuf, File)> = LazyLock::new(|| {
+    // A replica's fatal error ends the whole test process, and only its log tells why.
+    let log = tracing_subscriber::fmt().with_env_filter("replica::lifecycle::fatal=error");
+    log.with_writer(std::io::stderr).init();
     let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("replicas");
     std::fs::create_dir_all(env!("CARGO_TARGET_TMPDIR")).expect("a directory");
     let lock = File::create(root.with_extension("lock")).expect("a lock file");
