@@ -20,7 +20,9 @@ pub fn json(content_type: &str, body: &[u8]) -> Option<Value> {
     if decoded.starts_with('{') {
         return parsed(decoded);
     }
-    if let Ok(boundary) = multer::parse_boundary(content_type) {
+    if content_type.to_ascii_lowercase().starts_with("multipart/") {
+        // Senders omit the boundary from the header, or leave out the quotes that it needs there.
+        let boundary = decoded.lines().find_map(|line| line.strip_prefix("--"))?;
         // The whole body is in memory, so the future never waits.
         let field = multipart_field(body, boundary).now_or_never()??;
         return parsed(&text(content_type, &field));
@@ -30,7 +32,7 @@ pub fn json(content_type: &str, body: &[u8]) -> Option<Value> {
     parsed(&field).or_else(|| parsed(decoded.strip_prefix("payload=")?))
 }
 
-async fn multipart_field(body: &[u8], boundary: String) -> Option<Vec<u8>> {
+async fn multipart_field(body: &[u8], boundary: &str) -> Option<Vec<u8>> {
     let body = stream::iter([Ok::<_, Infallible>(body.to_vec())]);
     let mut fields = multer::Multipart::new(body, boundary);
     loop {
@@ -154,6 +156,10 @@ mod tests {
             (
                 "multipart/form-data; boundary=x",
                 "--x\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n{\"text\":\"a b\"}\r\n--x--",
+            ),
+            (
+                "multipart/mixed; boundary=--=_Part_0",
+                "----=_Part_0\r\nContent-Disposition: form-data; name=payload\r\n\r\n{\"text\":\"a b\"}\r\n----=_Part_0--",
             ),
             (
                 "multipart/form-data; boundary=\"x\"",

@@ -32,8 +32,8 @@ test("needs the setup link for the owner, and an invitation for everyone else", 
     assert.equal(await signUp(team, { invitation }), "sign_up_closed");
   await assert.rejects(cluster.setupSecret(), /already has an owner/);
 
-  const invitation = newSecret();
-  await owner.ok("POST", "/invitations", { secret: invitation, uses: 1, role: "member" });
+  const [invitation, until_ms] = [newSecret(), Date.now() + 3_600_000];
+  await owner.ok("POST", "/invitations", { secret: invitation, uses: 1, role: "member", until_ms });
   // Strangers do not use up the limit for sign-ups.
   await Promise.all(Array.from({ length: 20 }, () => signUp(team)));
   assert.equal(await signUp(team, { invitation }), "ok");

@@ -65,15 +65,15 @@ async fn two_versions_are_one_cluster() -> Result<()> {
     cluster.end_with_deep_check().map(drop)
 }
 
-/// Runs a command of the older version, which must succeed.
-async fn old_ctl(old: &Path, cluster: &Cluster, args: &[&str]) -> Result<()> {
+/// Runs a command of the older version, which must succeed. Returns its output.
+async fn old_ctl(old: &Path, cluster: &Cluster, args: &[&str]) -> Result<String> {
     let output = Command::new(old.join("chatterctl"))
         .args(args)
         .args(["--membership", &cluster.membership_url])
         .output()
         .await?;
     ensure!(output.status.success(), "{args:?}: {output:?}");
-    Ok(())
+    Ok(String::from_utf8(output.stdout)?)
 }
 
 /// Waits until the current mix of versions has acknowledged [`STEP_MESSAGES`] more messages.
