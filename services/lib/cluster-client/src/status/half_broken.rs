@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use proto::versions::require_supported;
+
 use crate::terminal::duration;
 use proto::v1::GatewayInfo;
 
@@ -16,6 +18,20 @@ fn warning(message: String, remedy: &str) -> Issue {
         remedy: remedy.to_owned(),
         severe: false,
     }
+}
+
+/// The replicas whose release is too old. They explain broken links better than the network does.
+pub(super) fn of_releases(replicas: &[Replica]) -> Vec<Issue> {
+    let issue = |replica: &Replica| {
+        let error = require_supported(replica.status.as_ref()?.batch_version).err()?;
+        Some(Issue {
+            message: format!("{} at {}: {error}", replica.name, replica.address),
+            remedy: "follow \"Upgrade from an older release\" in docs/operate/upgrade.md"
+                .to_owned(),
+            severe: true,
+        })
+    };
+    replicas.iter().filter_map(issue).collect()
 }
 
 /// None of these is severe: if users cannot send because of them, the cluster is not `writable`.
@@ -248,5 +264,16 @@ mod tests {
                 view.issues
             );
         }
+    }
+
+    #[test]
+    fn a_replica_that_is_too_old_is_a_severe_issue() {
+        let view = judged(|r3| r3.batch_version = 13, Vec::new());
+        let [issue] = &view.issues[..] else {
+            panic!("{:?}", view.issues);
+        };
+        assert!(issue.message.starts_with("r3 at "), "{issue:?}");
+        assert!(issue.message.contains("older than 1.1.0"), "{issue:?}");
+        assert!(!view.is_well());
     }
 }

@@ -130,11 +130,6 @@ fn gateway(gateway: &Gateway) -> Vec<String> {
 fn notes(replica: &Replica) -> Vec<String> {
     let label = format!("{} at {}", replica.name, replica.address);
     let mut notes = Vec::new();
-    if let Some(status) = &replica.status
-        && let Err(error) = proto::versions::require_supported(status.batch_version)
-    {
-        notes.push(format!("{label}: {error}"));
-    }
     if let Some(why) = &replica.why {
         let mut note = format!("{label} is {}: {why}", replica.role);
         if let Some(remedy) = &replica.remedy {
@@ -253,20 +248,6 @@ r3    unreachable  -             -        -    -        -      -       -       -
 GATEWAY    STATE  CONNECTIONS  ADDRESS
 gateway-1  ready            2  127.0.0.1:1050";
         assert_eq!(text(&view), expected);
-    }
-
-    #[test]
-    fn names_a_replica_that_is_too_old_but_not_a_silent_one() {
-        let mut view = view([Some(("follower", 1030)), Some(("leader", 1032)), None]);
-        view.replicas[0]
-            .status
-            .as_mut()
-            .expect("it responds")
-            .batch_version = 13;
-        let shown = text(&view);
-        let expected = "r1 at 127.0.0.1:1061: a replica older than 1.1.0";
-        assert!(shown.contains(expected), "{shown}");
-        assert_eq!(shown.matches("stop all services").count(), 1, "{shown}");
     }
 
     #[test]

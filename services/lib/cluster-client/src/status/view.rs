@@ -455,7 +455,10 @@ impl View {
         };
         let bugs: BTreeSet<&String> = replicas.iter().flat_map(|one| &one.detail.bugs).collect();
         let mut issues: Vec<_> = bugs.into_iter().map(|text| issues::bug(text)).collect();
-        issues.extend(half_broken::of_replicas(&replicas, &detail.voters));
+        issues.extend(match half_broken::of_releases(&replicas) {
+            too_old if too_old.is_empty() => half_broken::of_replicas(&replicas, &detail.voters),
+            too_old => too_old,
+        });
         let full = taking_part.iter().filter(|one| one.no_space).count();
         let voter_names = detail.voters.iter().map(|node| name(*node)).collect();
         let voters = match detail.voters.len() {
