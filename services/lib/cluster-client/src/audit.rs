@@ -27,8 +27,12 @@ pub async fn record_read(view: &View, kind: Kind) {
         record(leader, Uuid::now_v7(), kind, "").await
     };
     if let Err(error) = Box::pin(recorded).await {
+        let why = match view.has_previous_release() {
+            true => "not all replicas are upgraded yet".to_owned(),
+            false => format!("{error:#}"),
+        };
         Output::stderr_line(&format!(
-            "warning: cannot record this in the audit log: {error:#}"
+            "warning: cannot record this in the audit log: {why}"
         ));
     }
 }

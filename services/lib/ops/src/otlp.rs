@@ -18,6 +18,7 @@ use axum::http::uri::Scheme;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use hyper_rustls::HttpsConnectorBuilder;
 use opentelemetry_http::hyper::HyperClient;
+use opentelemetry_http::{Bytes, HttpClient, HttpError, Request, Response};
 use opentelemetry_otlp::{
     Compression, Protocol, RetryPolicy, SpanExporter as Otlp, WithExportConfig as _,
     WithHttpConfig as _, WithTonicConfig as _,
@@ -250,7 +251,10 @@ fn http(
     let mut builder = Otlp::builder()
         .with_http()
         .with_protocol(Protocol::HttpBinary)
-        .with_http_client(HyperClient::new(connector, options.timeout, None))
+        .with_http_client(LoggingClient {
+            client: HyperClient::new(connector, options.timeout, None),
+            is_failing: AtomicBool::new(false),
+        })
         .with_endpoint(endpoint)
         .with_headers(HashMap::from_iter(headers))
         .with_timeout(options.timeout)
@@ -259,6 +263,25 @@ fn http(
         builder = builder.with_compression(Compression::Gzip);
     }
     builder.build().map_err(|error| chain(&error))
+}
+
+/// Logs why a connection begins to fail, which the library reports only as a "network error".
+#[derive(Debug)]
+struct LoggingClient<C> {
+    client: C,
+    is_failing: AtomicBool,
+}
+
+#[tonic::async_trait]
+impl<C: HttpClient> HttpClient for LoggingClient<C> {
+    async fn send_bytes(&self, request: Request<Bytes>) -> Result<Response<Bytes>, HttpError> {
+        let sent = self.client.send_bytes(request).await;
+        let was_failing = self.is_failing.swap(sent.is_err(), Ordering::Relaxed);
+        if let (Err(error), false) = (&sent, was_failing) {
+            tracing::warn!(why = chain(&**error), "cannot reach the trace collector");
+        }
+        sent
+    }
 }
 
 impl SpanExporter for Exporter {

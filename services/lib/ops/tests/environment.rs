@@ -351,3 +351,18 @@ async fn retries_transient_errors_only() {
     assert!(warning.contains("400"), "{warning}");
     assert_eq!(*requests.lock().unwrap(), 2);
 }
+
+#[test]
+fn names_the_cause_of_a_failed_connection() {
+    let closed = std::net::TcpListener::bind("127.0.0.1:0")
+        .unwrap()
+        .local_addr();
+    let Run { log, .. } = run(&[
+        (
+            "OTEL_EXPORTER_OTLP_ENDPOINT",
+            &format!("http://{}", closed.unwrap()),
+        ),
+        ("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf"),
+    ]);
+    assert!(log.contains("Connection refused"), "{log}");
+}

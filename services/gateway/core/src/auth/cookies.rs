@@ -97,8 +97,9 @@ fn pairs(headers: &HeaderMap) -> impl Iterator<Item = (&str, &str)> {
     headers
         .get_all(header::COOKIE)
         .iter()
-        .filter_map(|value| value.to_str().ok())
-        .flat_map(|value| Cookie::split_parse(value).flatten())
+        // Other applications on this host may set cookies in any encoding, so each is parsed alone.
+        .flat_map(|value| value.as_bytes().split(|byte| *byte == b';'))
+        .filter_map(|pair| Cookie::parse(str::from_utf8(pair).ok()?).ok())
         .filter_map(|cookie| cookie.name_raw().zip(cookie.value_raw()))
 }
 
@@ -179,6 +180,13 @@ mod tests {
     fn names(cookies: &[HeaderValue]) -> Vec<&str> {
         let texts = cookies.iter().filter_map(|cookie| cookie.to_str().ok());
         texts.filter_map(|text| text.split('=').next()).collect()
+    }
+
+    #[test]
+    fn reads_a_cookie_beside_others_that_are_not_ascii() {
+        let value = HeaderValue::from_bytes(b"a=K\xf6ln; b=K\xc3\xb6ln; ours=1").unwrap();
+        let headers = HeaderMap::from_iter([(header::COOKIE, value)]);
+        assert_eq!(pairs(&headers).last(), Some(("ours", "1")));
     }
 
     /// Signing in to one cluster keeps the session of another cluster on the same host.

@@ -55,7 +55,8 @@ fn decode(content: &[u8], content_type: &str) -> Elements {
     let elements = Elements::of(&text);
     let declared = elements.encoding.or_else(|| xml_encoding(&text));
     // A declaration that could be read as ASCII is not in UTF-16.
-    let encoding = declared.map_or_else(|| encoding::guess(content), Encoding::output_encoding);
+    let encoding =
+        declared.map_or_else(|| encoding::guess(content, true), Encoding::output_encoding);
     if encoding == UTF_8 {
         elements
     } else {

@@ -406,6 +406,12 @@ impl View {
             && !self.replicas.iter().any(Replica::needs_attention);
     }
 
+    // COMPAT(1.1): delete this method, and its use in `audit::record_read`.
+    pub(crate) fn has_previous_release(&self) -> bool {
+        let mut statuses = self.replicas.iter().flat_map(|one| &one.status);
+        statuses.any(|status| status.batch_version <= proto::versions::BATCH_VERSION_PREVIOUS)
+    }
+
     /// Whether messages can be sent, and nothing needs an operator now.
     pub fn is_well(&self) -> bool {
         self.writable && !self.issues.iter().any(|issue| issue.severe)
