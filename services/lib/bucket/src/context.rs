@@ -9,7 +9,7 @@ use reqwest::Client;
 /// A context that cannot send requests. Adding [`Http`] allows them.
 pub(crate) fn of(variables: HashMap<String, String>) -> Context {
     Context::new().with_file_read(Files).with_env(StaticEnv {
-        home_dir: variables.get("HOME").map(Into::into),
+        home_dir: None,
         envs: variables,
     })
 }
@@ -18,7 +18,7 @@ pub(crate) fn of(variables: HashMap<String, String>) -> Context {
 struct Files;
 
 impl FileRead for Files {
-    /// Never waits, so that settings can be loaded outside a runtime. The files are small.
+    /// Blocks, because token files are small.
     async fn file_read(&self, path: &str) -> Result<Vec<u8>> {
         std::fs::read(path)
             .map_err(|error| Error::config_invalid(format!("cannot read {path}: {error}")))

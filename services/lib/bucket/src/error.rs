@@ -23,7 +23,7 @@ pub enum Error {
         origin: &'static str,
         cause: Box<Self>,
     },
-    /// A credential provider failed, or a profile cannot be parsed.
+    /// A credential provider failed.
     #[error("{}", with_causes(.0))]
     Provider(reqsign_core::Error),
     #[error("{code}: {message}")]

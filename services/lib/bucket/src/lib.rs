@@ -9,6 +9,7 @@ mod error;
 mod keys;
 mod limits;
 mod listing;
+mod profile;
 mod request;
 mod settings;
 #[cfg(test)]

@@ -2,11 +2,10 @@
 
 use std::collections::HashMap;
 
-use futures_util::FutureExt as _;
-use reqsign_aws_core::{Profile, SharedConfig};
 use reqsign_core::Context;
 use rusty_s3::UrlStyle;
 
+use crate::profile::Profile;
 use crate::{Error, context};
 
 /// Names and values, none of them empty. It has no `Debug`, because some values are secrets.
@@ -40,8 +39,9 @@ impl Values {
 pub(crate) struct Settings {
     pub(crate) variables: Values,
     pub(crate) context: Context,
-    /// `None` if the variables have the key and name no profile.
-    pub(crate) profile: Option<Profile>,
+    pub(crate) profile: Profile,
+    /// Empty if the variables have the key and name no profile.
+    pub(crate) of_profile: Values,
 }
 
 impl Settings {
@@ -50,34 +50,22 @@ impl Settings {
         // A key in the variables must not go to the provider of a profile that was not asked for.
         let is_unused =
             variables.get("AWS_ACCESS_KEY_ID").is_some() && variables.get("AWS_PROFILE").is_none();
-        let profile = match is_unused {
-            true => None,
-            false => SharedConfig::new()
-                .load(&context)
-                .now_or_never()
-                .transpose()?,
+        let profile = Profile::of(&variables);
+        let of_profile = match is_unused {
+            true => Values::default(),
+            false => profile.read()?,
         };
         Ok(Self {
             variables,
             context,
             profile,
+            of_profile,
         })
-    }
-
-    pub(crate) fn in_profile(&self, name: &str) -> Option<&str> {
-        let profile = self.profile.as_ref()?;
-        // The AWS tools also accept the settings for S3 as indented lines below `s3 =`.
-        let lines = profile.get("s3").unwrap_or_default().lines();
-        let mut for_s3 = lines.filter_map(|line| line.split_once('='));
-        let for_s3 = for_s3.find_map(|(found, value)| (found.trim() == name).then(|| value.trim()));
-        for_s3
-            .or_else(|| profile.get(name))
-            .filter(|value| !value.is_empty())
     }
 
     fn find(&self, variables: &[&str], in_profile: &str) -> Option<&str> {
         let found = variables.iter().find_map(|name| self.variables.get(name));
-        found.or_else(|| self.in_profile(in_profile))
+        found.or_else(|| self.of_profile.get(in_profile))
     }
 
     fn region(&self) -> &str {

@@ -5,36 +5,18 @@
 //!
 //! Must hold: no error quotes the program's arguments or its standard output, which may hold secrets.
 
-use std::fmt;
 use std::process::Stdio;
 
 use reqsign_aws_core::Credential;
-use reqsign_core::{Context, Error, ProvideCredential};
+use reqsign_core::Error;
 use serde_json::Value;
 use tokio::process::Command;
 use tokio::time::timeout;
 
 use crate::limits::{KEY_PROCESS_ERROR_CHARS_MAX, KEY_TIMEOUT};
 
-/// The command line.
-pub(super) struct Process(pub(super) String);
-
-impl fmt::Debug for Process {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("Process")
-    }
-}
-
-impl ProvideCredential for Process {
-    type Credential = Credential;
-
-    async fn provide_credential(&self, _: &Context) -> Result<Option<Credential>, Error> {
-        run(&self.0).await.map(Some)
-    }
-}
-
 /// Runs the command line without a shell, which the container image does not have.
-async fn run(line: &str) -> Result<Credential, Error> {
+pub(super) async fn run(line: &str) -> Result<Credential, Error> {
     let words = split(line).unwrap_or_default();
     let Some((program, arguments)) = words.split_first() else {
         let why = "credential_process must be a program and its arguments, with all quotes closed";

@@ -6,16 +6,17 @@
 
 use reqsign_aws_core::{
     AssumeRoleWithWebIdentityCredentialProvider, Credential, ECSCredentialProvider,
-    EnvCredentialProvider, IMDSv2CredentialProvider, ProfileCredentialProvider,
+    EnvCredentialProvider, IMDSv2CredentialProvider,
 };
 use reqsign_core::{Context, ProvideCredential, ProvideCredentialDyn};
 use reqwest::redirect::Policy;
 use reqwest::{Client, ClientBuilder, Url};
 
-use super::process::Process;
+use super::process;
 use crate::Error;
 use crate::context::Http;
 use crate::limits::KEY_TIMEOUT;
+use crate::profile::Profile;
 use crate::settings::{Settings, Values};
 
 const VARIABLES: &str = "the environment variables";
@@ -79,22 +80,16 @@ impl Source {
 
     /// `None`: no profile was asked for, and the default one has no key.
     fn of_profile(settings: &Settings) -> Result<Option<Self>, Error> {
-        let has = |name: &str| settings.in_profile(name).is_some();
+        let has = |name: &str| settings.of_profile.get(name).is_some();
+        let has_key = stored_key(&settings.of_profile).is_some() || has("credential_process");
         // The key of a profile with a role is not the one that its author wants to be used.
-        if !has("role_arn") {
-            if has("aws_access_key_id") && has("aws_secret_access_key") {
-                return Ok(Some(Self::new(
-                    PROFILE,
-                    ProfileCredentialProvider::new(),
-                    settings,
-                )));
-            }
-            if let Some(line) = settings.in_profile("credential_process") {
-                return Ok(Some(Self::new(PROFILE, Process(line.to_owned()), settings)));
-            }
+        if has_key && !has("role_arn") {
+            return Ok(Some(Self::new(PROFILE, settings.profile.clone(), settings)));
         }
-        let named = settings.variables.get("AWS_PROFILE");
-        let name = named.unwrap_or("default");
+        let (named, name) = (
+            settings.variables.get("AWS_PROFILE"),
+            &settings.profile.name,
+        );
         match UNSUPPORTED.into_iter().find(|setting| has(setting)) {
             Some(setting) => Err(Error::Setting(format!(
                 "the profile `{name}` has {setting}, which is not supported: set AWS_PROFILE to \
@@ -137,6 +132,29 @@ impl Source {
         let key = self.provider.provide_credential_dyn(&self.context).await?;
         key.ok_or(Error::NoKey)
     }
+}
+
+impl ProvideCredential for Profile {
+    type Credential = Credential;
+
+    async fn provide_credential(&self, _: &Context) -> reqsign_core::Result<Option<Credential>> {
+        let values = self.read();
+        let values =
+            values.map_err(|error| reqsign_core::Error::config_invalid(error.to_string()))?;
+        match (stored_key(&values), values.get("credential_process")) {
+            (None, Some(line)) => process::run(line).await.map(Some),
+            (key, _) => Ok(key),
+        }
+    }
+}
+
+fn stored_key(profile: &Values) -> Option<Credential> {
+    Some(Credential {
+        access_key_id: profile.get("aws_access_key_id")?.to_owned(),
+        secret_access_key: profile.get("aws_secret_access_key")?.to_owned(),
+        session_token: profile.get("aws_session_token").map(str::to_owned),
+        expires_in: None,
+    })
 }
 
 fn container_url(variables: &Values) -> Result<Option<String>, Error> {

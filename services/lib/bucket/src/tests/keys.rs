@@ -88,6 +88,17 @@ async fn reads_the_key_of_a_profile_again() {
     assert!(error.to_string().contains("`typo`"), "{error}");
 }
 
+#[tokio::test]
+async fn accepts_the_files_that_the_aws_cli_accepts() {
+    let directory = tempfile::tempdir().unwrap();
+    let credentials = directory.path().join("credentials");
+    let text = "\u{feff}[default]\n  aws_access_key_id = id\n[other] note\n  region: x\n";
+    std::fs::write(&credentials, text).unwrap();
+    let path = ("AWS_SHARED_CREDENTIALS_FILE", credentials.to_str().unwrap());
+    let keys = keys_of_profile(directory.path(), "aws_secret_access_key = s", &[path]);
+    assert_eq!(id_at(&keys.unwrap(), 0).await, "id");
+}
+
 /// The keys of a default profile with these lines, beside these variables.
 fn keys_of_profile(directory: &Path, lines: &str, others: &[(&str, &str)]) -> Result<Keys, Error> {
     let config = directory.join("config");
