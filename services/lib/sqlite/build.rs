@@ -33,14 +33,8 @@ const OPTIONS: [(&str, &str); 15] = [
 ];
 
 /// Each patch is a text that occurs once in sqlite3.c, and the code to insert after it.
-const PATCHES: [(&str, &str); 5] = [
-    // Zeroes the unused middle of a page whose rows `rebuildPage` has packed. Even with `secure_delete`, old
-    // copies of the moved rows would stay there, and survive the deletion of those rows.
-    (
-        "  put2byte(&aData[hdr+5], pData - aData);\n  aData[hdr+7] = 0x00;\n",
-        "if( pPg->pBt->btsFlags & BTS_FAST_SECURE ) memset(pCellptr, 0, pData - pCellptr);",
-    ),
-    // The other patches call src/checksums.rs for a database with 12 reserved bytes per page.
+/// They call src/checksums.rs for a database with 12 reserved bytes per page.
+const PATCHES: [(&str, &str); 4] = [
     (
         "#define MAX_SECTOR_SIZE 0x10000\n",
         "void chatterbox_seal_page(u8*, u32, u32);
