@@ -57,6 +57,14 @@ impl Client {
         Ok(Self::with(base, account))
     }
 
+    /// Creates the owner, and opens sign-up to anyone. A trial admits none over HTTPS or through a proxy.
+    pub async fn open_sign_up(base: &str) -> Result<()> {
+        let owner = Self::sign_up(base, "owner").await?;
+        let open = json!({"sign_up": "open"});
+        wire::ask(base, owner.token(), "PATCH", "settings", open).await?;
+        Ok(())
+    }
+
     /// A client for an existing session.
     pub fn with(base: &str, account: Account) -> Self {
         Self {

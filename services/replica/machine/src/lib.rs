@@ -61,7 +61,7 @@ pub use model::applied::{Applied, AppliedEntry, ChunkHash, FileChange};
 pub use model::applied::{Registered, Registration};
 pub use model::entry_codec;
 pub use model::error::QueryError;
-pub use model::error::{BAD_PAGE, Error, WRONG_ROWS};
+pub use model::error::{DamageKind, Error};
 pub use model::failure::{Failure, Part, Step};
 pub use model::ids::{FileId, RoomId, Seq, UserId};
 pub use model::refusal::{ReadRefusal, RegistrationRefusal, all_refusals};

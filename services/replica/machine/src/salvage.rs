@@ -123,9 +123,9 @@ impl Salvage {
     }
 
     fn no_copy(&self) -> Error {
-        Error::Damaged {
-            path: self.directory.clone(),
-            found: "no readable copy is recent enough for the log".to_owned(),
-        }
+        Error::damaged(
+            &self.directory,
+            "no readable copy is recent enough for the log",
+        )
     }
 }

@@ -45,7 +45,7 @@ pub(crate) async fn wait_for_own(member: &Member) -> Arc<str> {
         let Some(shared) = shared else {
             return found;
         };
-        if &*found == machine::BAD_PAGE {
+        if damage.is_bad_page() {
             tracing::warn!("the damaged page has been overwritten from memory; check the disk");
             damage.forget(Duration::ZERO);
             continue;
@@ -76,7 +76,8 @@ async fn find_shared(member: &Member) -> Option<FailingEvents> {
                     reader.check_structure()?;
                     reader.failing_events()
                 };
-                failing = Some(member.pinned_states.inspect(check).await??);
+                let checked = member.pinned_states.inspect(check).await?;
+                failing = Some(checked.inspect_err(|error| member.signals.damage.note(error))?);
             }
             compare(member, round).await
         };

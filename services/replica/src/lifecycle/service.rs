@@ -398,10 +398,7 @@ async fn mark_state_damaged(data: &Path, found: &str) -> Result<(), Error> {
     let path = state_file(data);
     let found = found.to_owned();
     let marked = tokio::task::spawn_blocking(move || {
-        let why = machine::Error::Damaged {
-            path: path.clone(),
-            found,
-        };
+        let why = machine::Error::damaged(&path, found);
         machine::snapshot::condemn(&path, &why)
     });
     Ok(marked

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use machine::DamageKind;
 use paxos::ids::Slot;
 use tokio::sync::watch;
 
@@ -13,6 +14,8 @@ pub(crate) struct DamageReport(watch::Sender<Report>);
 struct Report {
     /// The first finding.
     found: Option<Arc<str>>,
+    /// Whether that finding is a page that SQLite rejects.
+    is_bad_page: bool,
     /// An entry needs a damaged page, or a table has wrong rows. The replica then serves no clients either.
     has_stopped_applying: bool,
     /// The time until which the findings of reads are ignored.
@@ -26,11 +29,11 @@ struct Report {
 impl DamageReport {
     /// Reports a failed read of the state. If the file seems damaged, `diagnosis/damage.rs` takes over.
     pub(crate) fn note(&self, error: &machine::Error) {
-        let machine::Error::Damaged { found, .. } = error else {
+        let machine::Error::Damaged { kind, found, .. } = error else {
             return;
         };
         // No later read would notice wrong rows, so no part of the state may stay in use.
-        if found.ends_with(machine::WRONG_ROWS) && !self.has_stopped_applying() {
+        if *kind == DamageKind::WrongRows && !self.has_stopped_applying() {
             return self.note_stopped_applying(found);
         }
         let is_first = self.0.send_if_modified(|report| {
@@ -40,6 +43,7 @@ impl DamageReport {
             let is_first = report.found.is_none() && !is_ignored;
             if is_first {
                 report.found = Some(found.as_str().into());
+                report.is_bad_page = *kind == DamageKind::BadPage;
             }
             is_first
         });
@@ -65,6 +69,10 @@ impl DamageReport {
     /// The damage that is being diagnosed or repaired.
     pub(crate) fn found(&self) -> Option<Arc<str>> {
         self.0.borrow().found.clone()
+    }
+
+    pub(crate) fn is_bad_page(&self) -> bool {
+        self.0.borrow().is_bad_page
     }
 
     pub(crate) fn has_stopped_applying(&self) -> bool {

@@ -165,8 +165,7 @@ impl Snapshots {
             return Ok((Arc::clone(snapshot), latest.took));
         }
         if let Some(found) = self.0.signals.damage.found() {
-            let (path, found) = (self.0.state.clone(), found.to_string());
-            return Err(machine::Error::Damaged { path, found }.into());
+            return Err(machine::Error::damaged(&self.0.state, found).into());
         }
         // Wait for a commit: the copy uses a separate connection, which sees only what is
         // committed.

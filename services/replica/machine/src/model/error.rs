@@ -13,10 +13,15 @@ use proto::Reason;
 use crate::model::failure::{Failure, Step};
 use crate::model::refusal::{CommandRefusal, ReadRefusal};
 
-/// The finding of an [`Error::Damaged`] when SQLite rejects a page.
-pub const BAD_PAGE: &str = "a page fails its checksum or is malformed";
-/// The end of the finding when a table can be read, but has other rows than were written.
-pub const WRONG_ROWS: &str = "does not match its fingerprint";
+/// The kind of an [`Error::Damaged`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum DamageKind {
+    /// SQLite rejects a page, so no statement can use it.
+    BadPage,
+    /// The pages can be read, but have other rows than were written. No later read would notice.
+    WrongRows,
+    Other,
+}
 
 /// Why the state machine cannot be used, or cannot continue.
 ///
@@ -69,7 +74,11 @@ pub enum Error {
     UnreleasedFormat { path: PathBuf, found: i32 },
     /// A checksum fails, SQLite finds the file malformed, or two rows contradict each other.
     #[error("{path} is damaged ({found})")]
-    Damaged { path: PathBuf, found: String },
+    Damaged {
+        path: PathBuf,
+        kind: DamageKind,
+        found: String,
+    },
     /// A step of an entry fails, because of a bug or because this file is damaged. Only other replicas
     /// can tell which.
     #[error("{0}")]
@@ -146,8 +155,10 @@ pub enum Error {
     /// The slot, or the number of its effects, exceeds the range of event ids.
     #[error("the effects of slot {slot} cannot be numbered: too many, or the slot is too high")]
     Unnumberable { slot: Slot },
-    /// The search index cannot be used. The state is not affected.
-    #[error("{path}: the search index cannot be used ({found}); it will be rebuilt automatically")]
+    /// The search index cannot be used. One connection reads both files, so SQLite does not tell which one failed.
+    #[error(
+        "cannot read {path} or the state that it indexes ({found}); the search index will be rebuilt"
+    )]
     SearchIndex {
         path: PathBuf,
         found: String,
@@ -190,6 +201,25 @@ pub enum Error {
 }
 
 impl Error {
+    /// An [`Error::Damaged`] of the kind [`DamageKind::Other`].
+    pub fn damaged(path: impl Into<PathBuf>, found: impl ToString) -> Self {
+        let (path, kind, found) = (path.into(), DamageKind::Other, found.to_string());
+        Self::Damaged { path, kind, found }
+    }
+
+    pub(crate) fn bad_page(path: impl Into<PathBuf>) -> Self {
+        Self::Damaged {
+            path: path.into(),
+            kind: DamageKind::BadPage,
+            found: "a page fails its checksum or is malformed".to_owned(),
+        }
+    }
+
+    pub(crate) fn wrong_rows(path: &Path, found: String) -> Self {
+        let (path, kind) = (path.to_path_buf(), DamageKind::WrongRows);
+        Self::Damaged { path, kind, found }
+    }
+
     /// Whether the file may be moved aside and rebuilt from the log or a snapshot. That is not
     /// allowed if the wrong directory may be mounted, a newer binary wrote the file, or the log
     /// itself is in doubt.
@@ -228,29 +258,16 @@ impl Error {
         let path = path.to_path_buf();
         match source.sqlite_error_code() {
             Some(ErrorCode::DiskFull) => Self::NoSpace { path },
-            Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase) => Self::Damaged {
-                path,
-                found: BAD_PAGE.to_owned(),
-            },
+            Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase) => Self::bad_page(path),
             Some(ErrorCode::CannotOpen) if matches!(path.try_exists(), Ok(false)) => {
-                Self::Damaged {
-                    path,
-                    found: "the file is missing".to_owned(),
-                }
+                Self::damaged(path, "the file is missing")
             }
-            Some(ErrorCode::SystemIoFailure) if is_short_read(&source) => Self::Damaged {
-                path,
-                found: "its WAL is truncated or missing".to_owned(),
-            },
+            Some(ErrorCode::SystemIoFailure) if is_short_read(&source) => {
+                Self::damaged(path, "its WAL is truncated or missing")
+            }
             // A value or a row that this binary never writes.
-            None if is_contradiction(&source) => Self::Damaged {
-                path,
-                found: source.to_string(),
-            },
-            Some(ErrorCode::ConstraintViolation) => Self::Damaged {
-                path,
-                found: source.to_string(),
-            },
+            None if is_contradiction(&source) => Self::damaged(path, source),
+            Some(ErrorCode::ConstraintViolation) => Self::damaged(path, source),
             _ => Self::Sqlite {
                 doing,
                 path,
@@ -315,10 +332,7 @@ impl StorageError {
     pub(crate) fn at(self, doing: &'static str, path: &Path) -> Error {
         match self {
             Self::Sqlite(source) => Error::sqlite(doing, path, source),
-            Self::Damaged(found) => Error::Damaged {
-                path: path.to_path_buf(),
-                found,
-            },
+            Self::Damaged(found) => Error::damaged(path, found),
             Self::Other(error) => error,
         }
     }

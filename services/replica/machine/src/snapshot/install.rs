@@ -245,9 +245,7 @@ mod tests {
         for steps in 0..=STEPS.len() {
             let (directory, _, new) = prepared();
             let state = directory.path().join("state.db");
-            let found = "a row contradicts another".to_owned();
-            let path = state.clone();
-            condemn(&state, &Error::Damaged { path, found }).unwrap();
+            condemn(&state, &Error::damaged(&state, "a row contradicts another")).unwrap();
             let error = Machine::open(&state).unwrap_err();
             assert!(error.is_replaceable(), "{error}");
             assert!(error.to_string().contains("a row contradicts"), "{error}");

@@ -47,10 +47,10 @@ pub(crate) fn require_not_condemned(state: &Path) -> Result<(), Error> {
     let found = durable::read_checked(&mark)?
         .and_then(|bytes| String::from_utf8(bytes).ok())
         .unwrap_or_else(|| "the reason cannot be read".to_owned());
-    Err(Error::Damaged {
-        path: state.to_path_buf(),
-        found: format!("marked as damaged earlier: {found}"),
-    })
+    Err(Error::damaged(
+        state,
+        format!("marked as damaged earlier: {found}"),
+    ))
 }
 
 /// Where [`set_aside`] puts a state.

@@ -78,8 +78,7 @@ pub(crate) fn find_mixed_versions(
         }
         None => EVENT_TABLES.iter().find_map(later_event)?,
     };
-    let path = path.to_path_buf();
-    Some(Error::Damaged { path, found })
+    Some(Error::damaged(path, found))
 }
 
 pub(crate) fn check_at_open(connection: &Connection, path: &Path) -> Result<(), Error> {
@@ -227,7 +226,7 @@ pub(crate) fn failing_events(connection: &Connection) -> Result<FailingEvents, S
 
 pub(crate) fn check_structure(connection: &Connection, path: &Path) -> Result<(), Error> {
     schema::check(connection, path, "PRAGMA integrity_check(1)")?;
-    fingerprints::require_true(connection).map_err(|error| error.at("check", path))
+    fingerprints::require_true(connection, path)
 }
 
 pub(crate) fn require_events_intact(connection: &Connection) -> Result<(), StorageError> {

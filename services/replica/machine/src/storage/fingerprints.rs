@@ -8,6 +8,7 @@
 //! Must hold: every commit leaves the fingerprints true. Tests: tests/simulation/life checks that for all commands.
 
 use std::ffi::CStr;
+use std::path::Path;
 
 use paxos::config::Configuration;
 use paxos::entry::Chain;
@@ -17,7 +18,7 @@ use rusqlite::types::FromSql;
 use sqlite::{RowHasher, RowSums, Tables};
 
 use crate::model::applied::Applied;
-use crate::model::error::{StorageError, WRONG_ROWS};
+use crate::model::error::{Error, StorageError};
 use crate::model::ids::{from_sql, to_sql};
 use crate::storage::schema;
 use crate::storage::sql::Sql as _;
@@ -134,18 +135,25 @@ pub(crate) fn sum(connection: &Connection, table: &Table) -> rusqlite::Result<i6
 }
 
 /// Checks each table that has a fingerprint. The caller must be in a transaction if the file is in use.
-pub(crate) fn require_true(connection: &Connection) -> Result<(), StorageError> {
-    let outdated = |table: &str| StorageError::Damaged(format!("the table {table} {WRONG_ROWS}"));
+pub(crate) fn require_true(connection: &Connection, path: &Path) -> Result<(), Error> {
+    let outdated = find_outdated(connection).map_err(|error| error.at("check", path))?;
+    outdated.map_or(Ok(()), |table| {
+        let found = format!("the table {table} does not match its fingerprint");
+        Err(Error::wrong_rows(path, found))
+    })
+}
+
+fn find_outdated(connection: &Connection) -> Result<Option<&'static str>, StorageError> {
     let applied = schema::read_applied(connection)?;
     if stored_applied(connection).is_some_and(|stored| stored != applied) {
-        return Err(outdated("applied"));
+        return Ok(Some("applied"));
     }
     for table in tables::all()? {
         if let Some(stored) = stored_sum(connection, table)
             && stored != sum(connection, table)?
         {
-            return Err(outdated(&table.name));
+            return Ok(Some(&table.name));
         }
     }
-    Ok(())
+    Ok(None)
 }

@@ -12,7 +12,7 @@ use rusqlite::{Connection, params_from_iter};
 
 use crate::limits;
 use crate::model::applied::Applied;
-use crate::model::error::{BAD_PAGE, Error, StorageError};
+use crate::model::error::{Error, StorageError};
 use crate::model::ids::from_sql;
 use crate::storage::sql::Sql as _;
 use crate::storage::{checksum, fingerprints};
@@ -80,13 +80,19 @@ pub(crate) fn check(connection: &Connection, path: &Path, pragma: &str) -> Resul
     if found == "ok" {
         return Ok(());
     }
-    // A finding may follow a line with the name of the database. Code 11 is `SQLITE_CORRUPT`.
-    let found = match found.lines().last().unwrap_or_default() {
-        unreadable if unreadable.ends_with("error code=11") => BAD_PAGE.to_owned(),
-        other => other.to_owned(),
-    };
-    let path = path.to_path_buf();
-    Err(Error::Damaged { path, found })
+    // A finding may follow a line with the name of the database.
+    let found = found.lines().last().unwrap_or_default();
+    // SQLite's texts for a page of a B-tree, a page of a list and a pointer map that it cannot read.
+    let unreadable = [
+        "unable to get the page",
+        "failed to get page",
+        "Failed to read ptrmap",
+    ];
+    Err(match unreadable.iter().any(|text| found.contains(text)) {
+        true => Error::bad_page(path),
+        // Each page passes its checksum, but they contradict each other: the disk has lost a write.
+        false => Error::wrong_rows(path, found.to_owned()),
+    })
 }
 
 /// Whether the file is empty: without tables, and without another application's id or version.
@@ -212,10 +218,10 @@ pub(crate) fn require_format(connection: &Connection, path: &Path) -> Result<(),
     let has_checksums = sqlite::has_checksums(connection);
     let has_checksums = has_checksums.map_err(|source| Error::sqlite("read", path, source))?;
     if found == limits::FORMAT_VERSION && !has_checksums {
-        return Err(Error::Damaged {
-            path: path.to_path_buf(),
-            found: "its header says that its pages have no checksums".to_owned(),
-        });
+        return Err(Error::damaged(
+            path,
+            "its header says that its pages have no checksums",
+        ));
     }
     Ok(())
 }

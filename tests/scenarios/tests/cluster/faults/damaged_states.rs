@@ -226,6 +226,40 @@ async fn does_not_spread_a_lost_write() -> Result<()> {
     .await
 }
 
+/// Only the table's page is outdated, so it contradicts its index. The repair waits for the third voter.
+#[tokio::test(flavor = "multi_thread")]
+async fn answers_nothing_from_a_reverted_page_during_the_repair() -> Result<()> {
+    let (mut cluster, mut alice, history) = stopped(3).await?;
+    for replica in &mut cluster.replicas[..2] {
+        let (path, page) = (
+            replica.data.join("state.db"),
+            root_page(&replica.data, "members")?,
+        );
+        let mut bytes = fs::read(&path)?;
+        rusqlite::Connection::open(&path)?.execute_batch("DELETE FROM members")?;
+        bytes[page.clone()].copy_from_slice(&fs::read(&path)?[page]);
+        fs::write(&path, bytes)?;
+        replica.process.restart()?;
+    }
+    let third_voter = async {
+        cluster
+            .until_shown(TIMEOUT, &["in index", "waits for r3"])
+            .await?;
+        // The client tries again several times meanwhile.
+        sleep(Duration::from_secs(5)).await;
+        cluster.replicas[2].process.restart()
+    };
+    let post = alice.send_until_acked(GENERAL, "meanwhile", 2 * TIMEOUT);
+    let (reply, ()) = tokio::try_join!(post, third_voter)?;
+    ensure!(
+        matches!(reply, Reply::Ack { seq, .. } if seq == history.len() as u64 + 1),
+        "{reply:?}"
+    );
+    cluster.until_healthy(TIMEOUT).await?;
+    ensure!(alice.whole_history(GENERAL).await?.starts_with(&history));
+    cluster.end_with_deep_check().map(drop)
+}
+
 /// No checksum or fingerprint shows the change, as after a bug on one replica.
 #[tokio::test(flavor = "multi_thread")]
 async fn replaces_a_state_that_differs_from_the_majority() -> Result<()> {

@@ -602,11 +602,7 @@ async fn serves_the_chat_behind_each_proxy_of_the_manual() -> Result<()> {
         key_pem: key.serialize_pem(),
         login: login.local_addr()?.port(),
     };
-    // A trial admits no sign-up through a proxy.
-    let gateway = &environment.cluster.gateway_urls[0];
-    let owner = Client::sign_up(gateway, "owner").await?;
-    let open = json!({"sign_up": "open"});
-    wire::ask(gateway, owner.token(), "PATCH", "settings", open).await?;
+    Client::open_sign_up(&environment.cluster.gateway_urls[0]).await?;
     tokio::spawn(serve_login(login));
     let checks = installed
         .iter()

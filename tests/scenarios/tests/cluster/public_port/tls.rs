@@ -11,7 +11,7 @@ use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
 use scenarios::client::GENERAL;
 use scenarios::{Client, Cluster, Process, Service, ports, process};
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
 use tokio::process::Command;
@@ -112,17 +112,7 @@ async fn serves_https_and_reloads_certificates() -> Result<()> {
     let plain = reqwest::get(format!("{}/health/live", cluster.gateway_urls[0])).await?;
     let hsts = plain.headers().get("strict-transport-security");
     ensure!(hsts.is_none(), "HSTS over plain HTTP");
-    // A trial admits no sign-up over HTTPS.
-    let owner = Client::sign_up(&cluster.gateway_urls[0], "owner").await?;
-    let open = json!({"sign_up": "open"});
-    wire::ask(
-        &cluster.gateway_urls[0],
-        owner.token(),
-        "PATCH",
-        "settings",
-        open,
-    )
-    .await?;
+    Client::open_sign_up(&cluster.gateway_urls[0]).await?;
 
     let port = ports::free();
     let service = Service::gateway("encrypted", port, &cluster.membership_url)

@@ -71,7 +71,7 @@ impl Reader {
     pub fn check_pages(&mut self) -> Result<(), Error> {
         self.check_one_version(|connection, path| {
             schema::check(connection, path, "PRAGMA quick_check(1)")?;
-            fingerprints::require_true(connection).map_err(|error| error.at("check", path))
+            fingerprints::require_true(connection, path)
         })
     }
 
