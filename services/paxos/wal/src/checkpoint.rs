@@ -35,7 +35,7 @@ thread_local! {
 /// would parse a statement each time. Call this after `PRAGMA wal_autocheckpoint`, which removes
 /// the hook.
 pub(crate) fn count_frames(connection: &Connection) {
-    fn note(_: &rusqlite::hooks::Wal, frames: c_int) -> rusqlite::Result<()> {
+    fn note(_: &mut rusqlite::hooks::Wal, frames: c_int) -> rusqlite::Result<()> {
         FRAMES.set(u64::try_from(frames).unwrap_or(0));
         Ok(())
     }

@@ -13,7 +13,6 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use paxos::ids::Slot;
-use rusqlite::types::ToSqlOutput;
 use rusqlite::{Connection, params_from_iter};
 
 use crate::error::Error;
@@ -155,7 +154,7 @@ fn copy_tables(from: &Connection, to: &Connection) -> rusqlite::Result<()> {
         let mut rows = select.query([])?;
         while let Some(row) = rows.next()? {
             let values =
-                (0..columns).map(|column| ToSqlOutput::Borrowed(row.get_ref_unwrap(column)));
+                (0..columns).map(|column| row.get_ref_unwrap(column));
             insert.execute(params_from_iter(values))?;
         }
     }

@@ -278,8 +278,7 @@ impl Error {
 }
 
 fn is_short_read(error: &rusqlite::Error) -> bool {
-    let code = error.sqlite_error().map(|error| error.extended_code);
-    code == Some(rusqlite::ffi::SQLITE_IOERR_SHORT_READ)
+    error.sqlite_extended_error_code() == Some(rusqlite::ffi::SQLITE_IOERR_SHORT_READ)
 }
 
 const fn is_contradiction(error: &rusqlite::Error) -> bool {

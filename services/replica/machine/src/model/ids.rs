@@ -4,7 +4,7 @@ use std::fmt;
 
 use paxos::ids::Slot;
 use rusqlite::ToSql;
-use rusqlite::types::ToSqlOutput;
+use rusqlite::types::Assign;
 
 use crate::limits;
 use crate::model::error::StorageError;
@@ -62,26 +62,26 @@ impl fmt::Display for RoomId {
 
 // These implementations let statements bind an id directly, without calling `to_sql`.
 impl ToSql for UserId {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(to_sql(self.0).into())
+    fn to_sql(&self, parameter: Assign<'_>) -> rusqlite::Result<()> {
+        parameter.assign_int(to_sql(self.0))
     }
 }
 
 impl ToSql for RoomId {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(to_sql(self.0).into())
+    fn to_sql(&self, parameter: Assign<'_>) -> rusqlite::Result<()> {
+        parameter.assign_int(to_sql(self.0))
     }
 }
 
 impl ToSql for Seq {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(to_sql(self.0).into())
+    fn to_sql(&self, parameter: Assign<'_>) -> rusqlite::Result<()> {
+        parameter.assign_int(to_sql(self.0))
     }
 }
 
 impl ToSql for FileId {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(to_sql(self.0).into())
+    fn to_sql(&self, parameter: Assign<'_>) -> rusqlite::Result<()> {
+        parameter.assign_int(to_sql(self.0))
     }
 }
 

@@ -1,6 +1,6 @@
 //! Copies the rows of one table in the order of their keys, from copies that each have unreadable parts.
 
-use rusqlite::types::{ToSqlOutput, Value};
+use rusqlite::types::Value;
 use rusqlite::{Connection, ErrorCode, Row, params_from_iter};
 
 use crate::model::error::StorageError;
@@ -134,7 +134,7 @@ impl TableCopy<'_> {
 
     fn insert(&self, row: &Row<'_>) -> Result<(), StorageError> {
         let columns = 0..row.as_ref().column_count();
-        let values = columns.map(|column| ToSqlOutput::Borrowed(row.get_ref_unwrap(column)));
+        let values = columns.map(|column| row.get_ref_unwrap(column));
         let mut insert = self.target.prepare_cached(&self.table.insert)?;
         insert.execute(params_from_iter(values))?;
         Ok(())

@@ -5,7 +5,7 @@
 //! below, and tests/suite/storage/damage.rs.
 
 use rusqlite::Row;
-use rusqlite::types::{ToSqlOutput, ValueRef};
+use rusqlite::types::ValueRef;
 
 use crate::model::error::StorageError;
 use crate::model::ids;
@@ -39,10 +39,9 @@ pub(crate) fn feed(value: ValueRef<'_>, mut sink: impl FnMut(&[u8])) -> Result<(
 /// The columns of a new row, followed by their checksum.
 pub(crate) fn with_crc<'a>(
     row: &'a [ValueRef<'a>],
-) -> Result<impl Iterator<Item = ToSqlOutput<'a>>, StorageError> {
+) -> Result<impl Iterator<Item = ValueRef<'a>>, StorageError> {
     let crc = ValueRef::Integer(crc_of(row.iter().copied())?);
-    let values = row.iter().copied().chain([crc]);
-    Ok(values.map(ToSqlOutput::Borrowed))
+    Ok(row.iter().copied().chain([crc]))
 }
 
 /// Checks the first `columns` columns of a row against the checksum in the next one.

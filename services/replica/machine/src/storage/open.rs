@@ -120,7 +120,7 @@ pub(crate) fn take_wal_pages() -> Option<u32> {
 /// Runs a checkpoint after a commit if the WAL has become too long. It replaces SQLite's own
 /// `wal_autocheckpoint`, which would hide a failed sync; the next sync would then succeed without
 /// writing anything.
-fn checkpoint_when_long(wal: &Wal, pages: c_int) -> rusqlite::Result<()> {
+fn checkpoint_when_long(wal: &mut Wal, pages: c_int) -> rusqlite::Result<()> {
     let pages = u32::try_from(pages).unwrap_or(0);
     WAL_PAGES.set(Some(pages));
     if pages < limits::CHECKPOINT_PAGES_MAX {
