@@ -45,6 +45,7 @@ macro_rules! queries {
 
 queries! {
     GetJobs(GetJobsRequest) -> GetJobsResponse;
+    ListOwners(ListOwnersRequest) -> ListOwnersResponse;
     ListGroups(ListGroupsRequest) -> ListGroupsResponse;
     GetTeam(GetTeamRequest) -> GetTeamResponse;
     GetTeamChanges(GetTeamChangesRequest) -> TeamChanges;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::v1::{
-    Command, CreateInvitationWithTerms, RestoreAccess, Role, command, record_transfer,
+    Command, CreateInvitationWithTerms, RecordBackup, RestoreAccess, Role, command, record_backup, record_transfer,
     restore_access,
 };
 
@@ -66,6 +66,13 @@ pub fn batch_version_needed(command: &Command) -> u32 {
         {
             15
         }
+        Some(
+            command::Body::ReportProblem(_)
+            | command::Body::RecordBackup(RecordBackup {
+                kind: Some(record_backup::Kind::ServerSettings(_)),
+                ..
+            }),
+        ) => 15,
         _ => BATCH_VERSION_PREVIOUS,
     }
 }

@@ -77,15 +77,15 @@ impl Settings {
     }
 }
 
-/// Checks a location, and the variables that an archiver would inherit from this process.
-pub fn check_environment(location: &str) -> anyhow::Result<()> {
+/// Checks the variables that an archiver would inherit from this process.
+pub fn check_environment() -> anyhow::Result<()> {
     let names = [
         "CHATTERBOX_ARCHIVE_WINDOW",
         "CHATTERBOX_ARCHIVE_SHORTEN_WINDOW",
         "CHATTERBOX_ARCHIVE_BASE_EVERY",
     ];
     window_options(names.map(|name| std::env::var(name).ok()))?;
-    open_store(location).map(drop)
+    open_store(&std::env::var("CHATTERBOX_ARCHIVE_TO")?).map(drop)
 }
 
 fn open_store(location: &str) -> anyhow::Result<Store> {

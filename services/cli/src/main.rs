@@ -8,7 +8,7 @@ use std::process::ExitCode;
 
 fn main() -> ExitCode {
     chatterbox::abort_on_panic();
-    ops::version::set_commit(commit::hash!());
+    ops::version::set_build(commit::hash!(), cfg!(feature = "shared-build"));
     let args: Vec<OsString> = std::env::args_os().collect();
     // COMPAT(1.1): the manifests of 1.1.0 start services through the links `replica`, `gateway` and
     // `membership`. Delete the links from the image, the packages and the build directories.

@@ -1,5 +1,6 @@
 //! Creates the state of each feature, and connects the features to the core and to each other.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use gateway_chat::Chat;
@@ -8,6 +9,7 @@ use gateway_core::app::App;
 use gateway_core::state::BaseState;
 use gateway_integrations::Integrations;
 use gateway_notifications::Notifications;
+use gateway_notifications::problems::Watch;
 use gateway_shared::credentials::passwords::Passwords;
 use gateway_shared::files::Files;
 use gateway_shared::jobs::Jobs;
@@ -32,8 +34,8 @@ pub(crate) struct Features {
 }
 
 impl Features {
-    /// Creates the state and starts the features' background tasks.
-    pub(crate) fn start(app: &App) -> Arc<Self> {
+    /// Creates the state and starts the features' background tasks. `program` is the `chatterbox` binary.
+    pub(crate) fn start(app: &App, program: Option<PathBuf>) -> Arc<Self> {
         let App {
             options,
             replicas,
@@ -68,12 +70,14 @@ impl Features {
         let jobs = crate::jobs::start(
             options, replicas, &files, presence, &senders, &sign_in, &slack,
         );
+        let mailer = senders.mailer.clone();
+        let problems = Watch::start(program, options, replicas, mailer, &app.stopping);
         let bots = Arc::new(slack.clone());
         Arc::new(Self {
             base: BaseState(auth.clone()),
             chat: Chat::new(auth, &passwords, &files, &senders, &presence.huddles),
             integrations: Integrations::new(auth, options.clone(), outgoing, bots),
-            notifications: Notifications::new(auth, senders),
+            notifications: Notifications::new(auth, senders, problems),
             sign_in,
             slack,
             transfers: Transfers::new(auth, options, &files),

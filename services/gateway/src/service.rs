@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::io;
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 
@@ -61,7 +62,7 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
         }
         let listener = ops::net::bind(&options.listen, "CHATTERBOX_GATEWAY_LISTEN").await?;
         tracing::info!(address = options.listen, "listening");
-        Ok(run(options, listener, shutdown).await?)
+        Ok(serve(options, listener, std::env::current_exe().ok(), shutdown).await?)
     })
 }
 
@@ -72,6 +73,11 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
 ///
 /// If a certificate is invalid, or if the public port or the one for metrics fails.
 pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<(), Error> {
+    serve(options, listener, None, stop).await
+}
+
+/// `program` is the `chatterbox` binary, which checks the cluster for problems. A test's binary cannot.
+async fn serve(options: Options, listener: TcpListener, program: Option<PathBuf>, stop: Stop) -> Result<(), Error> {
     let tls = tls::Mutual::start(&options.tls, tls::Role::Gateway)?;
     let certificate = match options.public_tls.as_os_str().is_empty() {
         true => None,
@@ -80,7 +86,7 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
     let (internal, public) = (tls.clone(), certificate.clone());
     let background = Background::start().map_err(Error::Background)?;
     let app = App::start(options, tls, background);
-    let features = Features::start(&app);
+    let features = Features::start(&app, program);
     app.follow_cluster(Box::new(features.jobs.clone()), features.slack.wakeups());
     let served = Stop::new();
     let measured = Arc::clone(&app);

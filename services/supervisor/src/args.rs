@@ -3,10 +3,12 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use crate::servers::entry;
+use crate::entry;
 use clap::Args;
 use cluster_client::args::DataArgs;
 use cluster_client::backup::keys::RecipientArgs;
+
+pub(crate) const TRIAL_VARIABLE: &str = "CHATTERBOX_TRIAL";
 
 #[derive(Debug, Args)]
 pub struct UpArgs {
@@ -34,7 +36,7 @@ pub struct UpArgs {
     #[arg(long, value_parser = clap::value_parser!(u16).range(0..=65_000), value_name = "PORT")]
     pub metrics: Option<u16>,
     /// Archive all changes continuously to a directory or to s3://BUCKET/FOLDER. Needs --recipient.
-    /// Pass both options at every start.
+    /// Both are remembered. Use "" to turn archiving off.
     #[arg(long, env = "CHATTERBOX_ARCHIVE_TO", value_name = "ARCHIVE")]
     pub archive_to: Option<String>,
     #[command(flatten)]
@@ -44,7 +46,7 @@ pub struct UpArgs {
     pub plain: bool,
     /// Let anyone on this computer sign up without a link or an invitation. This is never
     /// remembered: `up` without it ends a running trial.
-    #[arg(long, env = crate::trial::VARIABLE, value_parser = switch)]
+    #[arg(long, env = TRIAL_VARIABLE, value_parser = switch)]
     pub trial: bool,
     /// Run in the foreground until Ctrl+C.
     #[arg(long)]
@@ -75,7 +77,7 @@ pub struct ServerArgs {
     /// Keep the leader in this zone when possible. Use "" for no preference.
     #[arg(long, value_name = "NAME", value_parser = entry::zone)]
     pub leader_zone: Option<String>,
-    /// Email address for the CA's notices.
+    /// Contact address for the account at the CA.
     #[arg(long, value_name = "ADDRESS", value_parser = email)]
     pub acme_email: Option<String>,
     /// Directory URL of the ACME server [default: Let's Encrypt].
@@ -109,7 +111,7 @@ fn switch(text: &str) -> anyhow::Result<bool> {
     }
 }
 
-fn domain(text: &str) -> anyhow::Result<String> {
+pub(crate) fn domain(text: &str) -> anyhow::Result<String> {
     if text.is_empty() {
         return Ok(String::new());
     }
@@ -120,7 +122,7 @@ fn domain(text: &str) -> anyhow::Result<String> {
     entry::dns_name(text)
 }
 
-fn email(text: &str) -> anyhow::Result<String> {
+pub(crate) fn email(text: &str) -> anyhow::Result<String> {
     let is_address = text.len() <= 254 && text.contains('@') && !text.contains([' ', ',']);
     anyhow::ensure!(
         text.is_empty() || is_address,
@@ -129,7 +131,7 @@ fn email(text: &str) -> anyhow::Result<String> {
     Ok(text.to_owned())
 }
 
-fn directory(text: &str) -> anyhow::Result<String> {
+pub(crate) fn directory(text: &str) -> anyhow::Result<String> {
     anyhow::ensure!(
         text.is_empty() || (text.starts_with("https://") && text.len() <= 500),
         "use a URL that begins with https://"
@@ -147,6 +149,21 @@ pub struct JoinArgs {
     pub token: Option<String>,
     #[command(flatten)]
     pub up: UpArgs,
+}
+
+#[derive(Debug, Args)]
+pub struct SetArgs {
+    /// A name from `chatterbox settings` and its value, such as smtp_url=smtps://mail.example.org.
+    ///
+    /// An empty value restores the default. Without `=`, the value is read from standard input, which
+    /// keeps a password out of the process list.
+    #[arg(value_name = "NAME=VALUE", required = true)]
+    pub assignments: Vec<String>,
+    /// How long to wait until all servers have applied the change.
+    #[arg(long, default_value_t = 120, value_name = "SECONDS")]
+    pub timeout: u64,
+    #[command(flatten)]
+    pub data: DataArgs,
 }
 
 #[derive(Debug, Args)]

@@ -30,11 +30,12 @@ struct Child {
 
 impl Child {
     fn is(&self, spec: &Spec) -> bool {
-        let Some(pid) = self.adopted else {
+        let adopted = self.adopted.filter(|pid| running::is_service(*pid, &spec.log));
+        let Some(pid) = adopted.filter(|_| self.spec == *spec) else {
             return self.spec == *spec;
         };
         let found = running::environment(pid).unwrap_or_default();
-        let has = |(name, value): (&String, &String)| found.get(name) == Some(value);
+        let has = |(name, value): (&String, &String)| found.get(name).map_or("", String::as_str) == value;
         running::runs_this_program(pid) && spec.env.iter().all(has)
     }
 }
@@ -45,14 +46,14 @@ pub(crate) struct Children {
 }
 
 impl Children {
-    /// `adopted`: the processes that outlived the previous supervisor, with their ids.
-    pub(crate) fn new(state: SharedState, adopted: Vec<(Spec, u32)>) -> Self {
+    pub(crate) const fn new(state: SharedState) -> Self {
         let running = BTreeMap::new();
-        let mut children = Self { state, running };
-        for (spec, pid) in adopted {
-            children.start(spec, Some(pid));
-        }
-        children
+        Self { state, running }
+    }
+
+    /// Takes over a process that outlived the previous supervisor. `spec` is how it restarts.
+    pub(crate) fn adopt(&mut self, spec: Spec, pid: u32) {
+        self.start(spec, Some(pid));
     }
 
     /// Starts the `wanted` processes that do not run, and stops all others.
@@ -72,14 +73,14 @@ impl Children {
         });
     }
 
-    /// The first of the `wanted` processes that runs with other settings or another program version.
-    pub(crate) fn outdated<'a>(&self, wanted: &'a [Spec]) -> Option<&'a Spec> {
+    /// The `wanted` processes that run with other settings or another program version.
+    pub(crate) fn outdated<'a>(&self, wanted: &'a [Spec]) -> Vec<&'a Spec> {
         let is_current = |spec: &Spec| {
             self.running
                 .get(&spec.process.name)
                 .is_none_or(|one| one.is(spec))
         };
-        wanted.iter().find(|spec| !is_current(spec))
+        wanted.iter().filter(|spec| !is_current(spec)).collect()
     }
 
     pub(crate) async fn restart(&mut self, spec: &Spec) {

@@ -18,12 +18,7 @@ const PAUSE: Duration = Duration::from_millis(20);
 pub async fn run(args: &DataArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let started = Instant::now();
     let Some(state) = State::load(&args.data)? else {
-        output.line(&format!(
-            "No cluster is running in {}{}.",
-            args.data.display(),
-            elsewhere()
-        ))?;
-        return Ok(ExitCode::SUCCESS);
+        bail!("there is no cluster in {}{}", args.data.display(), elsewhere());
     };
     let data = args
         .data

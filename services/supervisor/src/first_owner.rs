@@ -2,14 +2,15 @@
 
 use std::path::Path;
 
-use cluster_client::args::{ClusterArgs, DataArgs};
-use cluster_client::local::plan::PACKAGE_DATA;
+use cluster_client::args::ClusterArgs;
+use cluster_client::local::kind::Kind;
 use cluster_client::local::server_file::Local;
 use cluster_client::local::state::State;
-use cluster_client::terminal::{Output, shell_word};
+use cluster_client::status::remedies::for_directory;
+use cluster_client::terminal::Output;
 use cluster_client::{leader, owner, setup_link};
 
-use crate::{reach, trial};
+use crate::{network, reach, trial};
 
 /// Prints a setup link, unless the team has an owner. The cluster must be ready.
 ///
@@ -38,11 +39,7 @@ async fn text(data: &Path, is_logged: bool) -> anyhow::Result<Option<String>> {
     if trial::is_on(data) {
         return Ok(Some(trial::NOTICE.to_owned()));
     }
-    let cluster = ClusterArgs {
-        data: DataArgs { data: data.into() },
-        membership: None,
-        replica: Vec::new(),
-    };
+    let cluster = ClusterArgs::local(data);
     if owner::exists(leader::connect(&cluster).await?).await? {
         return Ok(None);
     }
@@ -62,22 +59,15 @@ async fn text(data: &Path, is_logged: bool) -> anyhow::Result<Option<String>> {
 }
 
 fn command(data: &Path) -> String {
-    match data == Path::new(PACKAGE_DATA) {
-        true => "sudo chatterbox setup-link".to_owned(),
-        false => format!(
-            "chatterbox setup-link --data {}",
-            shell_word(data.display())
-        ),
-    }
+    for_directory("`chatterbox setup-link`", data).replace('`', "")
 }
 
 /// The URL at which users open the local cluster in `data`.
 pub fn page_url(data: &Path) -> anyhow::Result<String> {
     let state = State::require(data)?;
-    let host = Local::load(data)?.and_then(|local| local.server().public_host.parse().ok());
-    let plan = state.plan.host(host);
+    let public_url = Local::load(data)?.and_then(|local| local.look_up(Kind::Gateway, "public_url"));
     // With a domain, the state has a URL of its own.
-    let urls = reach::urls(&plan, &reach::own_addresses());
-    let on_network = urls.into_iter().find(|_| state.url == plan.url());
-    Ok(state.public_url.or(on_network).unwrap_or(state.url))
+    let urls = reach::urls(&state.plan, &network::own_addresses());
+    let on_network = urls.into_iter().find(|_| state.url == state.plan.url());
+    Ok(public_url.or(on_network).unwrap_or(state.url))
 }

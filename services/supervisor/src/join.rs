@@ -6,33 +6,32 @@
 
 use std::io::{BufRead as _, IsTerminal as _};
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use crate::servers::entry;
-use crate::servers::token::Token;
 use anyhow::{Context as _, bail, ensure};
-use cluster_client::args::{ClusterArgs, DataArgs};
+use cluster_client::args::ClusterArgs;
 use cluster_client::local::plan::{LOCAL_CLUSTER, Plan, REPLICAS_MAX};
 use cluster_client::local::roster;
 use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::settings::{self, Scope};
 use cluster_client::local::state::{Lock, State};
-use cluster_client::servers::is_removed;
+use cluster_client::servers::probe_pinned;
 use cluster_client::terminal::Output;
 use cluster_client::{leader, remote};
 use proto::v1::servers_client::ServersClient;
-use proto::v1::{AddServerRequest, AddServerResponse, ListUsersRequest, SyncRosterRequest};
+use proto::v1::{AddServerRequest, AddServerResponse, ListUsersRequest, Machine, SyncRosterRequest};
 use tls::Pin;
 use tls::authority::Authority;
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
 
-use crate::archiving::CheckArchive;
 use crate::args::JoinArgs;
-use crate::server_ready::SERVER_PORT;
-use crate::{server_setup, slots, trial, up};
+use crate::slots::new_authority;
+use crate::token::{SERVER_PORT, Token};
+use crate::{entry, network, setup, slots, trial, up};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The cluster checks this server's port, its own leader and a server with the same name.
@@ -41,18 +40,8 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(18);
 const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
 
-fn work_directory(data: &Path) -> PathBuf {
-    server_file::directory(data).join("joining")
-}
-
-/// Where the new CA waits until the supervisor installs it.
-pub(crate) fn new_authority(data: &Path) -> PathBuf {
-    work_directory(data).join("ca")
-}
-
 pub async fn run(
     args: JoinArgs,
-    check_archive: CheckArchive,
     output: &mut Output,
 ) -> anyhow::Result<ExitCode> {
     ensure!(
@@ -64,25 +53,28 @@ pub async fn run(
         .with_context(|| format!("`{}` is not the address of a server", args.address))?;
     let token = read_token(args.token.as_deref(), output)?;
     let data = up::prepare_directory(&args.up.data.data)?;
-    tls::create_directory(&work_directory(&data))?;
-    let joining = tls::lock(&work_directory(&data));
+    let work = server_file::directory(&data).join("joining");
+    tls::create_directory(&work)?;
+    let joining = tls::lock(&work);
     let known = Local::load(&data)?;
     let is_member = match &known {
-        // It may have been removed while it was off.
-        Some(local) if !local.is_removed() => {
-            !is_removed(&address, vec![token.pin], local.own.clone()).await
+        Some(local) if local.exclusion().is_some() => false,
+        Some(local) if !roster::has_grown(&local.roster) => {
+            Pin::of_authorities(&local.server().authority).contains(&token.pin)
         }
-        _ => false,
+        // It may have been removed while it was off.
+        Some(local) => !probe_pinned(&address, vec![token.pin], &local.own).await.is_some_and(|one| one.removed),
+        None => false,
     };
     match known {
         Some(local) if is_member => {
             Box::pin(exchange_rosters(&data, &local, &address, token.pin)).await?;
             output.line("This server already belongs to the cluster.")?;
         }
-        former => Box::pin(enter(&args, &data, &address, &token, former, output)).await?,
+        before => Box::pin(enter(&args, &data, &address, &token, before, output)).await?,
     }
     drop(joining);
-    Box::pin(up::start(args.up, up::Purpose::Join, check_archive, output)).await
+    Box::pin(up::start(args.up, up::Purpose::Join, output)).await
 }
 
 /// Servers whose addresses have all changed at once cannot find each other. A repeated `join` tells this
@@ -98,9 +90,12 @@ async fn exchange_rosters(
     let mut creator = creator.cloned().with_context(|| {
         format!(
             "this server already belongs to a cluster, and the token is not from one of its servers. \
-             To leave that cluster, run `chatterbox server remove {}`, stop this server, and delete \
-             its data with `chatterbox purge`",
-            local.server().name
+             To leave that cluster, {}delete this server's data with `chatterbox down` and \
+             `chatterbox purge`",
+            match roster::members(&local.roster).len() {
+                1 => String::new(),
+                _ => format!("run `chatterbox server remove {}`, and then ", local.server().name),
+            }
         )
     })?;
     let (host, port) = ops::net::host_and_port(address).context("invalid address")?;
@@ -137,24 +132,27 @@ fn read_token(given: Option<&str>, output: &mut Output) -> anyhow::Result<Token>
     token.trim_start_matches('\u{feff}').parse()
 }
 
-/// `former`: the roster of the cluster that this server was removed from.
+/// `before`: the roster that this server has had so far.
 async fn enter(
     args: &JoinArgs,
     data: &Path,
     address: &str,
     token: &Token,
-    former: Option<Local>,
+    before: Option<Local>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let state = State::load(data)?;
+    let is_running = Lock::is_held(data)?;
+    // A cluster that this server was removed from, or that it is a copy in.
+    let former = before.as_ref().filter(|local| roster::has_grown(&local.roster));
     let plan = match &state {
-        Some(state) if Lock::is_held(data)? => {
-            state.require_roster_support()?;
+        Some(state) if is_running => {
+            state.require_current_supervisor(data)?;
             state.plan.clone()
         }
-        _ => up::plan(&args.up, state.as_ref().map(|state| &state.plan))?,
+        _ => up::plan(&args.up, state.as_ref().map(|state| &state.plan), before.as_ref())?,
     };
-    server_setup::require_tls(&plan)?;
+    setup::require_tls(&plan)?;
     if former.is_none() {
         Box::pin(require_no_accounts(data)).await?;
     }
@@ -164,33 +162,56 @@ async fn enter(
     slots::delete(data, &new_authority(data))?;
     let authority = Authority::open_or_create(&new_authority(data), LOCAL_CLUSTER)?;
     let connection = connect(address).await?;
-    let own_address = || Ok(connection.local_addr()?.ip());
-    let server = server_setup::new_entry(&authority, &plan, &args.up.server, own_address)?;
+    let server = setup::new_entry(&authority, &plan, &args.up.server, connection.local_addr()?.ip())?;
+    let is_listening = |local: &&Local| is_running && local.exclusion().is_none() && roster::is_shared(&local.roster);
+    let listening = before.as_ref().filter(is_listening).map(|local| local.server().authority);
     output.line(&format!("Joining as {} ({}) …", server.name, server.host))?;
     let own = server.id.clone();
     let request = AddServerRequest {
         secret: token.secret.to_vec(),
         server: Some(server),
         time_ms: 0,
-        former_roster: former.map(|local| local.roster.id).unwrap_or_default(),
+        former_roster: former.map(|local| local.roster.id.clone()).unwrap_or_default(),
+        listening_authority: listening.clone().unwrap_or_default(),
     };
     let response = tokio::select! {
         response = Box::pin(ask_to_join(address, token.pin, request)) => response?,
-        Err(error) = announce(&plan, &own) => return Err(error),
+        Err(error) = announce(&plan, &own), if listening.is_none() => return Err(error),
     };
     for name in &response.replaced {
         output.line(&format!("  replaced {name}, which did not respond"))?;
     }
-    let local = Local {
+    let mut local = Local {
         own,
         roster: response.roster.unwrap_or_default(),
         discards_data: true,
-        environment: response.environment.into_iter().collect(),
+        machine: Machine::default(),
     };
+    local.add_old_values(response.environment);
+    let keeps_shared = former.is_none();
+    let mut before = before.unwrap_or_default();
+    if !is_running {
+        before.import(up::variables(&args.up));
+    }
+    keep_own_settings(&mut local, &before, keeps_shared);
     let is_listed = roster::server(&local.roster, &local.own).is_some();
     ensure!(is_listed, "{address} sent a roster without this server");
     let _lock = server_file::lock(data);
     local.save(data)
+}
+
+/// This machine's variables must not change the settings of the whole cluster. They apply here alone.
+fn keep_own_settings(local: &mut Local, before: &Local, keeps_shared: bool) {
+    let source = format!("the environment of {}", local.server().name);
+    for (name, value) in before.environment() {
+        let is_variable = before.machine.seen.get(&name) == Some(&settings::hash(&value));
+        let is_kept = settings::scope(&name) == Some(Scope::Server) || (keeps_shared && is_variable);
+        if is_kept && local.value(&name).unwrap_or_default() != value {
+            local.override_here(&name, &value, &source);
+        }
+    }
+    local.machine.seen.clone_from(&before.machine.seen);
+    local.machine.version += 1;
 }
 
 /// The package starts an empty cluster on every machine, which joining may delete.
@@ -199,11 +220,7 @@ async fn require_no_accounts(data: &Path) -> anyhow::Result<()> {
     if !is_running && !(1..=REPLICAS_MAX).any(|slot| slots::directory(data, slot).exists()) {
         return Ok(());
     }
-    let cluster = ClusterArgs {
-        data: DataArgs { data: data.into() },
-        membership: None,
-        replica: Vec::new(),
-    };
+    let cluster = ClusterArgs::local(data);
     let deadline = Instant::now() + LEADER_TIMEOUT;
     while is_running && Instant::now() < deadline {
         if let Ok(mut leader) = Box::pin(leader::connect(&cluster)).await
@@ -218,7 +235,7 @@ async fn require_no_accounts(data: &Path) -> anyhow::Result<()> {
     }
     bail!(
         "{} has a cluster of its own, whose accounts and messages joining would delete. If you no \
-         longer need them, stop that cluster and run `chatterbox purge`. Otherwise choose another \
+         longer need them, run `chatterbox down` and `chatterbox purge`. Otherwise choose another \
          directory with --data",
         data.display()
     )
@@ -228,7 +245,7 @@ async fn require_no_accounts(data: &Path) -> anyhow::Result<()> {
 /// and firewall.
 async fn announce(plan: &Plan, id: &str) -> anyhow::Result<()> {
     let port = plan.server_port();
-    let listener = TcpListener::bind(SocketAddr::new(crate::servers::any_address(), port)).await;
+    let listener = TcpListener::bind(SocketAddr::new(network::any_address(), port)).await;
     let listener = listener.with_context(|| {
         format!("cannot listen on port {port}: stop the process that uses it, or choose other ports with --port")
     })?;

@@ -1,35 +1,35 @@
-//! Runs a local cluster: the same programs as in containers, as child processes on loopback.
+//! Runs one server of a cluster: the same programs as in containers, as child processes. A local cluster is a cluster
+//! of one server.
 //!
-//! [`up`] starts the supervisor ([`supervise`]), which starts and restarts the services. The other
-//! commands find the processes through the data directory, which [`cluster_client::local`] describes.
-//!
-//! Once the directory has a roster, from [`server_setup`] or [`join`], the machine is one server of a
-//! cluster. `server_mode` then derives the processes from the roster, and `servers` talks to the
-//! other servers.
+//! [`up`] and [`join`] prepare the data directory, which [`cluster_client::local`] describes, and start the supervisor
+//! ([`supervise`]). It derives its processes from the roster and the [`settings`], and `servers` exchanges those with
+//! the other servers. All other commands change files in the directory, or signal a process.
 
 mod archiving;
 pub mod args;
 mod children;
 pub mod down;
-mod environment;
+mod entry;
 pub mod first_owner;
+mod identity;
 pub mod join;
+mod last_errors;
 pub mod logs;
+mod network;
 mod process;
 pub mod purge;
 mod reach;
 mod ready;
+mod rollout;
 mod rotate;
-mod server_mode;
-pub mod server_ready;
-pub mod server_setup;
-mod server_specs;
+mod saved;
 mod servers;
+pub mod settings;
+pub mod setup;
 pub mod signal;
 mod slots;
 mod spec;
 pub mod supervise;
+pub mod token;
 mod trial;
 pub mod up;
-
-pub use self::archiving::CheckArchive;

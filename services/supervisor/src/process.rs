@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use cluster_client::local::kind::Kind;
-use cluster_client::local::plan::LOCAL_CLUSTER;
+use cluster_client::local::plan::{LOCAL_CLUSTER, trial_file};
 use cluster_client::local::running::is_service;
 use cluster_client::local::state::State;
 use cluster_client::local::{ca, lost_data};
@@ -17,11 +17,14 @@ use ops::backoff::Backoff;
 use ops::shutdown::Token;
 use rustix::process::{Pid, Signal, kill_process};
 use tls::authority::CERTIFICATE_LIFETIME;
-use tokio::process::{Child, Command};
+use tokio::process::Child;
 use tokio::time::{sleep, timeout};
 
+use crate::args::TRIAL_VARIABLE;
 use crate::spec::Spec;
-use crate::trial;
+
+/// Marks the gateways of a trial. An option overrides their variables and settings files.
+pub(crate) const TRIAL_OPTION: &str = "--trial=true";
 
 /// First pause before a restart. A process that fails immediately must not occupy a whole core.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
@@ -250,13 +253,13 @@ fn start(spec: &Spec, state: &SharedState) -> anyhow::Result<Child> {
     let errors = log
         .try_clone()
         .context("cannot redirect stderr to the log file")?;
-    let mut command = Command::new(&spec.program);
-    command.args(&spec.args).envs(&spec.env);
+    let mut command = spec.command();
     // These two change while the supervisor runs, and must apply to every restart.
     match spec.process.kind {
         Kind::Gateway => {
-            command.env_remove(trial::VARIABLE);
-            command.arg(trial::gateway_option(&state.data));
+            let is_trial = trial_file(&state.data).exists();
+            command.env_remove(TRIAL_VARIABLE);
+            command.arg(if is_trial { TRIAL_OPTION } else { "--trial=false" });
         }
         // If the disks vanish, it must not create a new cluster from the empty replicas.
         Kind::Membership if !state.current().is_new => {

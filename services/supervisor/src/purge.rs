@@ -7,11 +7,11 @@ use std::process::ExitCode;
 use anyhow::{Context, bail};
 use cluster_client::local::plan::{ARCHIVER, REPLICAS_MAX, certificates};
 use cluster_client::local::server_file;
-use cluster_client::local::state::{LOCKS, Lock, State};
+use cluster_client::local::state::{LOCKS, Lock, State, elsewhere};
 use cluster_client::terminal::Output;
 
 use crate::args::PurgeArgs;
-use crate::{slots, trial};
+use crate::slots;
 
 /// A word, because `y` is typed too easily by accident.
 const WORD: &str = "delete";
@@ -33,8 +33,7 @@ pub fn run(
                 directory.display()
             );
         }
-        output.line(&format!("{} does not exist.", directory.display()))?;
-        return Ok(ExitCode::SUCCESS);
+        bail!("{} does not exist, so nothing was deleted{}", directory.display(), elsewhere());
     };
     let data = directory
         .canonicalize()
@@ -74,11 +73,11 @@ pub fn run(
     remove(&certificates(&data))?;
     for file in LOCKS
         .into_iter()
-        .chain([trial::FILE, "cluster.json.new", "cluster.json"])
+        .chain(["trial", "cluster.json.new", "cluster.json"])
     {
         let _ = fs::remove_file(data.join(file));
     }
-    // Fails if the directory still contains other files, which are kept.
+    // Fails if the directory still contains other files, which are kept, and for the package's directory.
     let _ = fs::remove_dir(&data);
     output.line("Deleted.")?;
     Ok(ExitCode::SUCCESS)

@@ -4,14 +4,6 @@ use std::net::{IpAddr, SocketAddr};
 
 use cluster_client::local::plan::Plan;
 
-/// The addresses of this machine that others may reach. The kernel lists them, so no packet is sent.
-pub(crate) fn own_addresses() -> Vec<IpAddr> {
-    let interfaces = if_addrs::get_if_addrs().unwrap_or_default().into_iter();
-    let outward =
-        interfaces.filter(|one| one.is_oper_up() && !one.is_loopback() && !one.is_link_local());
-    outward.map(|one| one.ip()).collect()
-}
-
 /// The URLs at which other computers reach the gateway.
 pub(crate) fn urls(plan: &Plan, own: &[IpAddr]) -> Vec<String> {
     let host = plan.listens_on();

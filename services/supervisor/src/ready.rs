@@ -1,4 +1,6 @@
-//! Waits until a local cluster is ready, and reports progress.
+//! Waits until a server has applied its roster and serves users, and reports progress.
+
+mod network;
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -6,13 +8,16 @@ use std::time::{Duration, Instant};
 use anyhow::bail;
 use cluster_client::local::kind::Kind;
 use cluster_client::local::plan::scheme;
+use cluster_client::local::roster;
+use cluster_client::local::server_file::Local;
 use cluster_client::local::state::{Process, State};
+use cluster_client::servers::Leader;
 use cluster_client::terminal::Output;
 use cluster_client::{http, remote};
 use proto::v1::get_status_response::Phase;
 use proto::v1::{GetStatusResponse, PeerStatus};
 
-use crate::{logs, server_ready};
+use crate::logs;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(40);
 
@@ -54,26 +59,29 @@ impl Progress {
 /// and must not block the start.
 const MISSING_REPLICA_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Waits until the cluster is ready. An error names the process that is not, with the end of its
-/// log.
+/// Waits until the server is ready. An error names the process that is not, with the end of its log.
+///
+/// `needs_certificate`: a failed order is an error, instead of a problem in `status`.
 pub(crate) async fn wait(
     data: &Path,
     within: Duration,
+    needs_certificate: bool,
     output: &mut Output,
     mut is_supervisor_alive: impl FnMut() -> bool,
 ) -> anyhow::Result<()> {
     let deadline = Instant::now() + within;
     let mut last_message = None;
     let mut usable_since = None;
+    let mut network = network::Check::new(needs_certificate, deadline);
+    let restarts_before = State::require(data)?.processes;
     loop {
-        let Some(state) = State::load(data)? else {
-            bail!("cluster.json was deleted")
+        let (local, state) = (Local::require(data)?, State::require(data)?);
+        local.require_member()?;
+        let (progress, missing) = match local.discards_data || !state.follows(&local) {
+            true => (Progress::Starting, "supervisor".to_owned()),
+            false if !Box::pin(network.is_ready(data, &local, &state, output)).await? => continue,
+            false => check(&state, &local).await,
         };
-        // Another command has turned the cluster into a server, and waits for that itself.
-        if cluster_client::local::server_file::exists(data) {
-            return Ok(());
-        }
-        let (progress, missing) = check(&state).await;
         let message = progress.message();
         if message.is_some() && message != last_message {
             output.line(message.as_deref().unwrap_or_default())?;
@@ -112,7 +120,10 @@ pub(crate) async fn wait(
                 logs::tail(data, "supervisor", 8)
             );
         }
-        let failing = services().find(|process| process.restarts >= RESTARTS_MAX);
+        let failing = services().find(|process| {
+            let before = restarts_before.iter().find(|one| one.name == process.name);
+            process.restarts >= before.map_or(0, |one| one.restarts) + RESTARTS_MAX
+        });
         if let Some(Process { name, restarts, .. }) = failing {
             let log = logs::tail(data, name, 8);
             bail!("{name} exited {restarts} times; the end of its log:\n{log}\n{STILL_RUNNING}");
@@ -129,29 +140,35 @@ pub(crate) async fn wait(
     }
 }
 
-/// For a cluster that was already running. It does not wait, because scripts repeat `up`.
-pub(crate) async fn is_ready(data: &Path, state: &State) -> bool {
-    match cluster_client::local::server_file::exists(data) {
-        true => server_ready::is_ready(state).await,
-        false => matches!(check(state).await.0, Progress::Ready(_) | Progress::Usable),
-    }
+/// For a server that was already running. It does not wait, because scripts repeat `up`.
+pub(crate) async fn is_ready(state: &State, local: &Local) -> bool {
+    matches!(check(state, local).await.0, Progress::Ready(_) | Progress::Usable) && has_leader(state).await
+}
+
+/// A replica still names its last leader after the quorum is lost, so this asks that leader.
+async fn has_leader(state: &State) -> bool {
+    let addresses: Vec<String> = state.processes_of(Kind::Replica).map(|one| one.address.clone()).collect();
+    Leader::among(&addresses).await.is_some()
 }
 
 /// The progress, and the name of a process that it waits for.
-async fn check(state: &State) -> (Progress, String) {
+async fn check(state: &State, local: &Local) -> (Progress, String) {
+    let is_alone = !roster::has_grown(&local.roster);
     let (mut statuses, mut quarantined) = (Vec::new(), Vec::new());
     let mut missing = "membership".to_owned();
     let mut uncounted = None;
-    let all = state.processes_of(Kind::Replica).count();
+    let mut all = state.processes_of(Kind::Replica).count();
     for replica in state.processes_of(Kind::Replica) {
         match remote::status(&replica.address).await {
             Ok(status) if status.phase() == Phase::Member => {
-                if is_uncounted_voter(&status) {
+                if is_alone && is_uncounted_voter(&status) {
                     uncounted = Some(replica.name.clone());
                 }
                 statuses.push(status);
             }
-            Ok(status) if status.phase() == Phase::Quarantined => {
+            // A new replica may need hours to copy the data, and `status` shows its progress.
+            Ok(status) if status.phase() == Phase::Restoring && !is_alone => all -= 1,
+            Ok(status) if status.phase() == Phase::Quarantined && is_alone => {
                 missing.clone_from(&replica.name);
                 quarantined.push((replica, status));
             }
@@ -171,15 +188,15 @@ async fn check(state: &State) -> (Progress, String) {
         });
         return (Progress::Quarantined(reasons.collect()), missing);
     }
-    if statuses.is_empty() {
+    if all == 0 && unready_gateway(state).await.is_none() {
+        return (Progress::Ready("another server".to_owned()), missing);
+    } else if statuses.is_empty() {
         return (Progress::Starting, missing);
     }
     let Some(leader) = leader(&statuses, all) else {
-        let leads = statuses
-            .iter()
-            .any(|s| s.role == "leader" && s.quorum_connected);
+        let leads = statuses.iter().any(knows_leader);
         let is_missing = statuses.len() < all;
-        if leads && is_missing && unready_gateway(state).await.is_none() {
+        if leads && is_missing && has_leader(state).await && unready_gateway(state).await.is_none() {
             return (Progress::Usable, missing);
         }
         return (Progress::Joined(statuses.len(), all), missing);
@@ -215,7 +232,7 @@ fn is_uncounted_voter(status: &GetStatusResponse) -> bool {
 /// The name of a gateway that is not ready.
 async fn unready_gateway(state: &State) -> Option<String> {
     for gateway in state.processes_of(Kind::Gateway) {
-        let url = format!("{}://{}", scheme(state.plan.https), gateway.address);
+        let url = format!("{}://{}", scheme(state.is_https()), gateway.address);
         if !http::is_ready(&url).await {
             return Some(gateway.name.clone());
         }
@@ -223,13 +240,15 @@ async fn unready_gateway(state: &State) -> Option<String> {
     None
 }
 
-/// The leader, if it has a quorum and all replicas follow it.
+/// A leader without a quorum still names itself.
+fn knows_leader(status: &GetStatusResponse) -> bool {
+    status.leader != 0 && (status.leader != status.node || status.quorum_connected)
+}
+
+/// The leader, if all replicas of this server follow it.
 fn leader(statuses: &[GetStatusResponse], all: usize) -> Option<u64> {
-    let leader = statuses
-        .iter()
-        .find(|s| s.role == "leader" && s.quorum_connected)?
-        .node;
-    let agreed = statuses.iter().all(|status| status.leader == leader);
+    let leader = statuses.first()?.leader;
+    let agreed = statuses.iter().all(|status| status.leader == leader && knows_leader(status));
     (agreed && statuses.len() == all).then_some(leader)
 }
 

@@ -9,12 +9,15 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::servers::Server;
-use cluster_client::local::plan::{Plan, REPLICAS_MAX};
+use anyhow::Context as _;
+use cluster_client::local::ca;
+use cluster_client::local::plan::{ARCHIVER, LOCAL_CLUSTER, Plan, REPLICAS_MAX, certificates};
+use cluster_client::local::server_file::{self, Local};
 use cluster_client::remote;
 use cluster_client::servers::Leader;
 use proto::v1::GetStatusResponse;
 use proto::v1::get_status_response::Phase;
+use tls::authority::CERTIFICATE_LIFETIME;
 
 /// Longer than a change of voters, which may be promoting the replica just as it is stopped.
 const KEEP_FOR: Duration = Duration::from_secs(15);
@@ -35,7 +38,7 @@ impl Slots {
         wanted: usize,
         data: &Path,
         plan: &Plan,
-        server: &Server,
+        leader: impl Future<Output = Option<Leader>>,
     ) -> Vec<u16> {
         let runs = |slot: &u16| directory(data, *slot).exists() && !self.stopped.contains_key(slot);
         let (mut running, mut free): (Vec<u16>, Vec<u16>) = (1..=REPLICAS_MAX).partition(runs);
@@ -45,7 +48,7 @@ impl Slots {
             running.push(slot);
         }
         if (running.len() > wanted || !self.stopped.is_empty())
-            && let Some(leader) = server.leader().await
+            && let Some(leader) = leader.await
         {
             self.review_stopped(&leader, data);
             for slot in running.clone().into_iter().rev() {
@@ -100,4 +103,37 @@ pub(crate) fn delete(data: &Path, directory: &Path) -> std::io::Result<()> {
         std::thread::spawn(move || std::fs::remove_dir_all(target));
     }
     Ok(())
+}
+
+/// Where the CA of a joining server waits until [`discard_data`] installs it.
+pub(crate) fn new_authority(data: &Path) -> PathBuf {
+    server_file::directory(data).join("joining").join("ca")
+}
+
+/// Deletes the cluster that this server had before it joined another one, and installs its new CA. It can be
+/// repeated after an interruption.
+pub(crate) fn discard_data(data: &Path) -> anyhow::Result<()> {
+    let replicas = (1..=REPLICAS_MAX).map(|slot| directory(data, slot));
+    let others = [
+        data.join("membership"),
+        data.join(ARCHIVER),
+        server_file::https_directory(data),
+    ];
+    for directory in replicas.chain(others) {
+        delete(data, &directory)
+            .with_context(|| format!("cannot delete {}", directory.display()))?;
+    }
+    let (new_authority, certificates) = (new_authority(data), certificates(data));
+    if new_authority.exists() {
+        delete(data, &certificates)
+            .and_then(|()| tls::create_directory(&certificates))
+            .and_then(|()| std::fs::rename(&new_authority, certificates.join(ca::AUTHORITY)))
+            .context("cannot install this server's new CA")?;
+    }
+    ca::ensure(&certificates, LOCAL_CLUSTER, CERTIFICATE_LIFETIME)?;
+    std::fs::File::open(data)?.sync_all()?;
+    Local::update(data, |local| {
+        local.discards_data = false;
+        Ok(())
+    })
 }

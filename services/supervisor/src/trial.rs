@@ -4,43 +4,31 @@
 //! `--trial` deletes that file and stops the trial's gateways, so a trial never outlives its option.
 
 use std::io::ErrorKind;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use cluster_client::local::kind::Kind;
-use cluster_client::local::plan::Plan;
-use cluster_client::local::server_file;
+use cluster_client::local::plan::{Plan, trial_file};
+use cluster_client::local::roster;
+use cluster_client::local::server_file::Local;
 use cluster_client::local::state::{Lock, State};
 use cluster_client::terminal::Output;
 use rustix::process::Signal;
 
 use crate::args::UpArgs;
-use crate::process::{STOP_TIMEOUT, signal};
+use crate::process::{STOP_TIMEOUT, TRIAL_OPTION, signal};
 
-pub(crate) const FILE: &str = "trial";
-pub(crate) const VARIABLE: &str = "CHATTERBOX_TRIAL";
 pub(crate) const REMEDY: &str = "omit --trial and unset CHATTERBOX_TRIAL";
 pub(crate) const NOTICE: &str = "This is a trial: anyone on this computer can sign up, and the first \
     account becomes the owner.\nA start without --trial ends the trial, and keeps the accounts and messages.";
 
-const ON: &str = "--trial=true";
-
-fn file(data: &Path) -> PathBuf {
-    data.join(FILE)
-}
-
 pub(crate) fn is_on(data: &Path) -> bool {
-    file(data).exists()
-}
-
-/// The gateway's option. It overrides the gateway's environment variables and settings file.
-pub(crate) fn gateway_option(data: &Path) -> &'static str {
-    if is_on(data) { ON } else { "--trial=false" }
+    trial_file(data).exists()
 }
 
 /// Rejects a trial that other computers could reach. `before`: the plan of the previous start.
-pub(crate) fn check(args: &UpArgs, data: &Path, before: Option<&Plan>) -> anyhow::Result<()> {
+pub(crate) fn check(args: &UpArgs, data: &Path, before: Option<&Plan>, local: Option<&Local>) -> anyhow::Result<()> {
     if !args.trial {
         return Ok(());
     }
@@ -50,7 +38,7 @@ pub(crate) fn check(args: &UpArgs, data: &Path, before: Option<&Plan>) -> anyhow
          option for servers: {REMEDY}"
     );
     ensure!(
-        !server_file::exists(data),
+        !local.is_some_and(|local| roster::is_shared(&local.roster)),
         "a trial is only for this computer, but {} is set up for a domain or for several servers: \
          {REMEDY}, or choose another directory with --data",
         data.display()
@@ -71,14 +59,14 @@ pub(crate) fn check(args: &UpArgs, data: &Path, before: Option<&Plan>) -> anyhow
 
 /// Call it before the supervisor starts.
 pub(crate) fn begin(data: &Path) -> anyhow::Result<()> {
-    let path = file(data);
+    let path = trial_file(data);
     std::fs::write(&path, "").with_context(|| format!("cannot write {}", path.display()))
 }
 
 /// Stops the gateways of a trial, which a running supervisor then starts as closed ones. Returns whether
 /// there were any.
 pub(crate) async fn end(data: &Path, output: &mut Output) -> anyhow::Result<bool> {
-    let path = file(data);
+    let path = trial_file(data);
     if let Err(error) = std::fs::remove_file(&path)
         && error.kind() != ErrorKind::NotFound
     {
@@ -122,5 +110,5 @@ pub(crate) async fn end(data: &Path, output: &mut Output) -> anyhow::Result<bool
 fn is_trial_gateway(pid: u32) -> bool {
     let command = std::fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
     let mut words = command.split(|byte| *byte == 0);
-    words.any(|word| word == ON.as_bytes())
+    words.any(|word| word == TRIAL_OPTION.as_bytes())
 }

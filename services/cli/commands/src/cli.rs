@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::{Arg, Parser, Subcommand};
 use cluster_client::args::DataArgs;
-use supervisor::args::{JoinArgs, LogsArgs, NameArgs, PurgeArgs, UpArgs};
+use supervisor::args::{JoinArgs, LogsArgs, NameArgs, PurgeArgs, SetArgs, UpArgs};
 
 use crate::archiving::ArchiveCommand;
 use crate::backup::args::BackupArgs;
@@ -73,6 +73,10 @@ pub(crate) enum Command {
     /// Manage join tokens, remove a server, or renew the HTTPS certificate.
     #[command(subcommand)]
     Server(ServerCommand),
+    /// Change settings on all servers, without an outage.
+    Set(SetArgs),
+    /// Show each setting and where its value comes from.
+    Settings(DataArgs),
     /// Stop the local cluster and keep its data.
     Down(DataArgs),
     /// Show the leader and the state of all replicas. Exits with 1 if there is no quorum.
@@ -178,6 +182,8 @@ mod tests {
             "chatterbox join chat-1.example.org",
             "chatterbox server token --ttl 2d",
             "chatterbox server remove chat-2 --force",
+            "chatterbox set smtp_url= mail_from=chat@example.org --data d",
+            "chatterbox settings",
             "chatterbox down --data d",
             "chatterbox status --json --membership http://m:1051 --replica http://r:1 --replica x:2",
             "chatterbox node list --json --membership http://m:1051",

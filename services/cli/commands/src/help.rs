@@ -4,7 +4,7 @@
 const GROUPS: [(&str, &[&str]); 9] = [
     (
         "Run a cluster on this machine",
-        &["up", "down", "logs", "purge"],
+        &["up", "down", "set", "settings", "logs", "purge"],
     ),
     ("Run it on several servers", &["join", "server"]),
     ("Send and read messages", &["chat", "send", "demo"]),

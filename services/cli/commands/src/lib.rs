@@ -21,15 +21,18 @@ mod server;
 mod setup_link;
 mod state_files;
 mod status;
+mod stored_settings;
 mod user;
 mod verify;
 
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use clap::{CommandFactory as _, FromArgMatches as _};
+use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _};
+use cluster_client::local::plan::PACKAGE_DATA;
 use cluster_client::remote;
+use cluster_client::status::remedies;
 use cluster_client::terminal::Output;
 use tokio::runtime::Builder;
 
@@ -46,9 +49,14 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
         _ => "chatterbox",
     };
     let command = help::with_groups(cli::with_services(Cli::command().name(name)));
-    let cli =
-        Cli::from_arg_matches(&command.get_matches_from(args)).unwrap_or_else(|error| error.exit());
-    if let Err(error) = package::redirect(&cli.command) {
+    let matches = command.get_matches_from(args);
+    let cli = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
+    let data = data_directory(&matches);
+    let prepared = data.map_or(Ok(()), |data| {
+        package::redirect(&cli.command)?;
+        stored_settings::add(&cli.command, data)
+    });
+    if let Err(error) = prepared {
         Output::stderr_line(&format!("error: {error:#}"));
         return ExitCode::FAILURE;
     }
@@ -88,9 +96,21 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
             ExitCode::SUCCESS
         }
         Err(error) => {
-            Output::stderr_line(&format!("error: {}", ops::errors::chain(&*error)));
+            let mut text = ops::errors::chain(&*error);
+            if let Some(data) = data.filter(|data| *data == Path::new(PACKAGE_DATA)) {
+                text = remedies::for_directory(&text, data);
+            }
+            Output::stderr_line(&format!("error: {text}"));
             ExitCode::FAILURE
         }
+    }
+}
+
+/// The value of `--data`, if the command has one.
+fn data_directory(matches: &ArgMatches) -> Option<&PathBuf> {
+    match matches.subcommand() {
+        Some((_, inner)) => data_directory(inner),
+        None => matches.try_get_one("data").ok().flatten(),
     }
 }
 
@@ -104,7 +124,7 @@ fn needs_certificate(command: &Command) -> bool {
         | Command::Compact(_)
         | Command::Supervise(_)
         | Command::ReplayBatch { .. }
-        | Command::Archive(ArchiveCommand::List(_) | ArchiveCommand::Check(_)) => false,
+        | Command::Archive(ArchiveCommand::List(_) | ArchiveCommand::Check(_) | ArchiveCommand::CheckSettings) => false,
         Command::Backup(args) => args.command.is_none(),
         _ => true,
     }
@@ -112,15 +132,10 @@ fn needs_certificate(command: &Command) -> bool {
 
 async fn run(command: Command, output: &mut Output) -> anyhow::Result<ExitCode> {
     match command {
-        Command::Up(args) => supervisor::up::run(args, archiver::check_environment, output).await,
-        Command::Join(args) => {
-            Box::pin(supervisor::join::run(
-                args,
-                archiver::check_environment,
-                output,
-            ))
-            .await
-        }
+        Command::Up(args) => supervisor::up::run(args, output).await,
+        Command::Join(args) => Box::pin(supervisor::join::run(args, output)).await,
+        Command::Set(args) => Box::pin(supervisor::settings::set::run(&args, output)).await,
+        Command::Settings(args) => Box::pin(supervisor::settings::show::run(&args, output)).await,
         Command::Server(command) => Box::pin(server::run(command, output)).await,
         Command::Down(args) => supervisor::down::run(&args, output).await,
         Command::Status(args) => status::run(args, output).await,

@@ -128,8 +128,8 @@ impl NewCluster {
         });
         if created.expects_archiver || archive.is_some() {
             lines.push(
-                "To continue archiving, start the new cluster with your archive settings. For a test \
-                 copy, leave them out and run `chatterbox archive off` in the copy."
+                "To continue archiving, start the new cluster with the archive's location. For a test \
+                 copy, leave it out and run `chatterbox archive off` in the copy."
                     .to_owned(),
             );
         }

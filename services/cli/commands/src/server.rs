@@ -13,11 +13,12 @@ use clap::Subcommand;
 use cluster_client::args::DataArgs;
 use cluster_client::local::roster;
 use cluster_client::local::server_file::Local;
+use cluster_client::local::state::State;
 use cluster_client::terminal::{Output, duration, table};
 use cluster_client::{remote, servers};
 use futures_util::future::join_all;
 use proto::v1::{JoinToken, SyncRosterRequest};
-use supervisor::{server_ready, server_setup};
+use supervisor::{setup, token};
 
 const TOKEN_LIFETIME_MAX: Duration = Duration::from_hours(365 * 24);
 /// An order usually takes seconds.
@@ -61,7 +62,8 @@ fn lifetime(text: &str) -> anyhow::Result<Duration> {
 pub(crate) async fn run(command: ServerCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
     match command {
         ServerCommand::Token { ttl, data } => {
-            output.line(&server_ready::join_command(&data.data, ttl)?)?;
+            State::require(&data.data)?.require_current_supervisor(&data.data)?;
+            output.line(&token::join_command(&data.data, ttl)?)?;
         }
         ServerCommand::Tokens(data) => output.line(&list_tokens(&Local::require(&data.data)?))?,
         ServerCommand::Revoke { id, data } => revoke(&data.data, &id, output).await?,
@@ -130,7 +132,7 @@ async fn renew(data: &Path, output: &mut Output) -> anyhow::Result<()> {
             !domain.is_empty(),
             "automatic HTTPS is off: turn it on with `chatterbox up --domain NAME`"
         );
-        server_setup::request_certificate(&mut local.roster, true);
+        setup::request_certificate(&mut local.roster, true);
         Ok(domain)
     })?;
     output.line(&format!("Ordering a certificate for {domain} …"))?;
@@ -140,7 +142,7 @@ async fn renew(data: &Path, output: &mut Output) -> anyhow::Result<()> {
         let error = order.error;
         ensure!(error.is_empty(), "cannot get the certificate: {error}");
         if !order.requested {
-            return Ok(output.line("All gateways will use it within a few seconds.")?);
+            return Ok(output.line("Got it. Each gateway uses it within a few seconds, unless `chatterbox status` shows a problem of its server.")?);
         }
         ensure!(
             Instant::now() < deadline,

@@ -33,7 +33,7 @@ pub(crate) async fn run(args: StatusArgs, output: &mut Output) -> anyhow::Result
             && let Ok(leader) = leader::connect_in(&view).await
             && let Ok(false) = owner::exists(leader).await
         {
-            output.line(&format!("\n{}", owner::MISSING))?;
+            output.line(&format!("\n{}", services.adapt(owner::MISSING)))?;
         }
     }
     let is_well = if args.strict {

@@ -172,6 +172,10 @@ ops::settings! {
         /// Minimum number of hours between email notifications to the same user.
         #[range(0..=720)]
         pub mail_hours: u32 = 4,
+        /// How long a problem of the cluster must last before owners are told, in seconds. An outage
+        /// takes a fifth of this time, and a risk such as a missing backup twelve times as long.
+        #[range(1..=86_400)]
+        pub problem_after_seconds: u32 = 300,
         /// Private networks that the gateway may connect to, such as 10.1.2.0/24. Needed for
         /// integrations, bot images, identity providers and LDAP servers that are not on the public
         /// internet.

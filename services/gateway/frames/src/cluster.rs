@@ -100,3 +100,36 @@ pub struct Cluster {
     #[serde(default)]
     pub demo: bool,
 }
+
+/// How urgent a problem is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ProblemLevel {
+    /// Users are affected now.
+    Outage,
+    /// Something has failed, or is about to.
+    Warning,
+    /// Nothing has failed, but one failure would lose data.
+    Risk,
+}
+
+/// A problem of the cluster, as `chatterbox status` lists it. The texts are in English.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct Problem {
+    /// Stays the same while the problem lasts, such as `server-down:chat-2`.
+    pub id: String,
+    pub level: ProblemLevel,
+    pub message: String,
+    /// What an operator should do. Commands are in backticks.
+    pub remedy: String,
+}
+
+/// Response to `GET /api/v1/problems`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct ProblemsAnswer {
+    /// The most urgent first.
+    pub problems: Vec<Problem>,
+}

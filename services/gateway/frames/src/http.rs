@@ -246,7 +246,7 @@ pub struct MembersAnswer {
     pub has_more: bool,
 }
 
-/// Answers `/health/live` and `/health/ready`.
+/// Answers `/health/live`, `/health/ready` and `/health/cluster`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct Health {

@@ -61,7 +61,7 @@ pub use blocks::*;
 pub use bot_urls::*;
 pub use bots::*;
 pub use client::ClientFrame;
-pub use cluster::{Cluster, Replica, ReplicaProblem, Role};
+pub use cluster::{Cluster, Problem, ProblemLevel, ProblemsAnswer, Replica, ReplicaProblem, Role};
 pub use cluster_event::ClusterEvent;
 pub use errors::*;
 use event::is_zero;

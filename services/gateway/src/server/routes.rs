@@ -31,6 +31,7 @@ use gateway_core::port::Encrypted;
 use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::router::for_client;
 use gateway_core::socket::upgrade;
+use gateway_notifications::problems;
 use gateway_shared::api::routes::Routes;
 
 /// Everything that the public port serves. A route belongs into one of the groups, which gives it
@@ -48,7 +49,7 @@ pub(crate) fn router(app: &Arc<App>, features: &Arc<Features>) -> Router {
         (Group::Slack, gateway_slack::api_routes(&features.slack)),
         (Group::Files, files),
         (Group::Sockets, sockets),
-        (Group::Page, page_and_health(app)),
+        (Group::Page, page_and_health(app, features)),
     ];
     groups
         .into_iter()
@@ -156,8 +157,10 @@ fn shown_path(path: &str) -> &str {
     begin.copied().unwrap_or(path)
 }
 
-fn page_and_health(app: &Arc<App>) -> Router {
+fn page_and_health(app: &Arc<App>, features: &Features) -> Router {
+    let watch = features.notifications.problems.clone();
     Router::new()
+        .route("/health/cluster", get(problems::health).with_state(watch))
         .route("/health/live", get(health::live))
         .route("/health/ready", get(health::ready))
         .fallback(page::serve)

@@ -1,6 +1,6 @@
 //! The options that name a cluster.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 
@@ -26,4 +26,15 @@ pub struct ClusterArgs {
     /// URL of a replica, such as http://127.0.0.1:1061. May be repeated.
     #[arg(long, value_name = "URL")]
     pub replica: Vec<String>,
+}
+
+impl ClusterArgs {
+    /// The cluster of the server with this data directory.
+    pub fn local(data: &Path) -> Self {
+        Self {
+            data: DataArgs { data: data.into() },
+            membership: None,
+            replica: Vec::new(),
+        }
+    }
 }

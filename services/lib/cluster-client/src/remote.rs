@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use crate::local::ca;
+use crate::local::server_file::Local;
+use crate::local::{ca, roster};
 use crate::local::plan::certificates;
 use anyhow::{Context, ensure};
 use proto::v1::admin_client::AdminClient;
@@ -48,6 +49,11 @@ pub fn use_configured_certificate() -> anyhow::Result<()> {
 
 /// Enables TLS with the operator's certificate of the local cluster in `data`.
 pub fn use_operator_certificate(data: &Path) -> anyhow::Result<()> {
+    if let Ok(Some(local)) = Local::load(data)
+        && roster::is_shared(&local.roster)
+    {
+        tls::set_own_host(&local.server().host);
+    }
     use_certificate(&ca::role_directory(&certificates(data), Role::Operator))
 }
 

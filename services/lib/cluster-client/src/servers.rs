@@ -8,7 +8,7 @@ use anyhow::{Context as _, ensure};
 use futures_util::future::join_all;
 use proto::v1::servers_client::ServersClient;
 use proto::v1::{
-    GetStatusResponse, IsRemovedRequest, RosterServer, SyncRosterRequest, SyncRosterResponse,
+    GetStatusResponse, IsRemovedRequest, IsRemovedResponse, RosterServer, SyncRosterRequest, SyncRosterResponse,
 };
 use tls::{Pin, Role};
 use tokio::net::TcpStream;
@@ -37,22 +37,21 @@ pub async fn ask(
     Ok(response)
 }
 
-/// Whether the server at `address` has removed the one with this `id`. The call uses no certificate,
-/// because that server rejects ours if the answer is yes.
-pub async fn is_removed(address: &str, pins: Vec<Pin>, id: String) -> bool {
+/// Asks the server with this `authority` whether it has removed the one with this `id`. `None`: that server is not at
+/// `address`. The call uses no certificate, because a removed server's is rejected.
+pub async fn probe(address: &str, authority: &str, id: &str) -> Option<IsRemovedResponse> {
+    probe_pinned(address, Pin::of_authorities(authority), id).await
+}
+
+/// Like [`probe`], for a server of which only a pin is known.
+pub async fn probe_pinned(address: &str, pins: Vec<Pin>, id: &str) -> Option<IsRemovedResponse> {
     let call = async {
-        let connection = TcpStream::connect(address).await?;
-        let channel = tls::connect_pinned(connection, LOCAL_CLUSTER, pins).await?;
-        let mut client = ServersClient::new(channel);
-        anyhow::Ok(
-            client
-                .is_removed(IsRemovedRequest { id })
-                .await?
-                .into_inner()
-                .removed,
-        )
+        let connection = TcpStream::connect(address).await.ok()?;
+        let channel = tls::connect_pinned(connection, LOCAL_CLUSTER, pins).await.ok()?;
+        let request = IsRemovedRequest { id: id.to_owned() };
+        Some(ServersClient::new(channel).is_removed(request).await.ok()?.into_inner())
     };
-    matches!(tokio::time::timeout(CALL_TIMEOUT, call).await, Ok(Ok(true)))
+    tokio::time::timeout(CALL_TIMEOUT, call).await.ok()?
 }
 
 /// The leader of an epoch that has begun, with the host that it runs on.

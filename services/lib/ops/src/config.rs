@@ -23,8 +23,9 @@ use serde::de::DeserializeOwned;
 pub use declaration::Declared;
 pub use errors::{ConfigError, ConfigErrors};
 pub use manual::check_manual;
+pub use nearest::nearest;
 pub use open_files::open_file_limit;
-pub use source::inherited;
+pub use source::look_up;
 use source::{RawSetting, RawValue};
 
 /// The settings of one binary, declared by [`settings!`](crate::settings).

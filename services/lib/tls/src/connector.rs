@@ -17,6 +17,7 @@ use tonic::transport::Uri;
 use tower::Service;
 
 use crate::identity::Role;
+use crate::own_host::connect_tcp;
 use crate::revocable::{Check, Revocable};
 use crate::trust::Trust;
 
@@ -54,9 +55,7 @@ async fn open(trust: Arc<Trust>, to: &'static [Role], uri: Uri) -> Connected {
         |what: &str| io::Error::new(io::ErrorKind::InvalidInput, format!("{uri}: {what}"));
     let host = uri.host().ok_or_else(|| invalid("no host"))?;
     let port = uri.port_u16().ok_or_else(|| invalid("no port"))?;
-    let host = host.trim_start_matches('[').trim_end_matches(']');
-    let connection = TcpStream::connect((host, port)).await?;
-    connection.set_nodelay(true)?;
+    let connection = connect_tcp(&format!("{host}:{port}")).await?;
     Ok(TokioIo::new(handshake(&trust, to, connection).await?))
 }
 

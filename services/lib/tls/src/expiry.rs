@@ -30,10 +30,16 @@ pub fn certificate_days_left(der: &[u8]) -> Option<i64> {
     Some(days_left(expires))
 }
 
+/// The first of these PEM certificates.
+#[must_use]
+pub fn first_certificate(pem: &str) -> Option<CertificateDer<'static>> {
+    CertificateDer::from_pem_slice(pem.as_bytes()).ok()
+}
+
 /// The period in which the first of these PEM certificates is valid, in milliseconds since 1970.
 #[must_use]
 pub fn validity(pem: &str) -> Option<Range<u64>> {
-    let certificate = CertificateDer::from_pem_slice(pem.as_bytes()).ok()?;
+    let certificate = first_certificate(pem)?;
     let (_, parsed) = X509Certificate::from_der(&certificate).ok()?;
     let ms = |time: ASN1Time| u64::try_from(time.timestamp()).ok()?.checked_mul(1000);
     Some(ms(parsed.validity().not_before)?..ms(parsed.validity().not_after)?)

@@ -148,8 +148,7 @@ impl Mutual {
     /// # Errors
     /// If nothing listens there, or the peer has another identity.
     pub async fn open(&self, address: &str, to: &'static [Role]) -> io::Result<Box<dyn Transport>> {
-        let connection = TcpStream::connect(address).await?;
-        connection.set_nodelay(true)?;
+        let connection = crate::connect_tcp(address).await?;
         self.secure(Box::new(connection), to).await
     }
 

@@ -70,6 +70,14 @@ impl Public {
         Ok(public)
     }
 
+    /// Checks the files that [`Public::start`] would use.
+    ///
+    /// # Errors
+    /// If the files cannot be read or do not match.
+    pub fn check(directory: &Path) -> Result<(), Error> {
+        Pair::read(directory)?.serve(directory).map(drop)
+    }
+
     /// Performs the handshake. The client can delay it forever, so the caller sets a timeout.
     ///
     /// # Errors

@@ -51,13 +51,13 @@ pub use create::{
 };
 pub use error::Error;
 pub use files::{
-    ChunkStore, Content, DIRECTORY as CONTENT_DIRECTORY, chunk_name, create_private_directory,
+    BUCKET_FILE, ChunkStore, Content, DIRECTORY as CONTENT_DIRECTORY, chunk_name, create_private_directory,
 };
 pub use inspection::{Digest, Inspection, NotInspected, inspect};
 pub use losses::Losses;
 pub use machine::limits::{CLOCK_STEP_BACK_MS, CLOCK_TOLERANCE_MS, PANICS_KEPT_MAX};
 pub use machine::snapshot::{Access, Changes};
-pub use machine::{Additions, Chunk, FileId, slot_of_audit_entry};
+pub use machine::{Additions, Chunk, FileId, Reader as StateReader, slot_of_audit_entry};
 pub use manifest::Manifest;
 pub use partial::{PartialBackup, PartialCopy, PartialFiles};
 pub use paxos::entry::{Chain, Entry, EntryKind};

@@ -30,6 +30,8 @@ pub use crate::staging::Staged;
 
 /// The name of the directory beside `state.db`.
 pub const DIRECTORY: &str = "files";
+/// The file beside `state.db` that names the bucket, once a replica has used one.
+pub const BUCKET_FILE: &str = "file-storage";
 /// The name prefix of chunks that are still being written.
 const PARTIAL: &str = ".";
 /// A partial chunk of this age was left by a process that died while writing it.

@@ -519,6 +519,7 @@ impl Context<'_> {
             command::Body::RenewLease(command) => self.renew_lease(author, command),
             command::Body::SetTeamLogo(command) => self.set_team_logo(author, command),
             command::Body::RecordBackup(command) => self.record_backup(author, command),
+            command::Body::ReportProblem(command) => self.report_problem(author, cid, command),
             command::Body::RecordTestMail(_) => self.record_test_mail(author),
             command::Body::StartSession(command) => self.start_session(author, &command),
             command::Body::ConfirmSession(command) => self.confirm_session(author, &command),

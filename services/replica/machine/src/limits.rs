@@ -28,6 +28,14 @@ pub const BATCH_VERSION_OLDEST: u32 = 7;
 /// The lag at which the continuous archive counts as behind. The alert in docker/observe uses the
 /// same limit.
 pub const ARCHIVE_LAG_MS_MAX: u64 = 5 * 60_000;
+/// The servers' settings. They and the open problems are in the row that each renewal of the job lease writes.
+pub const SERVER_SETTINGS_BYTES_MAX: usize = 64 * 1024;
+/// Problems of the cluster that owners can know of at one time. Further ones are not announced.
+pub const PROBLEMS_MAX: usize = 100;
+/// The kind of a problem, and one or two names or addresses.
+pub const PROBLEM_ID_BYTES_MAX: usize = 300;
+/// A sentence, which may quote an error.
+pub const PROBLEM_SUMMARY_BYTES_MAX: usize = 2000;
 /// How far a time may be ahead of the expected one before one of the two is considered wrong.
 pub const CLOCK_TOLERANCE_MS: u64 = 60_000;
 /// The log's time goes back only by more than this. After a smaller step, it waits for the clock.

@@ -124,6 +124,7 @@ fn current(body: &Body) -> Policy {
         | Body::ClaimMail(_)
         | Body::ClaimDelivery(_) => allow(Anonymous).retain(Retention::None),
         Body::RecordTestMail(_) => allow(Admins),
+        Body::ReportProblem(_) => allow(Anonymous),
         Body::RecordBackup(_) => allow(Anonymous).retain(Recent),
 
         // Saved messages, reminders and scheduled messages. Unsaving a message and changing a scheduled text

@@ -249,6 +249,7 @@ impl Reader {
                 let due = self.due_messages(request.until_ms)?.value;
                 Response::ListDueMessages(pb::ListDueMessagesResponse { due })
             }
+            Request::ListOwners(_) => Response::ListOwners(self.owners()?.value),
             Request::GetJobs(request) => {
                 let jobs = self.jobs(Caller::from_wire(request.user))?.value;
                 Response::GetJobs(jobs.ok_or(RoleTooLow)?)

@@ -14,7 +14,9 @@ use bytes::Bytes;
 use files::{ChunkStore, Content, FileIds, Staged, chunk_name, parse_chunk_name};
 use machine::{ChunkHash, FileId};
 use ops::background::Background;
+use ops::checksum;
 use paxos::ids::Slot;
+use serde_json::{Value, json};
 use uuid::Uuid;
 
 use crate::limits::FILE_CHUNKS_PAGE;
@@ -35,6 +37,23 @@ pub(crate) struct Storage {
 struct Shared {
     bucket: Bucket,
     cluster: Uuid,
+}
+
+/// Returns the bucket to use: the `setting`, or else the one of the last start. The files are no longer on the disk,
+/// so a start without the setting would break every download.
+pub(crate) fn remember(data: &Path, setting: &str) -> Result<String, machine::Error> {
+    let path = data.join(files::BUCKET_FILE);
+    let file = std::fs::read(&path).unwrap_or_default();
+    let file = checksum::verify(checksum::JSON_PREFIX, file).unwrap_or_default();
+    let file: Value = serde_json::from_slice(&file).unwrap_or_default();
+    let stored = file["url"].as_str().unwrap_or_default().to_owned();
+    if setting.is_empty() || setting == stored {
+        return Ok(stored);
+    }
+    let file = json!({"url": setting}).to_string();
+    let written = tls::replace(&path, checksum::add_to_json(file.as_bytes()), 0o600);
+    written.map_err(|source| machine::Error::Io { doing: "write", path, source })?;
+    Ok(setting.to_owned())
 }
 
 impl Storage {

@@ -45,8 +45,7 @@ async fn relay(mut gateway: Connection, shared: &Shared) -> io::Result<()> {
     let address = voter_address(shared, NodeId(node));
     let address =
         address.ok_or_else(|| io::Error::other(format!("r{node} is not another voter")))?;
-    let mut voter = timeout(PEER_CONNECT_TIMEOUT_MAX, TcpStream::connect(address)).await??;
-    voter.set_nodelay(true)?;
+    let mut voter = timeout(PEER_CONNECT_TIMEOUT_MAX, tls::connect_tcp(&address)).await??;
     let (from_gateway, to_gateway) = tokio::io::split(gateway);
     let (from_voter, to_voter) = voter.split();
     tokio::select! {

@@ -13,9 +13,9 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tonic::Status;
 
-use crate::servers::entry;
+use crate::entry;
 use crate::servers::limits::{CALL_TIMEOUT, CLOCK_SKEW_MAX};
-use crate::servers::shared::Shared;
+use crate::servers::shared::{Shared, shared_settings};
 
 pub(crate) async fn add(
     shared: &Shared,
@@ -29,11 +29,14 @@ pub(crate) async fn add(
     entry::check(&server).map_err(|error| Status::invalid_argument(error.to_string()))?;
     if !request.former_roster.is_empty() && request.former_roster != local.roster.id {
         return Err(Status::failed_precondition(
-            "this server still has the data of another cluster: stop it, and delete the data with \
+            "this server still has the data of another cluster: delete the data with `chatterbox down` and \
              `chatterbox purge`",
         ));
     }
-    check_reachable(&local, &server).await?;
+    let (address, authority) = (roster::address(&server), &request.listening_authority);
+    if authority.is_empty() || servers::probe(&address, authority, &local.own).await.is_none() {
+        check_reachable(&local, &server).await?;
+    }
     let Some(leader) = shared.leader().await else {
         return Err(Status::unavailable(
             "the cluster has no leader: see `chatterbox status` on one of its servers",
@@ -71,7 +74,7 @@ pub(crate) async fn add(
     })?;
     Ok(AddServerResponse {
         roster: Some(shared.local().roster),
-        environment: shared.options.environment.clone().into_iter().collect(),
+        environment: shared_settings(&shared.local()).collect(),
         replaced: conflicts.into_iter().map(|old| old.name).collect(),
     })
 }

@@ -18,7 +18,7 @@ use crate::servers::shared::Shared;
 
 /// Sends each new roster to `written` once its files exist.
 pub(crate) async fn follow(shared: Arc<Shared>, written: watch::Sender<Local>) {
-    let data = &shared.options.data;
+    let data = &shared.data;
     let own_authority = certificates(data).join(ca::AUTHORITY).join(CA_FILE);
     let mut changes = shared.local.subscribe();
     loop {
@@ -32,7 +32,9 @@ pub(crate) async fn follow(shared: Arc<Shared>, written: watch::Sender<Local>) {
         });
         let local = changes.borrow_and_update().clone();
         let result = write(data, &local);
-        if result.is_ok() {
+        // On a full disk, the services keep their old files, but must follow the rest.
+        let has_certificate = https_directory(data).join(CERTIFICATE_FILE).exists();
+        if result.is_ok() || has_certificate || roster::served_certificate(&local.roster).is_none() {
             written.send_if_modified(|known| std::mem::replace(known, local) != *known);
         }
         shared.log_once("write the certificates", result);
@@ -41,6 +43,9 @@ pub(crate) async fn follow(shared: Arc<Shared>, written: watch::Sender<Local>) {
 }
 
 pub(crate) fn write(data: &Path, local: &Local) -> anyhow::Result<()> {
+    if !roster::is_shared(&local.roster) {
+        return Ok(());
+    }
     let members = roster::members(&local.roster).into_iter();
     let others = members.filter(|one| one.id != local.own);
     let peers: Vec<&str> = others.map(|one| one.authority.as_str()).collect();

@@ -24,7 +24,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
 }
 
 async fn forward_until_failure(shared: &Shared) -> anyhow::Result<()> {
-    let address = &shared.options.membership;
+    let address = &shared.membership;
     let listener = TcpListener::bind(address).await;
     let listener = listener.with_context(|| format!("cannot listen on {address}"))?;
     let mut checks = interval(SYNC_INTERVAL / 2);

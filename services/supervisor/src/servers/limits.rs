@@ -12,6 +12,10 @@ pub(crate) const PORT_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 pub(crate) const MEMBERSHIP_DOWN_AFTER: Duration = Duration::from_secs(4);
 /// Silence after which the next server archives and orders certificates. Longer than a restart.
 pub(crate) const SERVER_DOWN_AFTER: Duration = Duration::from_secs(10);
+/// How long a DNS name may fail before an IP address replaces it. DNS often starts later after a power cut.
+pub(crate) const NAME_KEPT_FOR: Duration = Duration::from_mins(1);
+/// How often settings that are not in the log yet are written to it.
+pub(crate) const SAVE_INTERVAL: Duration = Duration::from_secs(15);
 
 /// A roster has about 1 KiB for each server, and two certificate chains.
 pub(crate) const MESSAGE_BYTES_MAX: usize = 256 * 1024;
@@ -33,3 +37,7 @@ pub(crate) const ACME_POLL_RETRIES: u32 = 4;
 pub(crate) const ACME_ACCOUNT_AGE_MIN: Duration = Duration::from_hours(1);
 /// Minutes to wait after each consecutive failure. Let's Encrypt allows five failed validations per hour.
 pub(crate) const ACME_RETRY_MINUTES: [u64; 7] = [1, 5, 15, 45, 60, 180, 360];
+/// How long the CA's renewal information may be used. Let's Encrypt asks for two checks a day.
+pub(crate) const RENEWAL_INFO_AGE_MAX: Duration = Duration::from_hours(12);
+/// The same at least, whatever the CA says, and after a failure. A short-lived certificate gets less.
+pub(crate) const RENEWAL_INFO_AGE_MIN: Duration = Duration::from_mins(10);

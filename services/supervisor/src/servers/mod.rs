@@ -3,28 +3,25 @@
 //! The servers share a roster ([`cluster_client::local::roster`]). [`Server`] runs these tasks:
 //!
 //! - `peers` exchanges the roster with each other server, and notices which servers are down.
-//! - `rpc` answers those calls, and `admission` adds a server that has a [`token`].
+//! - `addresses` finds a server whose address has changed.
+//! - `rpc` answers those calls, and `admission` adds a server that has a token.
 //! - `files` writes the trusted CAs and the HTTPS certificate for the services.
 //! - `forwarder` leads the local services to the membership service that all servers use.
 //! - `https` gets and renews the certificate for browsers.
 //!
 //! See docs/adr/0033-each-server-is-its-own-ca.md. Tests: tests/api/servers and tests/servers.
 
+mod addresses;
 mod admission;
 mod audit;
-pub(crate) mod entry;
 mod files;
 mod forwarder;
 mod https;
-mod last_errors;
 mod limits;
 mod peers;
 mod rpc;
 mod server;
 mod shared;
-pub(crate) mod token;
 
-pub(crate) use https::port::describe_port_error;
-pub(crate) use last_errors::LastErrors;
-pub(crate) use server::{Options, Server, any_address, public_host};
+pub(crate) use server::Server;
 pub(crate) use shared::Processes;

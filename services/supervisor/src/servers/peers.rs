@@ -6,17 +6,18 @@ use std::sync::Arc;
 use anyhow::Context as _;
 use cluster_client::local::roster;
 use cluster_client::remote;
-use cluster_client::servers::is_removed;
+use cluster_client::servers::probe;
 use proto::v1::roster_server::State;
 use proto::v1::servers_client::ServersClient;
 use proto::v1::{RosterServer, SyncRosterRequest};
-use tls::{Pin, Role};
+use tls::Role;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 
+use crate::servers::addresses;
 use crate::servers::limits::{CALL_TIMEOUT, SYNC_INTERVAL};
 use crate::servers::shared::{Peer, Shared};
 
@@ -69,6 +70,7 @@ fn note(shared: &Shared, server: &RosterServer, change: impl FnOnce(&mut Peer)) 
                 membership_heard: Instant::now(),
                 report: None,
                 digest: Vec::new(),
+                last_call: None,
             }),
     );
 }
@@ -104,9 +106,15 @@ async fn sync(shared: &Shared, server: &RosterServer) {
                 "cannot reach a server, will retry"
             );
         }
-        let pins = Pin::of_authorities(&server.authority);
-        if is_removed(&roster::address(server), pins, shared.local().own).await {
-            shared.update(|local| roster::advance(&mut local.roster, &local.own, State::Removed));
+        match probe(&roster::address(server), &server.authority, &shared.local().own).await {
+            Some(answer) if answer.removed => {
+                shared.update(|local| roster::advance(&mut local.roster, &local.own, State::Removed));
+            }
+            Some(_) => {}
+            None => {
+                let heard = shared.observed().peers.get(&server.id).map(|peer| peer.heard);
+                addresses::search(shared, server, heard.map(|at| at.elapsed()).unwrap_or_default()).await;
+            }
         }
         sleep(SYNC_INTERVAL).await;
     }
@@ -127,6 +135,7 @@ async fn sync_until_failure(
             roster: theirs.is_some_and(|one| one != digest).then_some(roster),
             digest,
             check_ports: false,
+            caller: shared.local.borrow().own.clone(),
         };
         let response = timeout(CALL_TIMEOUT, client.sync_roster(request)).await;
         let response = response.ok().context("no response")??.into_inner();

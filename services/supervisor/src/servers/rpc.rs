@@ -15,7 +15,7 @@ use proto::v1::{
 };
 use tls::{Peer, Role};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use tonic::{Request, Response, Status};
 
@@ -23,7 +23,8 @@ use crate::servers::admission;
 use crate::servers::limits::{
     MEMBERSHIP_DOWN_AFTER, MESSAGE_BYTES_MAX, PORT_CHECK_TIMEOUT, STREAMS_MAX, SYNC_INTERVAL,
 };
-use crate::servers::server::any_address;
+use crate::network::any_address;
+use crate::{entry, identity};
 use crate::servers::shared::Shared;
 
 pub(crate) async fn serve(shared: Arc<Shared>) {
@@ -72,7 +73,13 @@ impl Servers for Rpc {
         if self.stop.is_cancelled() {
             return Err(Status::unavailable("the server has stopped"));
         }
+        let from = request.extensions().get::<Peer>().and_then(|peer| peer.address);
         let (shared, request) = (&self.shared, request.into_inner());
+        if let Some(host) = from.and_then(|from| entry::host(&from.ip().to_string()).ok())
+            && let Some(peer) = shared.observed().peers.get_mut(&request.caller)
+        {
+            peer.last_call = Some((host, Instant::now()));
+        }
         if let Some(other) = &request.roster {
             shared.update(|local| roster::merge(&mut local.roster, other));
         }
@@ -112,7 +119,7 @@ impl Servers for Rpc {
         let local = self.shared.local.borrow();
         let server = roster::server(&local.roster, &request.get_ref().id);
         let removed = server.is_some_and(|one| one.state() == State::Removed);
-        Ok(Response::new(IsRemovedResponse { removed }))
+        Ok(Response::new(IsRemovedResponse { removed, process: *identity::PROCESS }))
     }
 }
 

@@ -1,30 +1,22 @@
-//! The supervisor's handle on the tasks of this crate.
+//! The supervisor's handle on the tasks of this module.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
-use std::path::PathBuf;
+use std::path::Path;
 use std::sync::Arc;
 
-use cluster_client::local::ca;
-use cluster_client::local::plan::certificates;
-use cluster_client::local::server_file::{Environment, Local};
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::{Plan, certificates};
+use cluster_client::local::server_file::Local;
+use cluster_client::local::{ca, roster};
 use cluster_client::servers::Leader;
 use tls::Role;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
+use tokio::time::sleep;
 
+use crate::saved;
+use crate::servers::limits::SAVE_INTERVAL;
 use crate::servers::shared::{Processes, Shared};
-use crate::servers::{files, forwarder, https, peers, rpc};
-
-#[derive(Debug)]
-pub(crate) struct Options {
-    pub data: PathBuf,
-    /// The loopback address at which the local services expect the membership service.
-    pub membership: String,
-    /// The variables that should be the same on all servers. A joining server gets a copy.
-    pub environment: Environment,
-    pub has_own_certificate: bool,
-    pub can_archive: bool,
-}
+use crate::servers::{addresses, audit, files, forwarder, https, peers, rpc};
 
 /// Dropping it stops the tasks and closes their ports.
 #[derive(Debug)]
@@ -37,29 +29,23 @@ pub(crate) struct Server {
 
 impl Server {
     /// Call it inside a runtime.
-    pub(crate) fn start(options: Options, local: Local) -> anyhow::Result<Self> {
-        files::write(&options.data, &local)?;
-        let certificate = ca::role_directory(&certificates(&options.data), Role::Operator);
-        let tls = tls::Mutual::load(&certificate, &[Role::Operator])?;
-        let (publish, written) = watch::channel(local.clone());
-        let shared = Arc::new(Shared::new(options, tls, local));
+    pub(crate) fn start(data: &Path, plan: &Plan, local: Local) -> anyhow::Result<Self> {
+        let certificate = ca::role_directory(&certificates(data), Role::Operator);
+        let written = files::write(data, &local);
+        let tls = match plan.plain {
+            true => tls::Mutual::default(),
+            false => tls::Mutual::load(&certificate, &[Role::Operator])?,
+        };
+        let shared = Arc::new(Shared::new(data, plan, tls, local.clone()));
+        shared.log_once("write the certificates", written);
         // Adds the checksum to an older file, and stores a corrected bit.
-        let rewritten = Local::update(&shared.options.data, |_| Ok(()));
-        shared.log_once("rewrite the roster", rewritten);
+        shared.log_once("save the roster", Local::rewrite(data));
+        let (publish, written) = watch::channel(shared.update(|local| local.clone()));
         let mut tasks = JoinSet::new();
         tasks.spawn(files::follow(Arc::clone(&shared), publish));
-        tasks.spawn(rpc::serve(Arc::clone(&shared)));
-        tasks.spawn(peers::follow(Arc::clone(&shared)));
-        tasks.spawn(peers::complete_removals(Arc::clone(&shared)));
-        tasks.spawn(crate::servers::audit::follow(Arc::clone(&shared)));
-        tasks.spawn(forwarder::run(Arc::clone(&shared)));
-        tasks.spawn(https::port::serve(Arc::clone(&shared)));
-        tasks.spawn(https::renewal::run(Arc::clone(&shared)));
-        Ok(Self {
-            shared,
-            written,
-            _tasks: tasks,
-        })
+        tasks.spawn(save_settings(Arc::clone(&shared)));
+        tasks.spawn(connect(Arc::clone(&shared)));
+        Ok(Self { shared, written, _tasks: tasks })
     }
 
     pub(crate) fn local(&mut self) -> Local {
@@ -72,6 +58,12 @@ impl Server {
         let _ = self.written.changed().await;
     }
 
+    /// Whether this server was removed, is a copy, or has joined another cluster.
+    pub(crate) fn has_ended(&mut self) -> bool {
+        let (local, stored) = (self.shared.local(), Local::load(&self.shared.data));
+        local.exclusion().is_some() || stored.is_ok_and(|one| one.is_some_and(|one| one.own != local.own))
+    }
+
     pub(crate) fn set_processes(&self, processes: Processes) {
         self.shared.observed().processes = processes;
     }
@@ -79,8 +71,20 @@ impl Server {
     /// Whether the archiver belongs on this server now.
     pub(crate) fn should_archive(&self) -> bool {
         let chosen = self.shared.archiving_server();
-        let is_chosen = chosen.is_some_and(|one| one.id == self.shared.local.borrow().own);
-        self.shared.options.can_archive && is_chosen
+        chosen.is_some_and(|one| one.id == self.shared.local.borrow().own)
+    }
+
+    /// Whether the servers before this one have restarted their services of this kind for the same settings.
+    pub(crate) fn has_turn(&self, kind: Kind) -> bool {
+        let (local, live) = (self.shared.local(), self.shared.live_servers());
+        let (digest, observed) = (roster::settings_digest(&local.roster), self.shared.observed());
+        let earlier = live.iter().take_while(|one| one.id != local.own);
+        let mut reports = earlier.filter_map(|one| observed.peers.get(&one.id)?.report.as_ref());
+        reports.all(|report| {
+            // COMPAT(1.1): its reports have no digest. Delete the first condition.
+            report.settings_digest.is_empty()
+                || (report.settings_digest == digest && !report.applying.iter().any(|one| one == kind.program()))
+        })
     }
 
     pub(crate) async fn leader(&self) -> Option<Leader> {
@@ -88,20 +92,28 @@ impl Server {
     }
 }
 
-/// The address on which a listener accepts all connections, by IPv6 too if the machine has it.
-pub(crate) fn any_address() -> IpAddr {
-    let is_ipv6_only = std::fs::read_to_string("/proc/sys/net/ipv6/bindv6only");
-    let is_ipv6_only = is_ipv6_only.is_ok_and(|value| value.trim() == "1");
-    match !is_ipv6_only && std::net::UdpSocket::bind((Ipv6Addr::UNSPECIFIED, 0)).is_ok() {
-        true => Ipv6Addr::UNSPECIFIED.into(),
-        false => Ipv4Addr::UNSPECIFIED.into(),
-    }
+/// A cluster that is only for this computer opens no further port, and calls no one.
+async fn connect(shared: Arc<Shared>) {
+    let _ = shared.local.subscribe().wait_for(|local| roster::is_shared(&local.roster)).await.is_ok();
+    let mut tasks = JoinSet::new();
+    tasks.spawn(rpc::serve(Arc::clone(&shared)));
+    tasks.spawn(peers::follow(Arc::clone(&shared)));
+    tasks.spawn(peers::complete_removals(Arc::clone(&shared)));
+    tasks.spawn(addresses::follow_own(Arc::clone(&shared)));
+    tasks.spawn(audit::follow(Arc::clone(&shared)));
+    tasks.spawn(forwarder::run(Arc::clone(&shared)));
+    tasks.spawn(https::port::serve(Arc::clone(&shared)));
+    tasks.spawn(https::renewal::run(Arc::clone(&shared)));
+    tasks.spawn(https::renewal_info::follow(shared));
+    tasks.join_all().await;
 }
 
-/// Where ports 80 and 443 listen: on `any` address, unless `--host` names another than its default.
-pub(crate) fn public_host(local: &Local, any: IpAddr) -> IpAddr {
-    let chosen = local.server().public_host.parse::<IpAddr>().ok();
-    chosen
-        .filter(|host| *host != Ipv4Addr::LOCALHOST)
-        .unwrap_or(any)
+/// `up` and `set` do this at once, but fail without a quorum.
+async fn save_settings(shared: Arc<Shared>) {
+    loop {
+        sleep(SAVE_INTERVAL).await;
+        if shared.is_first() {
+            shared.log_once("write the settings to the log", saved::save(&shared.data).await);
+        }
+    }
 }

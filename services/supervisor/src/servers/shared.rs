@@ -1,23 +1,29 @@
 //! The state that the tasks of a [`Server`](crate::servers::Server) share.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use cluster_client::local::kind::Kind;
+use cluster_client::local::plan::Plan;
 use cluster_client::local::roster;
+use cluster_client::local::settings::{self, ARCHIVE_TO, PUBLIC_TLS, Scope};
+use cluster_client::status::Issue;
 use cluster_client::local::server_file::{self, Local};
 use cluster_client::servers::Leader;
 use proto::v1::{RosterServer, ServerReport};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::servers::LastErrors;
+use crate::last_errors::LastErrors;
 use crate::servers::limits::{MEMBERSHIP_DOWN_AFTER, SERVER_DOWN_AFTER};
-use crate::servers::server::Options;
 
 #[derive(Debug)]
 pub(crate) struct Shared {
-    pub(crate) options: Options,
+    pub(crate) data: PathBuf,
+    /// The loopback address at which the local services expect the membership service.
+    pub(crate) membership: String,
     pub(crate) tls: tls::Mutual,
     /// The roster in memory. It replaces a file that was lost, and works on while the disk is full.
     pub(crate) local: watch::Sender<Local>,
@@ -31,6 +37,10 @@ pub(crate) struct Processes {
     pub archives: bool,
     /// Why the gateway cannot move to port 443.
     pub https_error: Option<String>,
+    /// The settings that the supervisor has last acted on, and the services that do not have them yet.
+    pub settings_digest: Vec<u8>,
+    pub applying: BTreeSet<Kind>,
+    pub problems: Vec<Issue>,
 }
 
 #[derive(Debug, Default)]
@@ -52,12 +62,15 @@ pub(crate) struct Peer {
     pub(crate) membership_heard: Instant,
     pub(crate) report: Option<ServerReport>,
     pub(crate) digest: Vec<u8>,
+    /// The host from which it has last called this server, and when.
+    pub(crate) last_call: Option<(String, Instant)>,
 }
 
 impl Shared {
-    pub(crate) fn new(options: Options, tls: tls::Mutual, local: Local) -> Self {
+    pub(crate) fn new(data: &Path, plan: &Plan, tls: tls::Mutual, local: Local) -> Self {
         Self {
-            options,
+            data: data.to_owned(),
+            membership: plan.membership(),
             tls,
             local: watch::Sender::new(local),
             observed: Mutex::default(),
@@ -74,12 +87,15 @@ impl Shared {
 
     /// Merges the file into the roster, applies `change`, and saves the result.
     pub(crate) fn update<T>(&self, change: impl FnOnce(&mut Local) -> T) -> T {
-        let data = &self.options.data;
+        let data = &self.data;
         let _lock = server_file::lock(data);
         let mut local = self.local();
         let stored = Local::load(data).ok().flatten();
-        if let Some(stored) = &stored {
+        if let Some(stored) = stored.as_ref().filter(|stored| stored.own == local.own) {
             roster::merge(&mut local.roster, &stored.roster);
+            if stored.machine.version >= local.machine.version {
+                local.machine.clone_from(&stored.machine);
+            }
         }
         let result = change(&mut local);
         local.normalise();
@@ -94,10 +110,7 @@ impl Shared {
 
     /// Logs a failure of a task that keeps retrying, unless it failed in the same way before.
     pub(crate) fn log_once(&self, task: &'static str, result: anyhow::Result<()>) {
-        let error = self.observed().errors.record(task, result);
-        if let Some(error) = error {
-            tracing::error!(error, "cannot {task}, will retry");
-        }
+        self.observed().errors.log(task, result);
     }
 
     /// The members that pass `test`, in the order in which they take on work. One that has only just
@@ -114,6 +127,19 @@ impl Shared {
         self.members(|peer| peer.heard.elapsed() < SERVER_DOWN_AFTER)
     }
 
+    /// Whether this is the oldest server that responds, which does what only one should.
+    pub(crate) fn is_first(&self) -> bool {
+        self.live_servers().first().is_some_and(|one| one.id == self.local.borrow().own)
+    }
+
+    /// The ids of the other servers that have just responded.
+    pub(crate) fn reached(&self) -> Vec<String> {
+        let (own, observed) = (self.local.borrow().own.clone(), self.observed());
+        let peers = observed.peers.iter();
+        let reached = peers.filter(|(id, peer)| **id != own && peer.report.is_some() && peer.heard.elapsed() < MEMBERSHIP_DOWN_AFTER);
+        reached.map(|(id, _)| id.clone()).collect()
+    }
+
     /// The server whose membership service all servers use, as long as they all reach it.
     pub(crate) fn membership_server(&self) -> Option<RosterServer> {
         let live = self.members(|peer| peer.membership_heard.elapsed() < MEMBERSHIP_DOWN_AFTER);
@@ -124,7 +150,8 @@ impl Shared {
         let can_archive = |peer: &Peer| peer.report.as_ref().is_none_or(|one| one.can_archive);
         let able =
             self.members(|peer| peer.heard.elapsed() < SERVER_DOWN_AFTER && can_archive(peer));
-        able.into_iter().next()
+        let local = self.local();
+        able.into_iter().find(|one| one.id != local.own || local.value(ARCHIVE_TO).is_some())
     }
 
     /// The host at which this server reaches `server`.
@@ -147,47 +174,48 @@ impl Shared {
     }
 
     pub(crate) async fn leader(&self) -> Option<Leader> {
+        let own_ports = self.observed().processes.replica_ports.clone();
         let local = self.local();
         let mut addresses = Vec::new();
         for (server, ports) in self.replica_ports(MEMBERSHIP_DOWN_AFTER) {
-            let host = match roster::has_grown(&local.roster) {
-                true => server.host,
-                false => self.host_of(&server),
-            };
-            addresses.extend(ports.iter().map(|port| format!("{host}:{port}")));
+            addresses.extend(ports.iter().map(|port| format!("{}:{port}", server.host)));
+        }
+        if !roster::has_grown(&local.roster) {
+            addresses = own_ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
         }
         Leader::among(&addresses).await
     }
 
     pub(crate) fn report(&self) -> ServerReport {
+        let (local, reaches) = (self.local(), self.reached());
         let membership = self.membership_server().unwrap_or_default().id;
-        let id = self.local.borrow().own.clone();
-        let hash = |value: &str| {
-            let hash = roster::sha256(value.as_bytes());
-            u64::from_le_bytes(hash.first_chunk().copied().unwrap_or_default())
-        };
         // Its path may differ, but a server without it would serve plain HTTP.
-        let own_certificate = self.options.has_own_certificate;
-        let own_certificate =
-            own_certificate.then(|| ("CHATTERBOX_GATEWAY_PUBLIC_TLS".to_owned(), 1));
-        let settings = self.options.environment.iter();
+        let own_certificate = local.look_up(Kind::Gateway, "public_tls").map(|_| (PUBLIC_TLS.to_owned(), 1));
+        let shared = shared_settings(&local).map(|(name, value)| (name, settings::hash(&value)));
         let observed = self.observed();
-        let ports = observed.processes.replica_ports.iter();
-        let errors = [&observed.http_error, &observed.processes.https_error];
+        let processes = &observed.processes;
+        let errors = [&observed.http_error, &processes.https_error];
         ServerReport {
-            id,
             version: ops::version::with_commit().to_owned(),
             time_ms: ops::clock::now_ms(),
-            replica_ports: ports.map(|port| u32::from(*port)).collect(),
+            replica_ports: processes.replica_ports.iter().map(|port| u32::from(*port)).collect(),
             membership,
-            can_archive: self.options.can_archive,
-            archives: observed.processes.archives,
-            settings: settings
-                .map(|(name, value)| (name.clone(), hash(value)))
-                .chain(own_certificate)
-                .collect(),
+            can_archive: local.value(ARCHIVE_TO).is_some(),
+            archives: processes.archives,
+            settings: shared.chain(own_certificate).collect(),
             closed_ports: Vec::new(),
             port_errors: errors.into_iter().flatten().cloned().collect(),
+            settings_digest: processes.settings_digest.clone(),
+            applying: processes.applying.iter().map(|kind| kind.program().to_owned()).collect(),
+            reaches,
+            problems: serde_json::to_string(&processes.problems).unwrap_or_default(),
+            id: local.own,
         }
     }
+}
+
+/// The settings that should be the same on all servers.
+pub(crate) fn shared_settings(local: &Local) -> impl Iterator<Item = (String, String)> + use<> {
+    let all = local.environment().into_iter();
+    all.filter(|(name, value)| settings::scope(name) == Some(Scope::Cluster) && !value.is_empty())
 }

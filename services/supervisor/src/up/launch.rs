@@ -8,44 +8,30 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use cluster_client::local::plan::{Plan, log_file};
-use cluster_client::local::server_file;
+use cluster_client::local::plan::log_file;
+use cluster_client::local::roster;
+use cluster_client::local::server_file::Local;
+use cluster_client::local::state::State;
+use cluster_client::remote;
 use cluster_client::terminal::Output;
 
-use super::Purpose;
-use super::welcome::welcome;
+use super::{Purpose, welcome};
 use crate::args::UpArgs;
-use crate::{archiving, first_owner, ready, server_ready, supervise};
+use crate::{archiving, first_owner, ready, saved, supervise};
 
 pub(super) async fn background(
     args: &UpArgs,
     purpose: Purpose,
     data: &Path,
-    plan: &Plan,
     started: Instant,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let mut supervisor = supervisor_command(data)?
-        .spawn()
-        .context("cannot start the supervisor")?;
-    if server_file::exists(data) {
-        return await_server(data, args, purpose, output).await;
-    }
+    let mut supervisor = supervisor_command(data)?.spawn().context("cannot start the supervisor")?;
     let is_alive = || matches!(supervisor.try_wait(), Ok(None));
-    ready::wait(data, Duration::from_secs(args.timeout), output, is_alive).await?;
-    archiving::report(data, output).await?;
-    output.line(&welcome(plan, &args.data.data, started.elapsed()))?;
-    first_owner::report(data, false, output).await
+    Box::pin(finish(args, purpose, data, started, output, is_alive)).await
 }
 
-pub(super) async fn foreground(
-    args: &UpArgs,
-    data: &Path,
-    plan: &Plan,
-    started: Instant,
-    output: &mut Output,
-) -> anyhow::Result<()> {
-    let within = Duration::from_secs(args.timeout);
+pub(super) async fn foreground(args: &UpArgs, data: &Path, started: Instant, output: &mut Output) -> anyhow::Result<()> {
     // The cluster runs on when the terminal is closed, which makes every write fail.
     output.ignore_errors();
     let log = tracing_subscriber::fmt().with_writer(Mutex::new(supervisor_log(data)?));
@@ -59,63 +45,45 @@ pub(super) async fn foreground(
             Box::pin(supervise::run(&data, shutdown)).await
         }
     });
-    let is_logged = !std::io::stdout().is_terminal();
-    let is_alive = || !supervised.is_finished();
-    let waited = shutdown
-        .run_until_cancelled(ready::wait(data, within, output, is_alive))
-        .await;
-    match waited {
-        // A server may wait long for the others, and must keep running meanwhile.
-        Some(Ok(())) if server_file::exists(data) => {
-            output
-                .line("This server is starting: see `chatterbox status`. Press Ctrl+C to stop.")?;
-            let waiting = Box::pin(server_ready::wait(data, within, false, output));
-            match shutdown.run_until_cancelled(waiting).await {
-                Some(Ok(())) => {
-                    archiving::report(data, output).await?;
-                    first_owner::report(data, is_logged, output).await?;
-                }
-                Some(Err(error)) => output.line(&format!("WARNING: {error:#}"))?,
-                None => {}
-            }
-        }
-        Some(Ok(())) => {
-            archiving::report(data, output).await?;
-            output.line(&welcome(plan, data, started.elapsed()))?;
-            first_owner::report(data, is_logged, output).await?;
-            output.line("Press Ctrl+C to stop.")?;
-        }
-        Some(Err(error)) => {
-            shutdown.cancel();
-            let _ = supervised.await;
-            return Err(error);
-        }
-        None => {}
+    let finished = Box::pin(finish(args, Purpose::Up, data, started, output, || true));
+    // It keeps running if it is not ready: the other servers, or free disk space, may come later.
+    if let Some(Err(error)) = shutdown.run_until_cancelled(finished).await {
+        output.line(&format!("WARNING: {error:#}"))?;
+    }
+    if !shutdown.is_cancelled() {
+        output.line("Press Ctrl+C to stop.")?;
     }
     supervised.await.context("the supervisor failed")??;
     output.line("Stopped. The data is kept.")?;
     Ok(())
 }
 
-pub(super) async fn await_server(
-    data: &Path,
+/// Waits until the server is ready, and says what to do next.
+pub(super) async fn finish(
     args: &UpArgs,
     purpose: Purpose,
+    data: &Path,
+    started: Instant,
     output: &mut Output,
+    is_supervisor_alive: impl FnMut() -> bool,
 ) -> anyhow::Result<()> {
     let (within, server) = (Duration::from_secs(args.timeout), &args.server);
-    Box::pin(server_ready::wait(
-        data,
-        within,
-        server.domain.is_some(),
-        output,
-    ))
-    .await?;
+    if !State::require(data)?.plan.plain {
+        remote::use_operator_certificate(data)?;
+    }
+    ready::wait(data, within, server.domain.is_some(), output, is_supervisor_alive).await?;
+    if purpose == Purpose::Up {
+        // The supervisor tries again.
+        let _ = saved::save(data).await;
+    }
     archiving::report(data, output).await?;
-    let invites = purpose == Purpose::Up && (server.domain.is_some() || server.advertise.is_some());
-    output.line(&server_ready::welcome(data, invites)?)?;
+    let invites = purpose == Purpose::Up && !args.foreground && (server.domain.is_some() || server.advertise.is_some());
+    output.line(&match invites || roster::is_shared(&Local::require(data)?.roster) {
+        true => welcome::shared(data, invites)?,
+        false => welcome::local(&State::require(data)?.plan, &args.data.data, started.elapsed()),
+    })?;
     match purpose {
-        Purpose::Up => first_owner::report(data, false, output).await,
+        Purpose::Up => first_owner::report(data, args.foreground && !std::io::stdout().is_terminal(), output).await,
         Purpose::Join => Ok(()),
     }
 }

@@ -11,11 +11,11 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use cluster_client::local::server_file::Local;
 use cluster_client::local::state::{Lock, State};
 use cluster_client::terminal::Output;
 
-pub(crate) use self::prepare::plan;
-use crate::archiving::{self, CheckArchive};
+pub(crate) use self::prepare::{plan, variables};
 use crate::args::UpArgs;
 use crate::trial;
 
@@ -27,32 +27,24 @@ pub(crate) enum Purpose {
 
 pub async fn run(
     args: UpArgs,
-    check_archive: CheckArchive,
     output: &mut Output,
 ) -> anyhow::Result<ExitCode> {
-    Box::pin(start(args, Purpose::Up, check_archive, output)).await
+    Box::pin(start(args, Purpose::Up, output)).await
 }
 
 pub(crate) async fn start(
     args: UpArgs,
     purpose: Purpose,
-    check_archive: CheckArchive,
     output: &mut Output,
 ) -> anyhow::Result<ExitCode> {
     let started = Instant::now();
     let data = prepare_directory(&args.data.data)?;
-    let archiving = archiving::from_args(&args, check_archive)?;
     let starting = lock_start(&data).await?;
     let before = State::load(&data)?;
     let plan_before = before.as_ref().map(|state| &state.plan);
-    trial::check(&args, &data, plan_before)?;
+    trial::check(&args, &data, plan_before, Local::load(&data).ok().flatten().as_ref())?;
     let has_ended_trial = !args.trial && trial::end(&data, output).await?;
     if starting.is_none() {
-        if archiving.is_some() && plan_before.is_none_or(|plan| plan.archiving != archiving) {
-            output.line(
-                "Archive settings take effect only at startup: run `chatterbox down` first.",
-            )?;
-        }
         Box::pin(running::repeat(
             &args,
             purpose,
@@ -63,12 +55,12 @@ pub(crate) async fn start(
         .await?;
         return Ok(ExitCode::SUCCESS);
     }
-    let plan = Box::pin(prepare::run(&args, &data, before, archiving, output)).await?;
+    Box::pin(prepare::run(&args, &data, before, output)).await?;
     if args.foreground {
-        Box::pin(launch::foreground(&args, &data, &plan, started, output)).await?;
+        Box::pin(launch::foreground(&args, &data, started, output)).await?;
     } else {
         Box::pin(launch::background(
-            &args, purpose, &data, &plan, started, output,
+            &args, purpose, &data, started, output,
         ))
         .await?;
     }

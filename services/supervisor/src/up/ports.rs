@@ -5,7 +5,6 @@ use std::net::TcpListener;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
-use cluster_client::local::kind::Kind;
 use cluster_client::local::plan::{PORT, Plan};
 use cluster_client::local::state::Process;
 
@@ -16,7 +15,6 @@ const DYING_TIMEOUT: Duration = Duration::from_secs(2);
 pub(super) fn check_ports(plan: &Plan, adopted: &[Process]) -> anyhow::Result<()> {
     let mut ports: BTreeMap<u16, String> = BTreeMap::new();
     let mut processes = plan.processes();
-    processes.retain(|process| process.kind != Kind::Archiver);
     // Checks the public port first, because users know it.
     processes.sort_by_key(|process| process.port != plan.port);
     for process in processes {

@@ -1,37 +1,44 @@
 //! Checks that a stopped cluster can start, and writes what its supervisor reads.
 
-use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use anyhow::{Context, bail};
-use cluster_client::local::archiving::Archiving;
+use anyhow::{Context, bail, ensure};
 use cluster_client::local::kind::Kind;
-use cluster_client::local::plan::{LOCAL_CLUSTER, Plan, certificates};
+use cluster_client::local::plan::{Archiving, LOCAL_CLUSTER, Plan, certificates};
+use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::settings::{self, ARCHIVE_TO, Environment, PUBLIC_TLS, RECIPIENTS};
 use cluster_client::local::state::{Process, State};
-use cluster_client::local::{ca, lost_data, server_file};
-use cluster_client::remote;
+use cluster_client::local::{ca, lost_data, roster};
 use cluster_client::terminal::{Output, counted, shell_word};
 use tls::authority::CERTIFICATE_LIFETIME;
 
 use super::ports::check_ports;
 use crate::args::UpArgs;
-use crate::{server_setup, supervise, trial};
+use crate::settings::check;
+use crate::{identity, saved, setup, trial};
 
-/// `before` is the state of the last start. Returns the plan of this one.
-pub(super) async fn run(
-    args: &UpArgs,
-    data: &Path,
-    before: Option<State>,
-    archiving: Option<Archiving>,
-    output: &mut Output,
-) -> anyhow::Result<Plan> {
-    let is_server = server_file::exists(data);
-    if let Some(state) = before.as_ref().filter(|_| !is_server) {
-        supervise::require_local_cluster(state, data)?;
-    }
+/// `before` is the state of the last start.
+pub(super) async fn run(args: &UpArgs, data: &Path, before: Option<State>, output: &mut Output) -> anyhow::Result<()> {
+    let stored = load_roster(data, before.as_ref())?;
     lost_data::require_replicas(data, before.as_ref())?;
-    let plan = plan(args, before.as_ref().map(|state| &state.plan))?.archiving(archiving);
+    let plan = plan(args, before.as_ref().map(|state| &state.plan), stored.as_ref())?;
+    // A first start that fails leaves no roster, so that the next one may have other options.
+    let mut local = match &stored {
+        Some(local) => local.clone(),
+        None => first_roster(data, &plan, before.as_ref(), output)?,
+    };
+    let unchanged = local.environment();
+    local.import(variables(args));
+    Box::pin(apply_options(&mut local, &plan, args)).await?;
+    let plan = plan.following(&local);
+    if let Some(state) = &before {
+        require_https(&plan, &state.plan, &local)?;
+    }
+    trial::check(args, data, Some(&plan), Some(&local))?;
+    if local.environment() != unchanged {
+        check::validate(data, &plan, &local).await?;
+    }
     let mut adopted = Vec::new();
     if let Some(state) = &before {
         adopted = state.running(data);
@@ -39,27 +46,108 @@ pub(super) async fn run(
     }
     check_ports(&plan, &adopted)?;
     warn_of_other_owner(data, output)?;
-    if let Some(state) = &before {
-        report_changes(&plan, state, output)?;
+    if before.as_ref().is_some_and(|state| state.rebuilt) {
+        output.line(&format!(
+            "cluster.json was missing or corrupt. Options recovered from the data: `chatterbox up {}`.",
+            plan.options()
+        ))?;
     }
-    if !is_server {
-        output.line(&beginning(&plan, &args.data.data, adopted.len()))?;
+    if let Some(to) = unchanged.get(ARCHIVE_TO).filter(|to| !to.is_empty() && local.value(ARCHIVE_TO).is_none()) {
+        output.line(&format!("Archiving to {to} is now off, because its setting is empty."))?;
     }
+    output.line(&beginning(&local, &args.data.data, adopted.len()))?;
     if !plan.plain {
         certify(data, output)?;
     }
-    Box::pin(server_setup::require_no_twin(data)).await?;
-    server_setup::apply(data, &plan, args)?;
-    save_state(data, before, plan.clone())?;
+    local.normalise();
+    if stored.as_ref() != Some(&local) {
+        let _lock = server_file::lock(data);
+        local.save(data)?;
+    }
+    save_state(data, before, plan)?;
     if args.trial {
         trial::begin(data)?;
     }
-    Ok(plan)
+    Ok(())
 }
 
-pub(crate) fn plan(args: &UpArgs, before: Option<&Plan>) -> anyhow::Result<Plan> {
+/// `None` if a new one may be created. A server that has lost a shared roster must not start a cluster of its own.
+fn load_roster(data: &Path, state: Option<&State>) -> anyhow::Result<Option<Local>> {
+    let is_shared = state.is_some_and(State::is_server);
+    match Local::load(data) {
+        Ok(None) if is_shared => bail!(
+            "the roster in {} is missing: see docs/runbooks/server-lost.md",
+            server_file::directory(data).display()
+        ),
+        Err(error) if !is_shared && state.is_some_and(|state| !state.rebuilt) && !error.is::<std::io::Error>() => Ok(None),
+        other => other,
+    }
+}
+
+fn first_roster(data: &Path, plan: &Plan, before: Option<&State>, output: &mut Output) -> anyhow::Result<Local> {
+    let mut local = setup::create(data, plan)?;
+    if saved::restore(data, &mut local) {
+        output.line("Using the settings that the data contains: see `chatterbox settings`.")?;
+    }
+    if let Some(Archiving { to, recipients }) = before.and_then(|state| state.plan.archiving.clone()) {
+        local.add_old_values([(ARCHIVE_TO.to_owned(), to), (RECIPIENTS.to_owned(), recipients)]);
+    }
+    Ok(local)
+}
+
+/// The variables of this start, with the options that stand for one.
+pub(crate) fn variables(args: &UpArgs) -> Environment {
+    let mut variables = settings::variables();
+    variables.extend(archive_options(args));
+    let absolute = |(name, value): (String, String)| {
+        let value = setup::with_absolute_path(&name, value);
+        (name, value)
+    };
+    variables.into_iter().map(absolute).collect()
+}
+
+/// Only those on the command line.
+pub(super) fn archive_options(args: &UpArgs) -> impl Iterator<Item = (String, String)> + use<> {
+    let keys = &args.recipients.recipient;
+    let options = [(ARCHIVE_TO, args.archive_to.clone()), (RECIPIENTS, (!keys.is_empty()).then(|| keys.join(",")))];
+    options.into_iter().filter_map(|(name, value)| {
+        let value = value.filter(|value| std::env::var(name).ok().as_ref() != Some(value))?;
+        Some((name.to_owned(), setup::with_absolute_path(name, value)))
+    })
+}
+
+/// Applies the options that the roster stores, whether the supervisor runs or not.
+pub(super) async fn apply_options(local: &mut Local, plan: &Plan, args: &UpArgs) -> anyhow::Result<()> {
+    if args.server.is_any_set() || roster::is_shared(&local.roster) {
+        setup::require_tls(plan)?;
+    }
+    // The supervisor would look for the original at the new address.
+    if args.server.advertise.is_some() && local.machine.is_copy && !args.foreground {
+        let name = local.server().name;
+        ensure!(!identity::has_twin(local).await, "the server {name} is running, so this copy cannot take its place");
+    }
+    // Under systemd, the options are as old as the variables, and must not undo `chatterbox set`.
+    for (name, value) in archive_options(args).filter(|_| !args.foreground) {
+        if local.value(&name).unwrap_or_default() != value {
+            local.set(&name, &value, "chatterbox up");
+        }
+    }
+    setup::configure(local, args)
+}
+
+/// Versions before 1.2.0 did not store where the certificate is.
+fn require_https(plan: &Plan, before: &Plan, local: &Local) -> anyhow::Result<()> {
+    ensure!(
+        plan.https || !before.https || local.setting(PUBLIC_TLS).is_some(),
+        "the last start served HTTPS with your own certificate: set {PUBLIC_TLS} to its directory once more, or to \
+         an empty value for plain HTTP"
+    );
+    Ok(())
+}
+
+pub(crate) fn plan(args: &UpArgs, before: Option<&Plan>, local: Option<&Local>) -> anyhow::Result<Plan> {
     // The services inherit these settings.
-    let setting = |kind: Kind, key| ops::config::inherited(kind.prefix(), key);
+    let setting = |kind: Kind, key| ops::config::look_up(kind.prefix(), key, |name| std::env::var(name).ok());
     if let Some(listen) = setting(Kind::Gateway, "listen") {
         bail!(
             "CHATTERBOX_GATEWAY_LISTEN is `{listen}`, but `chatterbox up` chooses the addresses: use \
@@ -69,10 +157,8 @@ pub(crate) fn plan(args: &UpArgs, before: Option<&Plan>) -> anyhow::Result<Plan>
     if setting(Kind::Gateway, "trial").is_some() {
         bail!("CHATTERBOX_GATEWAY_TRIAL has no effect on `chatterbox up`: use --trial instead");
     }
-    let metrics = Kind::SERVICES.into_iter();
-    let metrics = metrics.filter_map(|kind| Some((kind, setting(kind, "metrics")?)));
     // On a server, the option sets the cluster's voters instead of the local replicas.
-    let is_server = server_file::exists(&args.data.data);
+    let is_server = local.is_some_and(|local| roster::is_shared(&local.roster));
     let plan = Plan::new(
         args.port,
         args.base_port,
@@ -82,8 +168,7 @@ pub(crate) fn plan(args: &UpArgs, before: Option<&Plan>) -> anyhow::Result<Plan>
     )
     .host(args.host)
     .plain(args.plain)
-    .https(setting(Kind::Gateway, "public_tls").is_some())
-    .metrics(args.metrics, metrics.collect::<BTreeMap<_, _>>());
+    .metrics(args.metrics);
     let replicas_before = before.map(|before| before.replicas);
     if let Some(replicas_before) =
         replicas_before.filter(|replicas_before| *replicas_before != plan.replicas)
@@ -105,7 +190,7 @@ fn require_same_plan(plan: &Plan, before: &State, running: &[Process]) -> anyhow
     // The data of a rebuilt plan do not tell whether there was TLS or metrics.
     let is_same = match before.rebuilt {
         true => planned.eq(before.processes.iter().map(|one| one.address.clone())),
-        false => *plan == before.plan,
+        false => plan.options() == before.plan.options(),
     };
     if is_same || running.is_empty() {
         return Ok(());
@@ -115,9 +200,8 @@ fn require_same_plan(plan: &Plan, before: &State, running: &[Process]) -> anyhow
         .map(|process| process.name.as_str())
         .collect();
     bail!(
-        "{} are running without a supervisor and with different options or settings. To keep \
-         them running, run `chatterbox up {}` with the same environment variables as last time. \
-         To use the new options, run `chatterbox down` first",
+        "{} are running without a supervisor and with different options. To keep \
+         them running, run `chatterbox up {}`. To use the new options, run `chatterbox down` first",
         names.join(", "),
         before.plan.options()
     );
@@ -137,39 +221,13 @@ fn warn_of_other_owner(data: &Path, output: &mut Output) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Names what differs from the last start although the operator may not expect it.
-fn report_changes(plan: &Plan, before: &State, output: &mut Output) -> anyhow::Result<()> {
-    if before.plan.https && !plan.https {
-        output.line(
-            "WARNING: HTTPS is now off. To keep it on, set CHATTERBOX_GATEWAY_PUBLIC_TLS at every start.",
-        )?;
-    }
-    if before.rebuilt {
-        output.line(&format!(
-            "cluster.json was missing or corrupt. Options recovered from the data: `chatterbox \
-             up {}`.",
-            plan.options()
-        ))?;
-    }
-    if let (Some(Archiving { to, .. }), None) = (&before.plan.archiving, &plan.archiving) {
-        output.line(&format!(
-            "WARNING: archiving to {to} is now off. To keep it on, pass --archive-to or set \
-             CHATTERBOX_ARCHIVE_TO at every start."
-        ))?;
-    }
-    Ok(())
-}
-
-fn beginning(plan: &Plan, directory: &Path, adopted: usize) -> String {
+fn beginning(local: &Local, directory: &Path, adopted: usize) -> String {
     let directory = directory.display();
     if adopted > 0 {
         let processes = counted(adopted, "process", "processes");
-        return format!(
-            "Adopting {processes} running without a supervisor in {directory}. An adopted process \
-             keeps its settings until it restarts …"
-        );
+        return format!("Adopting {processes} running without a supervisor in {directory} …");
     }
-    let replicas = counted(plan.replicas, "replica", "replicas");
+    let replicas = counted(roster::replicas_of(&local.roster, &local.own) as u64, "replica", "replicas");
     format!("Starting {replicas} in {directory} …")
 }
 
@@ -187,7 +245,7 @@ fn certify(data: &Path, output: &mut Output) -> anyhow::Result<()> {
              renewed: {error:#}"
         ))?;
     }
-    remote::use_operator_certificate(data)
+    Ok(())
 }
 
 fn save_state(data: &Path, before: Option<State>, plan: Plan) -> anyhow::Result<()> {
@@ -197,6 +255,5 @@ fn save_state(data: &Path, before: Option<State>, plan: Plan) -> anyhow::Result<
         None => State::new(plan),
     };
     state.is_new = is_new && !lost_data::has_formed(data);
-    state.public_url = ops::config::inherited(Kind::Gateway.prefix(), "public_url");
     state.save(data)
 }

@@ -1,18 +1,22 @@
 //! `up` or `join` while the supervisor is running.
 
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use cluster_client::local::plan::Plan;
+use cluster_client::local::roster;
 use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::settings;
 use cluster_client::local::state::State;
 use cluster_client::remote;
+use cluster_client::status::remedies::for_directory;
 use cluster_client::terminal::Output;
+use proto::v1::Machine;
 
-use super::Purpose;
-use super::launch::await_server;
+use super::{Purpose, launch, prepare};
 use crate::args::UpArgs;
-use crate::{first_owner, ready, server_ready, server_setup, trial};
+use crate::settings::check;
+use crate::{first_owner, ready, trial};
 
 pub(super) async fn repeat(
     args: &UpArgs,
@@ -21,37 +25,66 @@ pub(super) async fn repeat(
     has_ended_trial: bool,
     output: &mut Output,
 ) -> anyhow::Result<()> {
+    let state = State::require(data)?;
+    // Only an older version runs without a roster.
+    let local = Local::load(data).ok().flatten().unwrap_or_default();
     let changes_server = purpose == Purpose::Join || args.replicas.is_some() || args.host.is_some();
-    let is_change = args.server.is_any_set() || (changes_server && server_file::exists(data));
-    if let Some(local) = Local::load(data).ok().flatten() {
-        server_ready::require_member(&local)?;
-    }
-    let state = State::load(data)?;
+    let changes_archive = prepare::archive_options(args).any(|(name, value)| local.value(&name).unwrap_or_default() != value);
+    let is_change = args.server.is_any_set() || changes_archive || (changes_server && roster::is_shared(&local.roster));
     if !is_change {
-        let url = state.as_ref().map_or("", |state| &state.url);
-        output.line(&format!(
-            "Already running: {url}  (chatterbox status, chatterbox down)"
-        ))?;
+        local.require_member()?;
+        output.line(&format!("Already running: {}  (chatterbox status, chatterbox down)", state.url))?;
     }
-    let Some(state) = state else {
-        return Ok(());
-    };
+    if state.program != ops::version::with_commit() {
+        let version = if state.program.is_empty() { "An older version" } else { &state.program };
+        let text = format!(
+            "WARNING: {version} is still running, but this is {}. To upgrade, run `chatterbox down && chatterbox up`.",
+            ops::version::with_commit()
+        );
+        output.line(&for_directory(&text, &args.data.data))?;
+    }
     report_ignored(args, data, &state.plan, is_change, output)?;
+    let is_unused = |(name, value): &(String, String)| {
+        !name.starts_with("AWS_")
+            && local.machine.seen.get(name) != Some(&settings::hash(value))
+            && local.value(name).unwrap_or_default() != value
+    };
+    for (name, _) in prepare::variables(args).into_iter().filter(|one| !is_change && is_unused(one)) {
+        output.line(&format!("{name} takes effect only at startup: use `chatterbox set` to change it now."))?;
+    }
     if is_change {
-        state.require_roster_support()?;
-        server_setup::apply(data, &state.plan, args)?;
-        return await_server(data, args, purpose, output).await;
+        state.require_current_supervisor(data)?;
+        Box::pin(change(args, data, &state.plan, local)).await?;
+        return launch::finish(args, purpose, data, Instant::now(), output, || true).await;
     }
     if !state.plan.plain {
         // Without a usable certificate, the check fails and refers to `status`.
         let _ = remote::use_operator_certificate(data);
     }
-    if has_ended_trial {
-        ready::wait(data, Duration::from_secs(args.timeout), output, || true).await?;
-    } else if !ready::is_ready(data, &state).await {
+    if has_ended_trial && !state.program.is_empty() {
+        ready::wait(data, Duration::from_secs(args.timeout), false, output, || true).await?;
+    } else if !ready::is_ready(&state, &local).await {
         return Ok(output.line("WARNING: it is not ready. `chatterbox status` shows why.")?);
     }
     first_owner::report(data, false, output).await
+}
+
+async fn change(args: &UpArgs, data: &Path, plan: &Plan, before: Local) -> anyhow::Result<()> {
+    let mut after = before.clone();
+    prepare::apply_options(&mut after, plan, args).await?;
+    after.require_member()?;
+    if after.environment() != before.environment() {
+        check::validate(data, plan, &after).await?;
+    }
+    let _lock = server_file::lock(data);
+    // The supervisor may have changed the file meanwhile.
+    let mut stored = Local::require(data)?;
+    let unchanged = stored.clone();
+    roster::merge(&mut stored.roster, &after.roster);
+    if after.machine != before.machine {
+        stored.change_machine(|machine| *machine = Machine { version: machine.version, ..after.machine });
+    }
+    if stored == unchanged { Ok(()) } else { stored.save(data) }
 }
 
 /// Names the options that differ from the running cluster's, and that it cannot apply.

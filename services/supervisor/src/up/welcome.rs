@@ -1,14 +1,18 @@
-//! The text that `up` prints when a local cluster is ready.
+//! The text that `up` prints when the server is ready.
 
 use std::path::Path;
 use std::time::Duration;
 
 use cluster_client::local::plan::{PORT, Plan};
+use cluster_client::local::roster;
+use cluster_client::local::server_file::Local;
+use cluster_client::local::state::State;
 use cluster_client::terminal::shell_word;
 
-use crate::reach;
+use crate::{network, reach, token};
 
-pub(super) fn welcome(plan: &Plan, data: &Path, elapsed: Duration) -> String {
+/// For a cluster that is only for this computer.
+pub(super) fn local(plan: &Plan, data: &Path, elapsed: Duration) -> String {
     let default = data.strip_prefix("./").unwrap_or(data) == Path::new("data");
     let option = if default {
         String::new()
@@ -42,12 +46,8 @@ pub(super) fn welcome(plan: &Plan, data: &Path, elapsed: Duration) -> String {
         .map(|(command, _)| command.len())
         .max()
         .unwrap_or(0);
-    let mut restart = format!("{program} down{option} && {program} up{option}");
-    if let Some(archiving) = &plan.archiving {
-        let words = archiving.options("--archive-to").map(shell_word);
-        restart = format!("{restart} {}", words.join(" "));
-    }
-    let reach = reach::advice(plan, &restart, &reach::own_addresses());
+    let restart = format!("{program} down{option} && {program} up{option}");
+    let reach = reach::advice(plan, &restart, &network::own_addresses());
     let mut text = format!(
         "Ready in {:.1} s:  {url}\n\n{reach}\n\nTry next:",
         elapsed.as_secs_f64()
@@ -56,4 +56,33 @@ pub(super) fn welcome(plan: &Plan, data: &Path, elapsed: Duration) -> String {
         text.push_str(&format!("\n  {command:width$}  {explanation}"));
     }
     text
+}
+
+/// `invites`: adds the command for further servers, with a new token, unless there are three already.
+pub(super) fn shared(data: &Path, invites: bool) -> anyhow::Result<String> {
+    let (local, state) = (Local::require(data)?, State::require(data)?);
+    let count = roster::members(&local.roster).len();
+    let mut text = format!("Ready:  {}\n\n", state.url);
+    text.push_str(&match count {
+        1 => "The cluster has one server.".to_owned(),
+        2 => "The cluster has two servers, which do not yet tolerate a failure. Add a third one."
+            .to_owned(),
+        _ => format!(
+            "The cluster has {count} servers. Its voters move by themselves, and `chatterbox status` \
+             shows which failure it tolerates."
+        ),
+    });
+    let domain = roster::settings(&local.roster).domain;
+    if count > 1 && !domain.is_empty() {
+        text.push_str(&format!(
+            "\nGive {domain} one DNS record for each server's public IP address."
+        ));
+    }
+    if invites && count < 3 {
+        text.push_str(&format!(
+            "\n\nTo add a server, run this on it within an hour:\n\n  {}",
+            token::join_command(data, token::LIFETIME)?
+        ));
+    }
+    Ok(text)
 }

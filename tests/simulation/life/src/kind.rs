@@ -121,6 +121,7 @@ kinds! {
     RenewLease = 4 since 12,
     RecordTestMail = 2 since 12,
     RecordBackup = 1 since 13,
+    ReportProblem = 2 since 15,
     SetTeamLogo = 2 since 13,
     StartSession = 5 since 12,
     ConfirmSession = 3 since 12,

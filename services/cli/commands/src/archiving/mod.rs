@@ -29,6 +29,9 @@ pub(crate) enum ArchiveCommand {
     ///
     /// Stop the archiver first. The archive itself is not changed.
     Off(ClusterArgs),
+    /// Checks the variables that `archive run` would get, for `up` and `set`.
+    #[command(hide = true)]
+    CheckSettings,
 }
 
 pub(crate) async fn run(command: ArchiveCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
@@ -49,6 +52,7 @@ pub(crate) async fn run(command: ArchiveCommand, output: &mut Output) -> anyhow:
             output.line("Archiving is recorded as off. A running archiver turns it on again.")?;
             Ok(ExitCode::SUCCESS)
         }
+        ArchiveCommand::CheckSettings => archiver::check_environment().map(|()| ExitCode::SUCCESS),
         ArchiveCommand::Run(args) => archiver::run(args).await,
     }
 }

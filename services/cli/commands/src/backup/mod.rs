@@ -63,7 +63,7 @@ pub(crate) async fn run(args: BackupArgs, output: &mut Output) -> anyhow::Result
 
 async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     // A wrong setting is reported before the work.
-    let recipients = args.recipients.load_for(&args.cluster.data.data)?;
+    let recipients = args.recipients.load()?;
     let copy_to = args.copy_to.as_deref().filter(|url| !url.is_empty());
     let bucket = copy_to.map(Bucket::open).transpose()?;
     bucket.iter().try_for_each(Bucket::require_listable)?;

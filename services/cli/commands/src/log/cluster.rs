@@ -15,6 +15,10 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
             json!({"for_ms": c.for_ms, "progress": c.progress.len(), "results": c.results.len()}),
         ),
         Body::RecordBackup(c) => ("record_backup", record::to_json(c.kind.as_ref())),
+        Body::ReportProblem(c) => (
+            "report_problem",
+            json!({"owner": c.owner, "id": c.id, "has_ended": c.has_ended}),
+        ),
         _ => return None,
     })
 }

@@ -45,14 +45,14 @@ pub(crate) struct RemoveArgs {
 pub(super) async fn run(args: &RemoveArgs, output: &mut Output) -> anyhow::Result<()> {
     let data = &args.data.data;
     let local = Local::require(data)?;
-    ensure!(!local.is_removed(), "this server is no longer in a cluster");
+    local.require_member()?;
     let server = find(&local, &args.server)?;
     let name = &server.name;
     ensure!(
         roster::active(&local.roster)
             .iter()
             .any(|one| one.id != server.id),
-        "{name} is the last server of the cluster: to delete the cluster, use `chatterbox purge`"
+        "{name} is the last server of the cluster: to delete the cluster, use `chatterbox down` and `chatterbox purge`"
     );
     remote::use_operator_certificate(data)?;
     let state = match args.lose_quorum {

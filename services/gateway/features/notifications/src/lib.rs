@@ -1,4 +1,5 @@
-//! Notifies users whose page is closed: by the push services of their browsers, and by mail.
+//! Notifies users whose page is closed: by the push services of their browsers, and by mail. Also tells
+//! owners about problems of the cluster.
 
 pub mod http;
 
@@ -10,6 +11,7 @@ pub mod mail;
 mod outbox;
 mod payload;
 mod preferences;
+pub mod problems;
 mod push;
 mod schedule;
 mod test_push;
@@ -28,14 +30,16 @@ pub struct Notifications {
     senders: Senders,
     /// The users who have just sent a test notification.
     tested: Cooldown,
+    pub problems: problems::Watch,
 }
 
 impl Notifications {
-    pub fn new(auth: &Auth, senders: Senders) -> Self {
+    pub fn new(auth: &Auth, senders: Senders, problems: problems::Watch) -> Self {
         Self {
             auth: auth.clone(),
             senders,
             tested: Cooldown::default(),
+            problems,
         }
     }
 }

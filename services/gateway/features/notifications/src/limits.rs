@@ -71,3 +71,18 @@ pub(crate) const MAIL_LINK_VALIDITY: Duration = Duration::from_secs(30 * 24 * 60
 pub(crate) const MAIL_ROOMS_MAX: usize = 20;
 /// Rooms that are read for one email even if their last event is older than the previous email.
 pub(crate) const MAIL_ROOMS_EXAMINED: usize = 100;
+
+/// The time between two checks for problems is a fifth of `problem_after_seconds`, within these limits. A check
+/// starts a process, and wakes each replica.
+pub(crate) const PROBLEM_CHECK_INTERVAL_MIN: Duration = Duration::from_secs(1);
+pub(crate) const PROBLEM_CHECK_INTERVAL_MAX: Duration = Duration::from_mins(1);
+/// `status` waits up to 8 s for a disk, and a few seconds for each kind of service that is silent.
+pub(crate) const PROBLEM_CHECK_TIMEOUT: Duration = Duration::from_secs(45);
+/// For a read or a command. Without a quorum, neither must delay the next check.
+pub(crate) const PROBLEM_REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// A sudden outage is emailed to addresses that are at most this old.
+pub(crate) const PROBLEM_OWNERS_AGE_MAX: Duration = Duration::from_mins(10);
+/// Unsent messages, and unsent emails. The oldest are dropped.
+pub(crate) const PROBLEM_QUEUE_MAX: usize = 1000;
+/// For a cause or a remedy. At four bytes each, they fit the state machine's limit of 2,000.
+pub(crate) const PROBLEM_TEXT_CHARS_MAX: usize = 500;

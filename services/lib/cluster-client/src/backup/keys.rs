@@ -1,12 +1,10 @@
 //! The options `--recipient` and `--identity`, which backups and archives share.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use crate::local::server_file::Local;
+use crate::local::settings::RECIPIENTS;
 use archive::encryption::{Identities, Recipients};
 use clap::Args;
-
-pub const RECIPIENTS_VARIABLE: &str = "CHATTERBOX_BACKUP_RECIPIENTS";
 
 // Clap does not parse the keys, because its errors repeat the value, which may be a private key.
 #[derive(Clone, Debug, Default, Args)]
@@ -15,7 +13,7 @@ pub struct RecipientArgs {
     /// option or separate them with commas.
     #[arg(
         long,
-        env = RECIPIENTS_VARIABLE,
+        env = RECIPIENTS,
         hide_env_values = true,
         value_name = "KEY"
     )]
@@ -25,19 +23,6 @@ pub struct RecipientArgs {
 impl RecipientArgs {
     pub fn load(&self) -> anyhow::Result<Option<Recipients>> {
         Ok(Recipients::parse(&self.recipient.join(","))?)
-    }
-
-    /// Like [`Self::load`]. A server without keys of its own uses those that it copied when it joined.
-    pub fn load_for(&self, data: &Path) -> anyhow::Result<Option<Recipients>> {
-        let local = Local::load(data).ok().flatten().unwrap_or_default();
-        match local.environment.get(RECIPIENTS_VARIABLE) {
-            Some(copied)
-                if self.recipient.is_empty() && std::env::var_os(RECIPIENTS_VARIABLE).is_none() =>
-            {
-                Ok(Recipients::parse(copied)?)
-            }
-            _ => self.load(),
-        }
     }
 }
 

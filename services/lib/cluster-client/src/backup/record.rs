@@ -101,6 +101,7 @@ pub fn to_json(kind: Option<&Kind>) -> Value {
         Some(Kind::Settings(settings)) => {
             json!({"location": settings.location, "window_ms": settings.window_ms})
         }
+        Some(Kind::ServerSettings(settings)) => json!({"settings_bytes": settings.len()}),
         None => json!({}),
     }
 }

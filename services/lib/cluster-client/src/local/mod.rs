@@ -1,10 +1,10 @@
-//! The data directory of a local cluster: its planned and running processes, and its certificates.
+//! The data directory of a server: its processes, its copy of the roster, its settings and its certificates. A local
+//! cluster is a cluster of one server.
 //!
-//! The commands and the supervisor communicate through files in this directory: `cluster.json`
-//! describes the processes, and `supervisor.lock` is locked while the supervisor runs. In a cluster
-//! of several servers, each server has such a directory, with a [`server_file`].
+//! The commands and the supervisor communicate through files in this directory: `cluster.json` describes the
+//! processes, [`server_file`] has the roster and the settings, and `supervisor.lock` is locked while the supervisor
+//! runs.
 
-pub mod archiving;
 pub mod ca;
 pub mod kind;
 pub mod lost_data;
@@ -13,4 +13,5 @@ mod rebuild;
 pub mod roster;
 pub mod running;
 pub mod server_file;
+pub mod settings;
 pub mod state;

@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::{Path, PathBuf};
 
-use crate::terminal::shell_word;
 use serde::{Deserialize, Serialize};
 
-use crate::local::archiving::Archiving;
 use crate::local::kind::Kind;
+use crate::local::server_file::Local;
 
 /// Default port of the first gateway.
 pub const PORT: u16 = 1050;
@@ -35,7 +34,7 @@ pub struct Plan {
     /// Plain text instead of TLS between the services.
     #[serde(default)]
     pub plain: bool,
-    /// HTTPS on the public ports.
+    /// HTTPS with the operator's own certificate.
     #[serde(default)]
     pub https: bool,
     /// First port for metrics, from `--metrics`. Each process has its own.
@@ -45,8 +44,15 @@ pub struct Plan {
     /// inherit. The others count the port up.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     metrics: BTreeMap<Kind, String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// Only in a file of version 1.1.0 or earlier. `up` moves it into the stored settings.
+    #[serde(default, skip_serializing)]
     pub archiving: Option<Archiving>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+pub struct Archiving {
+    pub to: String,
+    pub recipients: String,
 }
 
 fn loopback() -> IpAddr {
@@ -56,6 +62,11 @@ fn loopback() -> IpAddr {
 /// URL scheme of the gateways.
 pub fn scheme(https: bool) -> &'static str {
     if https { "https" } else { "http" }
+}
+
+/// Exists while the cluster is a trial.
+pub fn trial_file(data: &Path) -> PathBuf {
+    data.join("trial")
 }
 
 pub fn log_file(data: &Path, name: &str) -> PathBuf {
@@ -135,29 +146,25 @@ impl Plan {
         Self { host, ..self }
     }
 
-    /// Sets HTTPS. The gateways enable it by a variable that they inherit from `up`.
-    pub fn https(self, https: bool) -> Self {
-        Self { https, ..self }
+    /// Sets the first port for metrics. `None`: as before. 0 turns them off.
+    pub fn metrics(self, port: Option<u16>) -> Self {
+        let metrics_port = port.or(self.metrics_port).filter(|port| *port > 0);
+        Self { metrics_port, ..self }
     }
 
-    /// Sets the addresses for metrics. `port` is kept for the next start, and 0 turns them off;
-    /// `settings` are those that the processes of a kind inherit.
-    pub fn metrics(self, port: Option<u16>, settings: BTreeMap<Kind, String>) -> Self {
+    /// Takes over what the roster and the settings decide.
+    pub fn following(self, local: &Local) -> Self {
+        let metrics = |kind: Kind| Some((kind, local.look_up(kind, "metrics")?));
         Self {
-            metrics_port: port.or(self.metrics_port).filter(|port| *port > 0),
-            metrics: settings,
-            ..self
+            https: local.look_up(Kind::Gateway, "public_tls").is_some(),
+            metrics: Kind::SERVICES.into_iter().filter_map(metrics).collect(),
+            ..self.host(local.server().public_host.parse().ok())
         }
     }
 
     /// The port from `--metrics`, or 0.
     pub fn metrics_port(&self) -> u16 {
         self.metrics_port.unwrap_or(0)
-    }
-
-    /// Sets continuous archiving. It is not inherited from `before`.
-    pub fn archiving(self, archiving: Option<Archiving>) -> Self {
-        Self { archiving, ..self }
     }
 
     /// URL of the page.
@@ -198,7 +205,7 @@ impl Plan {
         self.base_port.saturating_add(number - 1)
     }
 
-    /// All processes, in start order.
+    /// All services, in start order.
     pub fn processes(&self) -> Vec<PlannedProcess> {
         self.processes_up_to(self.replicas)
     }
@@ -238,9 +245,7 @@ impl Plan {
             let metrics = counted_up.or_else(|| Some(format!("127.0.0.1:{}", port?)));
             PlannedProcess { metrics, ..process }
         };
-        let archiver = self.archiving.as_ref().map(|_| PlannedProcess::archiver());
-        let services = (0..).zip(processes).map(with_metrics);
-        services.chain(archiver).collect()
+        (0..).zip(processes).map(with_metrics).collect()
     }
 
     /// The options of `up` that lead to this plan.
@@ -266,13 +271,6 @@ impl Plan {
         }
         if *plain {
             options.push_str(" --plain");
-        }
-        for word in self
-            .archiving
-            .iter()
-            .flat_map(|one| one.options("--archive-to"))
-        {
-            options.push_str(&format!(" {}", shell_word(word)));
         }
         options
     }
@@ -381,7 +379,7 @@ mod tests {
         };
         let plan = Plan::new(None, None, None, Some(2), None);
         assert!(metrics(&plan).is_empty());
-        let plan = plan.metrics(Some(9000), BTreeMap::new());
+        let plan = plan.metrics(Some(9000));
         assert_eq!(
             metrics(&plan),
             ["9000", "9001", "9002", "9003", "9004", "9005"]
@@ -392,12 +390,12 @@ mod tests {
         // The setting of one kind wins, and `--metrics` is kept without it.
         let setting = [(Kind::Replica, "0.0.0.0:1090".to_owned())];
         let again = Plan::new(None, None, None, None, Some(&plan));
-        let again = again.metrics(None, BTreeMap::from(setting.clone()));
+        let again = Plan { metrics: BTreeMap::from(setting), ..again.metrics(None) };
         assert_eq!(
             metrics(&again),
             ["9000", "1090", "1091", "1092", "9004", "9005"]
         );
-        let off = again.metrics(Some(0), BTreeMap::from(setting));
+        let off = again.metrics(Some(0));
         assert_eq!(metrics(&off), ["1090", "1091", "1092"]);
         assert!(off.processes()[1].metrics.as_deref() == Some("0.0.0.0:1090"));
     }

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 
 use prost::Message;
 use proto::v1::roster_server::State;
-use proto::v1::{PublicCertificate, Roster, RosterServer, SharedSettings};
+use proto::v1::{PublicCertificate, Roster, RosterServer, SavedSettings, Setting, SharedSettings};
 
 /// Each server's CA may cost a signature check in every handshake.
 pub const SERVERS_MAX: usize = 16;
@@ -52,6 +52,19 @@ pub fn merge(roster: &mut Roster, other: &Roster) {
         one.version
     });
     keep_newer(&mut roster.order, &other.order, |one| one.version);
+    merge_values(&mut roster.values, &other.values);
+}
+
+pub(super) fn merge_values(values: &mut Vec<Setting>, other: &[Setting]) {
+    values.extend_from_slice(other);
+    values.sort_by_cached_key(|one| (one.name.clone(), Reverse((one.version, one.encode_to_vec()))));
+    values.dedup_by(|older, kept| older.name == kept.name);
+}
+
+/// Equal on servers that know the same shared settings.
+pub fn settings_digest(roster: &Roster) -> Vec<u8> {
+    let (shared, values) = (roster.settings.clone(), roster.values.clone());
+    sha256(&SavedSettings { shared, values }.encode_to_vec())
 }
 
 /// Two servers may write the same version. The encoding then decides, alike on all servers.
@@ -119,6 +132,12 @@ pub fn membership_port(server: &RosterServer) -> u32 {
 /// Whether a second server has ever joined. Until then, the services listen only on loopback.
 pub fn has_grown(roster: &Roster) -> bool {
     roster.servers.len() > 1
+}
+
+/// Whether the cluster is meant for more than this computer: it has a domain, or other servers may join it. Only
+/// then does the supervisor listen on the network.
+pub fn is_shared(roster: &Roster) -> bool {
+    has_grown(roster) || !roster.tokens.is_empty() || !settings(roster).domain.is_empty()
 }
 
 pub fn settings(roster: &Roster) -> SharedSettings {

@@ -1,4 +1,4 @@
-//! `server/roster.pb`: this server's copy of the roster. A cluster without the file is a local one.
+//! `server/roster.pb`: this server's copy of the roster, and what it stores about its machine.
 //!
 //! Commands change the file, and the supervisor passes their changes on to the other servers. The file
 //! contains private keys, so it is never part of a backup.
@@ -10,7 +10,7 @@ use anyhow::Context as _;
 use ops::checksum;
 use prost::Message as _;
 use proto::v1::roster_server::State;
-use proto::v1::{Roster, RosterServer, ServerFile};
+use proto::v1::{Machine, Roster, RosterServer, ServerFile};
 
 use crate::local::roster;
 
@@ -25,10 +25,8 @@ pub struct Local {
     pub roster: Roster,
     /// See [`ServerFile`] for these two.
     pub discards_data: bool,
-    pub environment: Environment,
+    pub machine: Machine,
 }
-
-pub type Environment = std::collections::BTreeMap<String, String>;
 
 /// Has the file, the ACME account and the HTTPS certificate.
 pub fn directory(data: &Path) -> PathBuf {
@@ -44,17 +42,13 @@ fn path(data: &Path) -> PathBuf {
     directory(data).join("roster.pb")
 }
 
-pub fn exists(data: &Path) -> bool {
-    path(data).exists()
-}
-
 /// Keeps other processes from changing the file, until the result is dropped.
 pub fn lock(data: &Path) -> Option<std::fs::File> {
     tls::lock(&directory(data))
 }
 
 impl Local {
-    /// `None` for a local cluster.
+    /// `None` until this version has started in `data`.
     pub fn load(data: &Path) -> anyhow::Result<Option<Self>> {
         let path = path(data);
         let bytes = match std::fs::read(&path) {
@@ -63,12 +57,13 @@ impl Local {
         };
         let bytes = checksum::verify(CHECKSUM_PREFIX, bytes).unwrap_or_default();
         let file = ServerFile::decode(bytes.as_slice()).unwrap_or_default();
-        let local = Self {
+        let mut local = Self {
             own: file.own,
             roster: file.roster.unwrap_or_default(),
             discards_data: file.discards_data,
-            environment: file.environment.into_iter().collect(),
+            machine: file.machine.unwrap_or_default(),
         };
+        local.add_old_values(file.environment);
         anyhow::ensure!(
             roster::server(&local.roster, &local.own).is_some(),
             "{} is corrupt: see docs/runbooks/server-lost.md",
@@ -80,8 +75,8 @@ impl Local {
     pub fn require(data: &Path) -> anyhow::Result<Self> {
         Self::load(data)?.with_context(|| {
             format!(
-                "{} is not set up for several servers: run `chatterbox up --domain NAME` or \
-                 `chatterbox up --advertise HOST` first, or choose another directory with --data",
+                "this version has not started in {} yet: run `chatterbox up` first, or choose another \
+                 directory with --data",
                 data.display()
             )
         })
@@ -93,7 +88,8 @@ impl Local {
             own: self.own.clone(),
             roster: Some(self.roster.clone()),
             discards_data: self.discards_data,
-            environment: self.environment.clone().into_iter().collect(),
+            machine: Some(self.machine.clone()),
+            ..ServerFile::default()
         };
         let path = path(data);
         let bytes = checksum::add(CHECKSUM_PREFIX, &file.encode_to_vec());
@@ -102,17 +98,26 @@ impl Local {
             .with_context(|| format!("cannot write {}", path.display()))
     }
 
-    /// Loads, changes and saves the file. Nothing is saved if `change` fails.
+    /// Loads, changes and saves the file. Nothing is saved if `change` fails or changes nothing.
     pub fn update<T>(
         data: &Path,
         change: impl FnOnce(&mut Self) -> anyhow::Result<T>,
     ) -> anyhow::Result<T> {
         let _lock = lock(data);
         let mut local = Self::require(data)?;
+        let before = local.clone();
         let result = change(&mut local)?;
         local.normalise();
-        local.save(data)?;
+        if local != before {
+            local.save(data)?;
+        }
         Ok(result)
+    }
+
+    /// Saves the file again as it was loaded.
+    pub fn rewrite(data: &Path) -> anyhow::Result<()> {
+        let _lock = lock(data);
+        Self::require(data)?.save(data)
     }
 
     /// Puts new entries in the order that all servers use.
@@ -138,8 +143,45 @@ impl Local {
         }
     }
 
+    /// Like [`Self::change_server`], for what is not shared.
+    pub fn change_machine(&mut self, change: impl FnOnce(&mut Machine)) {
+        let before = self.machine.clone();
+        change(&mut self.machine);
+        self.machine.version += u64::from(self.machine != before);
+    }
+
+    /// Identifies all that the processes of this server depend on.
+    pub fn digest(&self) -> String {
+        let mut bytes = self.roster.encode_to_vec();
+        bytes.extend(self.machine.values.iter().flat_map(prost::Message::encode_to_vec));
+        roster::hex(&roster::sha256(&bytes))
+    }
+
     pub fn is_removed(&self) -> bool {
         self.server().state() == State::Removed
+    }
+
+    /// Why this server runs no services, and the remedy.
+    pub fn exclusion(&self) -> Option<(String, String)> {
+        let join = "add it as a new server with the command that `chatterbox server token` prints on another \
+                    one, or delete its data with `chatterbox down` and `chatterbox purge`";
+        if self.is_removed() {
+            return Some(("this server was removed from its cluster".to_owned(), join.to_owned()));
+        }
+        let RosterServer { name, host, .. } = self.server();
+        self.machine.is_copy.then(|| {
+            (
+                format!("this machine is a copy of the server {name} at {host}"),
+                format!("{join}. If the original is gone for good, take its place with `chatterbox up --advertise HOST`"),
+            )
+        })
+    }
+
+    pub fn require_member(&self) -> anyhow::Result<()> {
+        match self.exclusion() {
+            Some((why, remedy)) => anyhow::bail!("{why}: {remedy}"),
+            None => Ok(()),
+        }
     }
 }
 
@@ -153,7 +195,6 @@ mod tests {
         let data = directory.path();
         let mut local = Local {
             own: "one".to_owned(),
-            environment: [("NAME".to_owned(), "value".to_owned())].into(),
             ..Local::default()
         };
         local.roster.servers.push(RosterServer {
@@ -161,6 +202,7 @@ mod tests {
             host: "127.0.0.1".to_owned(),
             ..RosterServer::default()
         });
+        local.set("CHATTERBOX_COPY_TO", "value", "a test");
         local.save(data).expect("save");
         let saved = std::fs::read(path(data)).expect("read");
         for at in 0..saved.len() {

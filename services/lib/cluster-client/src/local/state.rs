@@ -7,15 +7,15 @@ use std::path::{Path, PathBuf};
 use crate::terminal::shell_word;
 use anyhow::Context;
 use ops::checksum;
-use proto::v1::Roster;
 use serde::{Deserialize, Serialize};
 
 use crate::local::kind::Kind;
 use crate::local::plan::{ARCHIVER, Plan, PlannedProcess};
+use crate::local::server_file::Local;
 use crate::local::{rebuild, roster, running};
 
 const VERSION: u32 = 1;
-/// The version on a server with a roster. Version 1.0.0 would start it as a local cluster.
+/// The version once the roster [is shared](roster::is_shared). Such a roster cannot be created again.
 const SERVER_VERSION: u32 = 2;
 
 /// Content of `cluster.json`. Written by `up`, afterwards only by the supervisor.
@@ -30,17 +30,16 @@ pub struct State {
     /// Process id of the supervisor while it runs.
     pub supervisor: Option<u32>,
     pub processes: Vec<Process>,
-    /// The digest of the roster that all processes run with, or empty. `None`: version 1.0.0 wrote the
-    /// file.
+    /// The [`Local::digest`] that all processes run with, or empty.
     #[serde(default)]
-    pub applied_roster: Option<String>,
+    pub applied: String,
+    /// The supervisor's version and commit. Empty if it is older than 1.2.0.
+    #[serde(default)]
+    pub program: String,
     /// The first `up` has begun, and the replicas have not formed a cluster yet. Only then may they
     /// form an empty one.
     #[serde(default)]
     pub is_new: bool,
-    /// The gateways' `public_url` setting, for commands that do not have their environment.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub public_url: Option<String>,
     /// `cluster.json` was lost or damaged, and this was rebuilt from the data.
     #[serde(skip)]
     pub rebuilt: bool,
@@ -94,10 +93,10 @@ impl State {
             membership: plan.membership(),
             supervisor: None,
             processes: plan.processes().into_iter().map(Process::from).collect(),
-            applied_roster: Some(String::new()),
+            applied: String::new(),
+            program: ops::version::with_commit().to_owned(),
             plan,
             is_new: false,
-            public_url: None,
             rebuilt: false,
         }
     }
@@ -114,30 +113,32 @@ impl State {
         }
     }
 
-    /// Whether the supervisor has ever run with a roster.
+    /// Whether the supervisor has run with a shared roster.
     pub const fn is_server(&self) -> bool {
         self.version == SERVER_VERSION
     }
 
-    /// Fails if the running supervisor is too old to read a roster.
-    pub fn require_roster_support(&self) -> anyhow::Result<()> {
+    /// Fails if the running supervisor would drop the stored settings from the roster.
+    // COMPAT(1.1): delete this method.
+    pub fn require_current_supervisor(&self, data: &Path) -> anyhow::Result<()> {
         anyhow::ensure!(
-            self.applied_roster.is_some(),
-            "a version before 1.1.0 runs this cluster: stop it with `chatterbox down` or systemd, and \
-             start it with this version"
+            !self.program.is_empty() || !Lock::is_held(data)?,
+            "an older version is still running here: restart it with `chatterbox down && chatterbox up`"
         );
         Ok(())
     }
 
-    /// Records that all processes run with this roster, and serve `url`.
-    pub fn follow_roster(&mut self, roster: &Roster, url: &str) {
-        self.version = SERVER_VERSION;
-        self.applied_roster = Some(roster::hex(&roster::digest(roster)));
-        url.clone_into(&mut self.url);
+    /// Records that all processes run with this roster and these settings.
+    pub fn follow(&mut self, local: &Local) {
+        self.applied = local.digest();
+        self.version = match roster::is_shared(&local.roster) {
+            true => SERVER_VERSION,
+            false => VERSION,
+        };
     }
 
-    pub fn follows(&self, roster: &Roster) -> bool {
-        self.applied_roster == Some(roster::hex(&roster::digest(roster)))
+    pub fn follows(&self, local: &Local) -> bool {
+        self.applied == local.digest()
     }
 
     pub fn is_https(&self) -> bool {
@@ -183,9 +184,8 @@ impl State {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
                 return Err(Unusable::Other(anyhow::anyhow!(
-                    "{} belongs to another user: specify your cluster's data directory with \
-                     --data, and run the command as the directory's owner. For the Debian \
-                     package: sudo -u chatterbox chatterbox … --data /var/lib/chatterbox",
+                    "{} belongs to another user: run the command with sudo, or choose another \
+                     directory with --data",
                     data.display()
                 )));
             }
@@ -247,14 +247,26 @@ impl State {
     /// Saves the state durably: without the number of replicas the cluster could not start again.
     pub fn save(&self, data: &Path) -> anyhow::Result<()> {
         let (path, temporary) = (file(data), data.join("cluster.json.new"));
+        let content = checksum::add_to_json(&serde_json::to_vec_pretty(self)?);
         let write = || -> io::Result<()> {
             let mut file = File::create(&temporary)?;
-            file.write_all(&checksum::add_to_json(&serde_json::to_vec_pretty(self)?))?;
+            file.write_all(&content)?;
             file.sync_all()?;
             fs::rename(&temporary, &path)?;
             File::open(data)?.sync_all()
         };
-        write().with_context(|| format!("cannot write {}", path.display()))
+        let written = match write() {
+            // A server must start on a full disk. The new content fits into the block of the old one.
+            Err(error) if error.kind() == io::ErrorKind::StorageFull => {
+                File::options().write(true).open(&path).and_then(|mut file| {
+                    file.write_all(&content)?;
+                    file.set_len(content.len() as u64)?;
+                    file.sync_all()
+                })
+            }
+            other => other,
+        };
+        written.with_context(|| format!("cannot write {}", path.display()))
     }
 
     pub fn processes_of(&self, kind: Kind) -> impl Iterator<Item = &Process> {

@@ -6,6 +6,8 @@ use serde::Serialize;
 
 use super::issues::Issue;
 
+/// Allows for weekly backups.
+const BACKUP_AGE_MS_MAX: u64 = 8 * 24 * 3600 * 1000;
 const RUNBOOK: &str = "docs/runbooks/archive-behind.md";
 
 /// The field names are those of the JSON output. Times are Unix times in milliseconds.
@@ -63,24 +65,18 @@ impl Backups {
     /// None is severe, because the chat works and scripts wait for `status` to succeed.
     pub(super) fn issues(&self) -> Vec<Issue> {
         let mut issues = Vec::new();
-        let mut add = |message: String, remedy: String| {
-            issues.push(Issue {
-                message,
-                remedy,
-                severe: false,
-            });
-        };
+        let mut add = |id: &str, message: String, remedy: String| issues.push(Issue::new(id, message, remedy));
         if let Some(archive) = &self.archive {
             let remedy = format!("check the archiver and its storage: {RUNBOOK}");
             if let Some(problem) = &archive.problem {
-                add(format!("the archive is broken: {problem}"), remedy.clone());
+                add("archive-broken", format!("the archive is broken: {problem}"), remedy.clone());
             }
             if archive.behind {
                 let lag = duration(archive.lag_ms);
-                add(format!("archiving is {lag} behind"), remedy);
+                add("archive-behind", format!("archiving is {lag} behind"), remedy);
             }
             if archive.rolled_back_ms.is_some() {
-                add(
+                add("rolled-back",
                     "the cluster's disks were rolled back in the last day, and the changes that this \
                      undid exist only in the archive"
                         .to_owned(),
@@ -89,7 +85,7 @@ impl Backups {
             }
         }
         if let Some(ahead_ms) = self.log_ahead_ms {
-            add(
+            add("log-time",
                 format!(
                     "the log's time is {} ahead of the clock, so one of them is wrong",
                     duration(ahead_ms)
@@ -99,6 +95,22 @@ impl Backups {
             );
         }
         issues
+    }
+
+    /// Data that is neither archived nor in a recent backup.
+    pub(super) fn risk(&self, is_package: bool, now_ms: u64) -> Option<Issue> {
+        let message = match self.last_backup_ms.map(|ms| now_ms.saturating_sub(ms)) {
+            _ if self.archive.is_some() => return None,
+            Some(..BACKUP_AGE_MS_MAX) => return None,
+            Some(age_ms) => format!("the last backup is {} old", duration(age_ms)),
+            None => "there is no backup".to_owned(),
+        };
+        let remedy = match is_package {
+            true => "run `sudo systemctl enable --now chatterbox-backup.timer && sudo systemctl start chatterbox-backup`, \
+                     which backs up now and every night",
+            false => "run `chatterbox backup --into backups` every day",
+        };
+        Some(Issue::new("no-backup", message, format!("{remedy} (docs/operate/backup.md)")))
     }
 
     pub(super) fn text(&self, now_ms: u64) -> String {

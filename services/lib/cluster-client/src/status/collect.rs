@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use crate::local::kind::Kind;
-use crate::local::plan::{certificates, scheme};
+use crate::local::plan::{PACKAGE_DATA, certificates, scheme, trial_file};
 use crate::local::roster;
 use crate::local::server_file::Local;
 use crate::local::state::{Lock, State};
@@ -14,7 +14,7 @@ use futures_util::future::{OptionFuture, join_all};
 use proto::v1;
 
 use super::backups::Backups;
-use super::half_broken;
+use super::{half_broken, machine, overall, remedies};
 use super::issues::{self, Issue};
 use super::servers::{self, Reports};
 use super::view::{self, Gateway, Membership, Replica, View};
@@ -52,13 +52,13 @@ pub struct Services {
     metrics: BTreeMap<String, String>,
     /// Whether this is a local cluster that was stopped.
     pub stopped: bool,
-    /// Data directory of the running local cluster with TLS.
-    certificates_of: Option<PathBuf>,
+    /// The data directory as the command has named it, if that is where the cluster was found.
+    data: Option<PathBuf>,
     /// The operator's certificate of the local cluster cannot be used, for this reason.
     certificate_error: Option<String>,
     /// The directory without a cluster, if nothing else names one.
     searched: Option<PathBuf>,
-    /// The roster, if this machine is one of the cluster's servers.
+    /// The roster, if it [is shared](roster::is_shared).
     server: Option<Local>,
     issues: Vec<Issue>,
 }
@@ -91,6 +91,12 @@ impl Services {
                 membership_of_container().map(|url| host_and_port(&url).to_owned());
         }
         Ok(services)
+    }
+
+    /// Makes the commands in a text work for this cluster.
+    pub fn adapt(&self, text: &str) -> String {
+        let adapted = self.data.as_ref().map(|data| remedies::for_directory(text, data));
+        adapted.unwrap_or_else(|| text.to_owned())
     }
 
     /// Uses the operator's certificate of the local cluster in `data`.
@@ -149,7 +155,10 @@ fn locate(data: &Path, membership: Option<&str>, replicas: &[String]) -> anyhow:
         let of = |kind: Kind| state.processes_of(kind);
         let metrics = state.processes.iter();
         let metrics = metrics.filter_map(|one| Some((one.name.clone(), one.metrics.clone()?)));
-        let server = Local::load(data)?;
+        // The supervisor replaces a damaged file.
+        let local = Local::load(data).ok().flatten();
+        let server = local.clone().filter(|one| roster::is_shared(&one.roster));
+        let has_grown = server.as_ref().is_some_and(|one| roster::has_grown(&one.roster));
         let mut services = Services {
             membership: Some(state.membership.clone()),
             replicas: of(Kind::Replica)
@@ -160,24 +169,20 @@ fn locate(data: &Path, membership: Option<&str>, replicas: &[String]) -> anyhow:
                 .collect(),
             https: state.is_https(),
             names: of(Kind::Replica)
-                .filter(|replica| server.is_none() || replica.label.is_some())
+                .filter(|replica| !has_grown || replica.label.is_some())
                 .map(|replica| (replica.address.clone(), replica.shown_name().to_owned()))
                 .collect(),
             metrics: metrics.collect(),
             stopped,
-            certificates_of: (!stopped && !state.plan.plain).then_some(absolute),
+            data: Some(data.to_owned()),
             server,
             ..Services::default()
         };
         if !stopped {
             services.use_certificate(data, &state);
-            services
-                .issues
-                .extend((!supervised).then(issues::no_supervisor));
-            let exited = of(Kind::Archiver).filter(|archiver| archiver.pid.is_none());
-            services
-                .issues
-                .extend(exited.map(|_| issues::no_archiver()));
+            let name = machine::name_of(local.as_ref());
+            services.issues.extend((!supervised).then(|| machine::no_supervisor(&name)));
+            services.issues.extend(machine::issues(data, &state, local.as_ref()));
         }
         return Ok(services);
     }
@@ -209,14 +214,30 @@ pub async fn collect(services: &Services) -> View {
 /// The view for `status`. It makes idle replicas test their disks, and waits for the results.
 pub async fn examine(services: &Services) -> View {
     let server = services.server.as_ref();
-    if server.is_some_and(Local::is_removed) {
+    if let Some((why, remedy)) = server.and_then(Local::exclusion) {
+        let issue = Issue::new("excluded", why, services.adapt(&remedy)).severe(true);
         let view = View::judge(Membership::default(), Vec::new(), Vec::new());
-        return view.with_issues(Vec::new(), Some(servers::removed()));
+        return view.with_issues(Vec::new(), Some(issue));
     }
     let reports = OptionFuture::from(server.filter(|_| !services.stopped).map(Reports::collect));
     let (mut view, reports) = tokio::join!(Box::pin(examine_replicas(services)), reports);
     if let Some(reports) = reports {
         reports.add_to(&mut view);
+    }
+    if services.stopped {
+        view.summary = services.adapt(&view.summary);
+    } else if !view.is_unknown() {
+        view.issues.extend(overall::issues(&view));
+        view.issues.sort_by_key(|issue| issue.id != "cannot-send");
+    }
+    let data = services.data.as_deref();
+    if !data.is_some_and(|data| trial_file(data).exists()) {
+        let (is_package, now_ms) = (data == Some(Path::new(PACKAGE_DATA)), ops::clock::now_ms());
+        let backups = view.backups.as_ref().and_then(|one| one.risk(is_package, now_ms));
+        view.risks = overall::single_point_of_failure(&view).into_iter().chain(backups).collect();
+    }
+    for issue in view.issues.iter_mut().chain(&mut view.risks) {
+        issue.remedy = services.adapt(&issue.remedy);
     }
     view.conclude();
     view
@@ -279,6 +300,7 @@ async fn collect_once(services: &Services, request: v1::GetStatusRequest) -> Vie
     for replica in &mut replicas {
         replica.name_if_unknown(services.names.get(&replica.address));
         replica.identify(&peers);
+        replica.server = services.server.as_ref().and_then(|local| servers::server_at(local, &replica.address));
     }
     // The membership service may still list a node at its first address.
     let is_advertised = |one: &Replica| {
@@ -302,9 +324,12 @@ async fn collect_once(services: &Services, request: v1::GetStatusRequest) -> Vie
     let mut issues = services.issues.clone();
     let error = services.certificate_error.as_deref();
     issues.extend(error.map(issues::unusable_certificate));
-    match &services.certificates_of {
-        Some(data) => issues.extend(issues::of_local_certificates(data)),
-        None => issues.extend(issues::of_own_certificate()),
+    if services.data.is_none() {
+        issues.extend(issues::of_own_certificate());
+        // In a gateway's container.
+        let setting = |key| ops::config::look_up(Kind::Gateway.prefix(), key, |name| std::env::var(name).ok());
+        let public = setting("public_tls");
+        issues.extend(public.and_then(|directory| issues::of_public_certificate_in("the gateways", &directory)));
     }
     issues.extend(public);
     View::judge(membership, replicas, gateways)
@@ -473,7 +498,7 @@ async fn add_backups(view: &mut View) {
         }
         Err(error) => view
             .issues
-            .push(half_broken::unknown_backups(&newest.name, &error)),
+            .push(half_broken::unknown_backups(&newest.label(), &error)),
     }
 }
 

@@ -4,32 +4,21 @@ use std::collections::BTreeSet;
 
 use proto::versions::require_supported;
 
-use crate::terminal::duration;
+use crate::terminal::{counted, duration};
 use proto::v1::GatewayInfo;
 
 use super::issues::Issue;
+use super::machine::FREE_SPACE;
 use super::view::{Gateway, Replica, name};
 
 const NETWORK: &str = "check the network between them: docs/runbooks/network.md";
-
-fn warning(message: String, remedy: &str) -> Issue {
-    Issue {
-        message,
-        remedy: remedy.to_owned(),
-        severe: false,
-    }
-}
 
 /// The replicas whose release is too old. They explain broken links better than the network does.
 pub(super) fn of_releases(replicas: &[Replica]) -> Vec<Issue> {
     let issue = |replica: &Replica| {
         let error = require_supported(replica.status.as_ref()?.batch_version).err()?;
-        Some(Issue {
-            message: format!("{} at {}: {error}", replica.name, replica.address),
-            remedy: "follow \"Upgrade from an older release\" in docs/operate/upgrade.md"
-                .to_owned(),
-            severe: true,
-        })
+        let remedy = "follow \"Upgrade from an older release\" in docs/operate/upgrade.md";
+        Some(Issue::new(replica.id("release"), format!("{}: {error}", replica.label()), remedy).severe(true))
     };
     replicas.iter().filter_map(issue).collect()
 }
@@ -38,55 +27,95 @@ pub(super) fn of_releases(replicas: &[Replica]) -> Vec<Issue> {
 pub(super) fn of_replicas(replicas: &[Replica], voters: &[u64]) -> Vec<Issue> {
     let mut issues = Vec::new();
     for replica in replicas {
-        let label = format!("{} at {}", replica.name, replica.address);
+        let label = replica.label();
+        let mut add = |kind: &str, message: String, remedy: &str| issues.push(Issue::new(replica.id(kind), message, remedy));
         if replica.disk_stalled_ms > 0 {
             let time = duration(replica.disk_stalled_ms);
-            issues.push(warning(
-                format!("{label} counts as down: its disk has completed no write for {time}"),
-                "check the disk: docs/runbooks/disk-stalled.md",
-            ));
+            let message = format!("{label} counts as down: its disk has completed no write for {time}");
+            add("disk-stalled", message, "check the disk: docs/runbooks/disk-stalled.md");
         }
-        let mut peers = replicas
-            .iter()
-            .flat_map(|one| &one.status)
-            .flat_map(|status| &status.peers);
+        let mut peers = replicas.iter().flat_map(|one| &one.status).flat_map(|status| &status.peers);
         if !replica.is_reachable() && peers.any(|peer| peer.node == replica.node && peer.heard) {
-            issues.push(warning(
+            add(
+                "replica-down",
                 format!("{label} counts as down because it does not respond to this command, but other replicas hear it"),
                 "run the command again, or from another machine: docs/runbooks/network.md",
-            ));
+            );
         }
         if replica.stuck_ms > 0 {
             let time = duration(replica.stuck_ms);
-            issues.push(warning(
-                format!(
-                    "{label} is behind the other replicas, and has received no entry for {time}"
-                ),
-                NETWORK,
-            ));
+            let message = format!("{label} is behind the other replicas, and has received no entry for {time}");
+            add("stuck", message, NETWORK);
         }
         if replica.clock_ahead_ms != 0 {
             let time = duration(replica.clock_ahead_ms.unsigned_abs());
-            let direction = if replica.clock_ahead_ms > 0 {
-                "ahead of"
-            } else {
-                "behind"
-            };
-            issues.push(warning(
+            let direction = if replica.clock_ahead_ms > 0 { "ahead of" } else { "behind" };
+            add(
+                "clock",
                 format!("the clock of {label} is {time} {direction} the other replicas' clocks"),
                 "check the time service (NTP) on each machine: docs/runbooks/clock.md",
-            ));
+            );
         }
+        issues.extend(of_storage(replica));
     }
-    let links = broken_links(replicas, voters).into_iter().map(|(a, b)| {
+    let place = |node: u64| {
+        let server = replicas.iter().find(|one| one.node == node).and_then(|one| one.server.clone());
+        server.unwrap_or_else(|| name(node))
+    };
+    for (a, b) in broken_links(replicas, voters) {
+        let (a, b) = match (place(a), place(b)) {
+            (one, other) if one == other => (name(a), name(b)),
+            places => places,
+        };
+        let message = format!("{a} and {b} are running, but cannot reach each other");
+        issues.push(Issue::new(format!("link:{a}:{b}"), message, NETWORK));
+    }
+    issues
+}
+
+/// What a replica says about its own disk and data.
+fn of_storage(replica: &Replica) -> Vec<Issue> {
+    let (label, mut issues) = (replica.label(), Vec::new());
+    let mut add = |kind: &str, message: String, remedy: &str| {
+        issues.push(Issue::new(replica.id(kind), format!("{label}{message}"), remedy));
+    };
+    if let Some(why) = &replica.why {
+        let remedy = replica.remedy.as_deref().unwrap_or("wait, and check its log if this lasts");
+        add(&replica.role, format!(" is {}: {why}", replica.role), remedy);
+    }
+    if let Some(trouble) = &replica.trouble {
+        add("trouble", format!(": {trouble}"), "if this persists, see docs/runbooks/bug.md");
+    }
+    if replica.no_space {
+        add("disk-full", ": its disk is nearly full, so it rejects new writes".to_owned(), FREE_SPACE);
+    }
+    if replica.disk_slow && replica.disk_stalled_ms == 0 {
+        let message = ": its disk is slow, which delays messages whenever the cluster needs its vote";
+        add("disk-slow", message.to_owned(), "check the disk (docs/runbooks/slow.md)");
+    }
+    if replica.damaged_slots > 0 {
+        let entries = counted(replica.damaged_slots, "undecided log entry is", "undecided log entries are");
         let message = format!(
-            "{} and {} are running, but cannot reach each other",
-            name(a),
-            name(b)
+            ": {entries} corrupt on its disk; it cannot vote in elections until its log is repaired from other replicas"
         );
-        warning(message, NETWORK)
-    });
-    issues.extend(links);
+        add("damaged-log", message, "check the disk");
+    }
+    let chunks = |count: u64| counted(count, "file chunk is", "file chunks are");
+    let missing = replica.missing_chunks.unwrap_or(0);
+    if missing > 0 && replica.no_space_for_files {
+        let remedy = "its disk has no space for them: free some space, or enlarge the volume";
+        add("missing-files", format!(": {} missing", chunks(missing)), remedy);
+    } else if missing > 0 && replica.doubtful_chunks > 0 {
+        let remedy = "start the unreachable voter, which may have the only copy of some chunks (docs/runbooks/node-dead.md)";
+        add("missing-files", format!(": {} missing", chunks(missing)), remedy);
+    } else if replica.status.as_ref().is_some_and(|one| one.unavailable_chunks > one.lost_chunks) {
+        let remedy = "if the number does not fall, check its log";
+        add("missing-files", format!(": {} missing", chunks(missing)), remedy);
+    }
+    if replica.lost_chunks > 0 {
+        let message = format!(": {} missing from all voters", chunks(replica.lost_chunks));
+        add("lost-files", message, "copy them from a backup (docs/runbooks/data-lost.md)");
+    }
     issues
 }
 
@@ -118,29 +147,27 @@ pub(super) fn of_gateways(
     writable: bool,
 ) -> Vec<Issue> {
     let remedy = match replicas.iter().any(|replica| replica.disk_slow) {
-        true => "check the slow disks that are listed below: docs/runbooks/slow.md",
+        true => "check the slow disks: docs/runbooks/slow.md",
         false => "check its links to the replicas: docs/runbooks/network.md",
     };
     let mut issues = Vec::new();
     for gateway in gateways.iter().filter(|_| writable) {
         let name = &gateway.name;
         let problem = gateway.problem.as_deref().unwrap_or("it does not respond");
+        let id = format!("gateway:{name}");
         if gateway.can_send == Some(false) {
-            issues.push(Issue {
-                message: format!("users of gateway {name} cannot send: {problem}"),
-                remedy: remedy.to_owned(),
-                severe: true,
-            });
+            let message = format!("users of gateway {name} cannot send: {problem}");
+            issues.push(Issue::new(id, message, remedy).severe(true));
         } else if gateway.ready == Some(false) {
-            issues.push(Issue {
-                message: format!("gateway {name} is not ready: {problem}"),
-                remedy: "docs/runbooks/cannot-connect.md".to_owned(),
-                severe: gateways.iter().all(|other| other.ready == Some(false)),
-            });
+            let message = format!("gateway {name} is not ready: {problem}");
+            let is_last = gateways.iter().all(|other| other.ready == Some(false));
+            issues.push(Issue::new(id, message, "see docs/runbooks/cannot-connect.md").severe(is_last));
         }
-        for replica in &gateway.tunnelled {
+        for tunnelled in &gateway.tunnelled {
+            let server = replicas.iter().find(|one| one.name == *tunnelled).and_then(|one| one.server.as_ref());
+            let replica = server.unwrap_or(tunnelled);
             let message = format!("gateway {name} reaches {replica} only through another replica");
-            issues.push(warning(message, NETWORK));
+            issues.push(Issue::new(format!("tunnel:{name}:{replica}"), message, NETWORK));
         }
     }
     issues
@@ -149,17 +176,17 @@ pub(super) fn of_gateways(
 /// Not severe, because a load balancer no longer uses a gateway that has crashed.
 pub(super) fn silent_gateway(gateway: &GatewayInfo) -> Issue {
     let (name, time) = (&gateway.name, duration(gateway.last_heard_ms));
-    warning(
+    Issue::new(
+        format!("gateway:{name}"),
         format!("gateway {name} has not reported for {time}: it has crashed or is cut off"),
         "check its process and its network: docs/runbooks/network.md",
     )
 }
 
 pub(super) fn unknown_backups(replica: &str, error: &anyhow::Error) -> Issue {
-    warning(
-        format!(
-            "the state of backups and the archive is unknown, because {replica} cannot read it: {error:#}"
-        ),
+    Issue::new(
+        "backups-unknown",
+        format!("the state of backups and the archive is unknown, because {replica} cannot read it: {error:#}"),
         "if this persists, check that replica's log and disk: docs/runbooks/slow.md",
     )
 }

@@ -1,15 +1,11 @@
-//! What an operator should know besides the state of the replicas: supervisor, certificates, and
-//! whether this command asked the right place in the right way.
+//! A problem with its cause and remedy. Also finds those of this command: whether it has asked the right place in the
+//! right way.
 
 use std::path::Path;
 use std::time::Duration;
 
-use crate::local::ca;
-use crate::local::plan::certificates;
 use crate::local::state::elsewhere;
-use serde::Serialize;
-use tls::Role;
-use tls::authority::Authority;
+use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
 use crate::remote;
@@ -21,12 +17,34 @@ const DAYS_MIN: i64 = 7;
 const PROBE_TIMEOUT: Duration = Duration::from_millis(700);
 
 /// The field names are those of the JSON output.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Issue {
+    /// The kind of problem and its subject, such as `server-down:chat-2`. It stays the same while the problem lasts.
+    pub id: String,
     pub message: String,
+    /// What owners and admins see instead of a message that names private rooms.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub summary: Option<String>,
+    /// Commands are in backticks.
     pub remedy: String,
     /// Whether `status` exits with 1 because of it.
     pub severe: bool,
+}
+
+impl Issue {
+    pub fn new(id: impl Into<String>, message: impl Into<String>, remedy: impl Into<String>) -> Self {
+        Self {
+            id: id.into(),
+            message: message.into(),
+            summary: None,
+            remedy: remedy.into(),
+            severe: false,
+        }
+    }
+
+    pub(super) fn severe(self, severe: bool) -> Self {
+        Self { severe, ..self }
+    }
 }
 
 /// Replaces the error of a request by its reason, if the process at `address` expects TLS or plain
@@ -42,85 +60,40 @@ pub async fn explain(address: &str, error: anyhow::Error) -> anyhow::Error {
 
 /// Something that failed alike on a majority. The chat goes on, so it is not severe.
 pub(super) fn bug(text: &str) -> Issue {
-    Issue {
-        message: format!("bug: {text}"),
-        remedy: "please report it: docs/runbooks/bug.md".to_owned(),
-        severe: false,
-    }
-}
-
-/// A local cluster whose supervisor died.
-pub(super) fn no_supervisor() -> Issue {
-    Issue {
-        message:
-            "no supervisor is running: a process that exits is not restarted, and certificates \
-             are not renewed"
-                .to_owned(),
-        remedy: "chatterbox up, which adopts the running processes without downtime".to_owned(),
-        severe: true,
-    }
-}
-
-/// The archiver of a local cluster is waiting for its restart.
-pub(super) fn no_archiver() -> Issue {
-    Issue {
-        message: "the archiver has exited, so new messages are not archived".to_owned(),
-        remedy: "chatterbox logs archiver".to_owned(),
-        severe: false,
-    }
+    let id = format!("bug:{:x}", crate::local::settings::hash(text));
+    Issue::new(id, format!("bug: {text}"), "please report it: docs/runbooks/bug.md")
 }
 
 /// The certificate that this command needs cannot be used.
 pub(super) fn unusable_certificate(error: &str) -> Issue {
-    Issue {
-        message: format!("cannot query the replicas: {error}"),
-        remedy: "docs/runbooks/certificate-ends.md".to_owned(),
-        severe: true,
-    }
-}
-
-/// Certificates of a local cluster that expire, and an authority that cannot renew them.
-pub(super) fn of_local_certificates(data: &Path) -> Vec<Issue> {
-    let directory = certificates(data);
-    let mut issues = Vec::new();
-    if let Err(error) = Authority::check(&directory.join(ca::AUTHORITY)) {
-        issues.push(Issue {
-            message: format!("the internal TLS certificates cannot be renewed: {error}"),
-            remedy: "docs/operate/tls.md, \"Rotate the CA\"".to_owned(),
-            severe: false,
-        });
-    }
-    let expiry = Role::ALL.map(|role| tls::expiry(&ca::role_directory(&directory, role)));
-    let expiry = expiry.into_iter().flatten();
-    let days = expiry
-        .map(|found| found.certificate.min(found.authority))
-        .min();
-    let remedy = "the supervisor renews them within ten seconds, or logs why it cannot: \
-                  chatterbox logs supervisor";
-    issues.extend(days.and_then(|days| expiring("an internal TLS certificate", days, remedy)));
-    issues
+    let message = format!("cannot query the replicas: {error}");
+    Issue::new("operator-certificate", message, "see docs/runbooks/certificate-ends.md").severe(true)
 }
 
 /// The certificate for browsers.
 pub(super) fn of_public_certificate(gateway: &str, days: i64) -> Option<Issue> {
     let remedy = "with automatic HTTPS, run `chatterbox server renew`; otherwise get a new certificate from \
                   its issuer and replace tls.crt and tls.key; no restart is needed";
-    expiring(
-        &format!("the public certificate of {gateway}"),
-        days,
-        remedy,
-    )
+    let id = format!("public-certificate:{gateway}");
+    expiring(&id, &format!("the public certificate of {gateway}"), days, remedy)
+}
+
+/// The same for the certificate in a gateway's `public_tls` directory.
+pub(super) fn of_public_certificate_in(gateway: &str, directory: &str) -> Option<Issue> {
+    let pem = std::fs::read_to_string(Path::new(directory).join(tls::CERTIFICATE_FILE)).ok()?;
+    let days = tls::certificate_days_left(&tls::first_certificate(&pem)?)?;
+    of_public_certificate(gateway, days)
 }
 
 /// The certificate that this command uses.
 pub(super) fn of_own_certificate() -> Option<Issue> {
     let days = remote::certificate_days_left()?;
     let remedy =
-        "chatterbox ca ensure, then copy each role's directory to the machines with that role";
-    expiring("this command's certificate", days, remedy)
+        "run `chatterbox ca ensure`, then copy each role's directory to the machines with that role";
+    expiring("internal-certificate", "an internal TLS certificate", days, remedy)
 }
 
-fn expiring(certificate: &str, days: i64, remedy: &str) -> Option<Issue> {
+pub(super) fn expiring(id: &str, certificate: &str, days: i64, remedy: &str) -> Option<Issue> {
     let message = match days {
         DAYS_MIN.. => return None,
         0 => format!("{certificate} expires today"),
@@ -132,24 +105,18 @@ fn expiring(certificate: &str, days: i64, remedy: &str) -> Option<Issue> {
             crate::terminal::counted(-1 - days, "day", "days")
         ),
     };
-    Some(Issue {
-        message,
-        remedy: remedy.to_owned(),
-        severe: days < 0,
-    })
+    Some(Issue::new(id, message, remedy).severe(days < 0))
 }
 
 /// No cluster was named, so the default address was asked, and nothing responds there.
 pub(super) fn wrong_place(data: &Path, address: &str) -> Issue {
     let data = data.display();
-    Issue {
-        message: format!("there is no local cluster in {data}, and nothing responds at {address}"),
-        remedy: format!(
-            "specify the data directory with --data, or the address with --membership{}",
-            elsewhere()
-        ),
-        severe: true,
-    }
+    let message = format!("there is no local cluster in {data}, and nothing responds at {address}");
+    let remedy = format!(
+        "specify the data directory with --data, or the address with --membership{}",
+        elsewhere()
+    );
+    Issue::new("no-cluster", message, remedy).severe(true)
 }
 
 /// Why a process that listens at `address` did not respond to this command, but with `error`.
@@ -178,23 +145,17 @@ pub(super) async fn wrong_encryption(address: &str, error: &str) -> Option<Issue
         ),
         (true, true) | (false, false) => return None,
     };
-    Some(Issue {
-        message: format!("{address} {message}"),
-        remedy,
-        severe: true,
-    })
+    Some(Issue::new("encryption", format!("{address} {message}"), remedy).severe(true))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::local::ca;
-
-    use super::{expiring, of_local_certificates};
+    use super::expiring;
 
     #[test]
     fn reports_days_left_and_fails_after_expiry() {
         let report = |days| {
-            let issue = expiring("it", days, "renew")?;
+            let issue = expiring("id", "it", days, "renew")?;
             Some((issue.message, issue.severe))
         };
         for (days, expected) in [
@@ -210,29 +171,5 @@ mod tests {
             let expected = expected.map(|(message, severe)| (message.to_owned(), severe));
             assert_eq!(report(days), expected, "{days}");
         }
-    }
-
-    /// Otherwise the operator would notice after 60 days, when no certificate can be renewed.
-    #[test]
-    fn reports_an_authority_whose_key_does_not_match() {
-        let directory = tempfile::tempdir().expect("directory");
-        let (data, other) = (directory.path(), directory.path().join("other"));
-        let day = std::time::Duration::from_secs(24 * 3600);
-        ca::ensure(&data.join("tls"), "local", day * 90).expect("made");
-        ca::ensure(&other, "local", day).expect("made");
-        assert_eq!(of_local_certificates(data), []);
-        std::fs::copy(other.join("ca/ca.crt"), data.join("tls/ca/ca.crt")).expect("copied");
-        let issues = of_local_certificates(data);
-        assert!(
-            issues.len() == 1 && issues[0].message.contains("copy the matching key there"),
-            "{issues:?}"
-        );
-        std::fs::copy(other.join("ca/ca.key"), data.join("tls/ca/ca.key")).expect("copied");
-        ca::ensure(&data.join("tls"), "local", day * 3).expect("renewed");
-        let issues = of_local_certificates(data);
-        assert!(
-            issues[0].message.contains("expires in 2 days"),
-            "{issues:?}"
-        );
     }
 }

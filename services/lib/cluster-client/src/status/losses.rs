@@ -28,18 +28,21 @@ pub async fn of_cluster(view: &View) -> Vec<String> {
 
 /// None is severe, because the chat works.
 pub(super) fn issues(losses: &Losses, now_ms: u64) -> Vec<Issue> {
-    let issue = |lines: &[String], remedy: &str| Issue {
-        message: format!("lost to disk damage: {}", lines.join("; ")),
-        remedy: format!("{remedy}: {RUNBOOK}"),
-        severe: false,
+    let issue = |what: &str, lines: &[String], remedy: &str| Issue {
+        summary: Some(format!("disk damage has destroyed {what}, which `chatterbox status` names")),
+        ..Issue::new(
+            format!("lost:{what}"),
+            format!("lost to disk damage: {}", lines.join("; ")),
+            format!("{remedy}: {RUNBOOK}"),
+        )
     };
     let mut issues = Vec::new();
     if !losses.state.is_empty() && now_ms.saturating_sub(losses.last_ms) < REPORTED_FOR_MS {
-        issues.push(issue(&losses.state, "check the disks"));
+        issues.push(issue("data", &losses.state, "check the disks"));
     }
     if !losses.files.is_empty() {
         let remedy = "copy the files from a backup, or delete them";
-        issues.push(issue(&losses.files, remedy));
+        issues.push(issue("files", &losses.files, remedy));
     }
     issues
 }

@@ -4,11 +4,14 @@ mod backups;
 mod collect;
 mod half_broken;
 mod issues;
+pub mod machine;
+mod overall;
 pub mod losses;
+pub mod remedies;
 pub mod render;
 pub mod servers;
 pub mod survival;
 pub mod view;
 
 pub use self::collect::{Services, collect, examine, find_services};
-pub use self::issues::explain;
+pub use self::issues::{Issue, explain};

@@ -4,6 +4,7 @@ use crate::terminal::{bytes, counted, duration, table};
 use proto::health::GATEWAY_REPORT_MS_MAX;
 
 use super::servers;
+use super::survival::Survival;
 use super::view::{Gateway, Replica, View};
 
 pub fn text(view: &View) -> String {
@@ -21,12 +22,14 @@ pub fn text(view: &View) -> String {
             text.push_str(&format!(" · voters {}", view.voter_names.join(" ")));
         }
     }
-    // A cluster on one machine is a deliberate choice, and needs no reminder.
-    if let Some(survives) = view.survives.as_ref().filter(|found| found.servers > 1) {
+    // Otherwise a risk says it, or the cluster is a trial.
+    let is_news = |found: &&Survival| found.servers > 1 && !view.risks.iter().any(|risk| risk.message.ends_with(&found.summary));
+    if let Some(survives) = view.survives.as_ref().filter(is_news) {
         text.push_str(&format!("\n{}", survives.summary));
     }
     // One bug may fail at many slots, and its remedy is shown once.
-    for issues in view.issues.chunk_by(|one, next| one.remedy == next.remedy) {
+    let problems = [&view.issues[..], &view.risks].concat();
+    for issues in problems.chunk_by(|one, next| one.remedy == next.remedy) {
         let mut gap = "\n\n";
         for issue in issues {
             // The summary may contain it already.
@@ -66,7 +69,7 @@ pub fn text(view: &View) -> String {
         text.push_str("\n\n");
         text.push_str(&table(&head, &rows, &[3, 4, 5, 6, 7, 8, 9]));
     }
-    for note in view.replicas.iter().flat_map(notes) {
+    for note in view.replicas.iter().filter_map(fetching) {
         text.push_str(&format!("\n\n{note}"));
     }
     if !view.gateways.is_empty() {
@@ -101,6 +104,9 @@ pub fn text(view: &View) -> String {
             .unwrap_or_default();
         text.push_str(&format!("\n\nmembership{address}: {message}"));
     }
+    if view.replicas.iter().flat_map(|one| &one.status).any(|status| status.is_quick_build) {
+        text.push_str("\nThis is the quick build, which is mostly unoptimised and meant for trials.");
+    }
     if !view.metrics.is_empty() {
         let metrics = view.metrics.iter();
         let metrics: Vec<String> = metrics.map(|(name, at)| format!("{name} {at}")).collect();
@@ -126,79 +132,10 @@ fn gateway(gateway: &Gateway) -> Vec<String> {
     ]
 }
 
-/// Notes for the operator, with the remedy.
-fn notes(replica: &Replica) -> Vec<String> {
-    let label = format!("{} at {}", replica.name, replica.address);
-    let mut notes = Vec::new();
-    if let Some(why) = &replica.why {
-        let mut note = format!("{label} is {}: {why}", replica.role);
-        if let Some(remedy) = &replica.remedy {
-            note.push_str(&format!("\n  to do: {remedy}"));
-        }
-        notes.push(note);
-    }
-    if let Some(trouble) = &replica.trouble {
-        notes.push(format!(
-            "{label}: {trouble}\n  to do: if this persists, see docs/runbooks/bug.md"
-        ));
-    }
-    if replica.no_space {
-        notes.push(format!(
-            "{label}: its disk is nearly full, so it rejects new writes\n  to do: free some \
-             space (never delete log.db*), or enlarge the volume; the replica recovers \
-             automatically"
-        ));
-    }
-    if replica.disk_slow && replica.disk_stalled_ms == 0 {
-        notes.push(format!(
-            "{label}: its disk is slow, which delays messages whenever the cluster needs its \
-             vote\n  to do: check the disk (docs/runbooks/slow.md)"
-        ));
-    }
-    if replica.damaged_slots > 0 {
-        let entries = counted(
-            replica.damaged_slots,
-            "undecided log entry is",
-            "undecided log entries are",
-        );
-        notes.push(format!(
-            "{label}: {entries} corrupt on its disk; it cannot vote in \
-             elections until its log is repaired from other replicas\n  to do: check the disk"
-        ));
-    }
-    notes.extend(
-        file_notes(replica)
-            .into_iter()
-            .map(|note| format!("{label}: {note}")),
-    );
-    notes
-}
-
-fn file_notes(replica: &Replica) -> Vec<String> {
-    let mut notes = Vec::new();
-    let missing = replica.missing_chunks.unwrap_or(0);
-    if missing > 0 {
-        let remedy = if replica.no_space_for_files {
-            "its disk has no space for them: free some space, or enlarge the volume"
-        } else if replica.doubtful_chunks > 0 {
-            "start the unreachable voter, which may have the only copy of some chunks \
-             (docs/runbooks/node-dead.md)"
-        } else {
-            "wait for the replica to fetch them; if the number does not fall, check its log"
-        };
-        notes.push(format!(
-            "{} missing\n  to do: {remedy}",
-            counted(missing, "file chunk is", "file chunks are")
-        ));
-    }
-    if replica.lost_chunks > 0 {
-        notes.push(format!(
-            "{} missing from all voters\n  to do: copy them from a backup \
-             (docs/runbooks/data-lost.md)",
-            counted(replica.lost_chunks, "file chunk is", "file chunks are")
-        ));
-    }
-    notes
+/// Files that a replica is still fetching, which is no problem.
+fn fetching(replica: &Replica) -> Option<String> {
+    let count = replica.missing_chunks.filter(|count| *count > 0)?;
+    Some(format!("{} is fetching {}", replica.label(), counted(count, "file chunk", "file chunks")))
 }
 
 fn row(replica: &Replica) -> Vec<String> {

@@ -54,8 +54,8 @@ impl Reports {
     pub(super) async fn collect(local: &Local) -> Self {
         let request = SyncRosterRequest {
             digest: roster::digest(&local.roster),
-            roster: None,
             check_ports: true,
+            ..SyncRosterRequest::default()
         };
         let members = roster::members(&local.roster);
         let responses = join_all(members.iter().map(|one| ask(one, request.clone()))).await;
@@ -108,6 +108,11 @@ impl Reports {
             });
         let issues: Vec<Issue> = issues.collect();
         view.issues.extend(issues);
+        // A server that is down explains the silence of its gateway.
+        for (server, _) in self.members.iter().filter(|(_, report)| report.is_err()) {
+            let id = format!("gateway:{}", roster::gateway_name(&self.roster, server));
+            view.issues.retain(|issue| issue.id != id || server.id == self.own);
+        }
         view.issues.extend(self.different_settings());
         view.issues
             .extend(self.failed_order().or_else(|| self.overdue_renewal()));
@@ -169,22 +174,28 @@ impl Reports {
         };
         let closed = report.closed_ports.iter().filter(should_listen);
         let closed = closed.map(|address| {
-            warning(
-                format!("{name} cannot connect to {address}"),
-                "open that TCP port in the firewall".to_owned(),
-            )
+            let message = format!("{name} cannot connect to {address}");
+            Issue::new(format!("port:{name}:{address}"), message, "open that TCP port in the firewall")
         });
-        let ports = report.port_errors.iter().map(|error| {
+        let ports = report.port_errors.iter().zip(1..).map(|(error, number)| {
             let remedy = "HTTPS needs the ports 80 and 443 on every server (docs/operate/tls.md)";
-            warning(format!("{name} {error}"), remedy.to_owned())
+            Issue::new(format!("https-port:{name}:{number}"), format!("{name} {error}"), remedy)
         });
         let gateway = roster::gateway_name(&self.roster, server);
         let has_gateway = view.gateways.iter().any(|one| one.name == gateway);
         let gateway = (view.membership.reachable && view.quorum && !has_gateway).then(|| {
             let remedy = format!("run `chatterbox logs gateway-1` on {name}");
-            warning(format!("the gateway of {name} does not run"), remedy)
+            Issue::new(format!("gateway:{gateway}"), format!("the gateway of {name} does not run"), remedy)
         });
-        closed.chain(ports).chain(gateway).collect()
+        let applying = (!report.applying.is_empty()).then(|| {
+            let message = format!("{name} has not applied the settings to its {} yet", report.applying.join(" and "));
+            let remedy = format!("if this lasts, see the other problems, or run `chatterbox logs` on {name}");
+            Issue::new(format!("applying:{name}"), message, remedy)
+        });
+        let local: Vec<Issue> = serde_json::from_str(&report.problems).unwrap_or_default();
+        // This command has looked at its own machine just now.
+        let local = local.into_iter().filter(|_| server.id != self.own);
+        closed.chain(ports).chain(gateway).chain(applying).chain(local).collect()
     }
 
     /// Users would otherwise get email from some gateways only, or the archiver would not fail over.
@@ -205,9 +216,10 @@ impl Reports {
                 .collect();
             (!different.is_empty()).then(|| {
                 let (first, other, names) = (&first.name, &other.name, different.join(", "));
-                warning(
+                Issue::new(
+                    "different-settings",
                     format!("{first} and {other} have different settings: {names}"),
-                    "set them alike, and restart one server after the other".to_owned(),
+                    "give each one value for all servers with `chatterbox set NAME=VALUE`",
                 )
             })
         })
@@ -235,7 +247,8 @@ impl Reports {
         let valid = tls::validity(&certificate.chain)?;
         let left_ms = valid.end.saturating_sub(ops::clock::now_ms());
         (left_ms < valid.end.saturating_sub(valid.start) / 5).then(|| {
-            warning(
+            Issue::new(
+                "https-certificate",
                 format!(
                     "the renewal of the certificate for {} is overdue",
                     certificate.domain
@@ -249,14 +262,22 @@ impl Reports {
         let (https, order) = (self.https()?, self.roster.order.as_ref()?);
         let next_ms = order.at_ms.saturating_add(order.wait_ms);
         let wait = duration(next_ms.saturating_sub(ops::clock::now_ms()));
-        Some(warning(
+        Some(Issue::new(
+            "https-certificate",
             format!(
                 "cannot get a certificate for {}: {}",
                 https.domain, https.error?
             ),
-            format!("the next attempt is in {wait}; `chatterbox server renew` tries at once"),
+            format!("remove the cause, and run `chatterbox server renew`, or wait {wait} for the next attempt"),
         ))
     }
+}
+
+/// The name of the server of a replica at `address`.
+pub(super) fn server_at(local: &Local, address: &str) -> Option<String> {
+    let members = roster::members(&local.roster).into_iter();
+    let mut found = members.filter(|one| one.host == host_of(address));
+    found.next().map(|one| one.name.clone())
 }
 
 /// Whether the name is that of a removed server's gateway, or one that a gateway no longer has.
@@ -278,37 +299,20 @@ fn down(server: &RosterServer, error: &str, is_own: bool, view: &View) -> Issue 
             "its replica responds, so check the supervisor on {name}, and that port in the firewall"
         )
     } else if is_own {
-        "check `chatterbox logs supervisor`; if this machine's address has changed, run `chatterbox up \
-         --advertise HOST`"
-            .to_owned()
+        "run `chatterbox logs supervisor`".to_owned()
+    } else if !view.quorum {
+        "start it; without a quorum, no server can be removed (docs/runbooks/quorum-lost.md)".to_owned()
     } else {
         format!(
             "start it, or run `chatterbox server remove {name}` if it is gone for good \
              (docs/runbooks/server-lost.md)"
         )
     };
-    warning(
+    Issue::new(
+        format!("server-down:{name}"),
         format!("the server {name} does not respond at {address}: {error}"),
         remedy,
     )
-}
-
-/// Shown instead of the cluster's status, which a removed server can no longer find out.
-pub(super) fn removed() -> Issue {
-    Issue {
-        message: "this server was removed from its cluster".to_owned(),
-        remedy: "add it again with `chatterbox join`, or stop it and run `chatterbox purge`"
-            .to_owned(),
-        severe: true,
-    }
-}
-
-const fn warning(message: String, remedy: String) -> Issue {
-    Issue {
-        message,
-        remedy,
-        severe: false,
-    }
 }
 
 /// The table of servers, and the line about HTTPS.

@@ -54,8 +54,10 @@ pub struct View {
     pub gateways: Vec<Gateway>,
     /// `None` if no replica was asked or could tell.
     pub backups: Option<Backups>,
-    /// What else an operator should know.
+    /// What has failed, or is about to.
     pub issues: Vec<Issue>,
+    /// What one failure would destroy or stop. These do not count for `healthy`.
+    pub risks: Vec<Issue>,
     /// host:port of the metrics by process, of a local cluster.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub metrics: BTreeMap<String, String>,
@@ -82,6 +84,9 @@ pub struct Replica {
     /// Such as `r1`.
     pub name: String,
     pub address: String,
+    /// The name of its server, if this command runs on one of the cluster's servers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub server: Option<String>,
     /// `None` if it names none.
     pub zone: Option<String>,
     /// leader, follower, candidate; standby, which does not vote; unformed, starting, restoring,
@@ -212,6 +217,7 @@ impl Replica {
             node,
             name: name(node),
             address,
+            server: None,
             zone: non_empty(status.zone),
             role,
             ballot: status.ballot.as_ref().map(ballot),
@@ -295,6 +301,19 @@ impl Replica {
         }
     }
 
+    /// How a problem names it.
+    pub(super) fn label(&self) -> String {
+        match &self.server {
+            Some(server) => format!("the replica on {server}"),
+            None => format!("{} at {}", self.name, self.address),
+        }
+    }
+
+    /// The id of one of its problems.
+    pub(super) fn id(&self, kind: &str) -> String {
+        format!("{kind}:{}", self.server.as_ref().unwrap_or(&self.address))
+    }
+
     pub fn is_reachable(&self) -> bool {
         self.error.is_none()
     }
@@ -302,17 +321,6 @@ impl Replica {
     /// Whether it responds and takes part in the protocol.
     pub(super) fn takes_part(&self) -> bool {
         self.is_reachable() && self.why.is_none() && self.disk_stalled_ms == 0
-    }
-
-    /// Whether it has a problem that does not pass by itself, unlike files that it is still fetching.
-    fn needs_attention(&self) -> bool {
-        self.status.as_ref().is_some_and(|status| {
-            status.disk_slow
-                || status.no_space
-                || status.damaged_slots + status.unavailable_chunks > 0
-                || !status.trouble.is_empty()
-                || !status.why.is_empty()
-        })
     }
 
     /// Whether its disk has neither completed a write recently, nor been found to be stalled.
@@ -396,14 +404,21 @@ impl View {
             || !half_broken::broken_links(&self.replicas, &voters).is_empty()
     }
 
+    /// Whether nothing was found out about the cluster.
+    pub(super) const fn is_unknown(&self) -> bool {
+        self.unknown
+    }
+
     /// Sets `healthy`, once all issues are known.
     pub(super) fn conclude(&mut self) {
+        // A server and its replica may both report its full disk.
+        let mut seen = BTreeSet::new();
+        self.issues.retain(|issue| seen.insert(issue.id.clone()));
         self.healthy = self.writable
             && self.up == self.voters
             && self.issues.is_empty()
             && self.membership.error.is_none()
-            && self.backups.as_ref().is_none_or(Backups::is_archive_proven)
-            && !self.replicas.iter().any(Replica::needs_attention);
+            && self.backups.as_ref().is_none_or(Backups::is_archive_proven);
     }
 
     // COMPAT(1.1): delete this method, and its use in `audit::record_read`.
@@ -533,6 +548,7 @@ impl View {
             https: None,
             backups: None,
             issues,
+            risks: Vec::new(),
             metrics: BTreeMap::new(),
             unknown: false,
         }

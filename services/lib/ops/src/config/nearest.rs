@@ -7,7 +7,7 @@ const EDITS_ALWAYS: usize = 2;
 
 /// The closest of `known`, unless it is too different to be a typo: at most two letters or a third
 /// of them may differ, or one name must contain the other.
-pub(super) fn nearest<'a>(key: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+pub fn nearest<'a>(key: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let (distance, near) = known.map(|known| (levenshtein(key, known), known)).min()?;
     let contains = !key.is_empty() && (near.contains(key) || key.contains(near));
     let edits_max = EDITS_ALWAYS.max(key.len().max(near.len()) / 3);

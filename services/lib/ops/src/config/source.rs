@@ -177,12 +177,12 @@ pub(super) fn environment<T: Settings>(
     found
 }
 
-/// One setting of a service that inherits the environment of this process: from its variable, else
-/// from its configuration file. For programs that start services. `prefix` is that of its variables.
+/// One setting of a service, from its variable, else from its configuration file. For programs that start services.
+/// `prefix` is that of its variables, and `environment` gives the value of a variable.
 #[must_use]
-pub fn inherited(prefix: &str, key: &str) -> Option<String> {
+pub fn look_up(prefix: &str, key: &str, environment: impl Fn(&str) -> Option<String>) -> Option<String> {
     let variable = |key: &str| {
-        let value = std::env::var(format!("{prefix}{}", key.to_ascii_uppercase())).ok()?;
+        let value = environment(&format!("{prefix}{}", key.to_ascii_uppercase()))?;
         Some(unquoted(&value).to_owned()).filter(|value| !value.is_empty())
     };
     variable(key).or_else(|| {

@@ -1,8 +1,10 @@
-//! The overview and tables that admins see, the activity and backup records behind them, and the team logo.
+//! The overview and tables that admins see, the activity and backup records behind them, the team logo,
+//! and the messages to owners about problems.
 //!
 //! Tests: tests/suite/features/administration.rs.
 
 mod backups;
 mod commands;
 pub(crate) mod last_activity;
+mod problems;
 mod queries;

@@ -26,7 +26,7 @@ use crate::driver::{Driver, Handle, Parts};
 use crate::errors::Error;
 use crate::failpoints;
 use crate::files::Files;
-use crate::files::storage::Storage;
+use crate::files::storage::{self, Storage};
 use crate::genesis::Cluster;
 use crate::lifecycle::fatal;
 use crate::limits::{PEER_CONNECT_TIMEOUT_MIN, STOP_THREADS_TIMEOUT};
@@ -159,7 +159,7 @@ impl Member {
         ))?;
         let storage = Storage::open(
             shared.data(),
-            &settings.file_storage,
+            &storage::remember(shared.data(), &settings.file_storage)?,
             cluster.cluster_id,
             Background::start().map_err(no_thread)?,
         )?;

@@ -1,6 +1,6 @@
 //! Orders one certificate from the ACME server.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -10,12 +10,13 @@ use axum::body::{Body, to_bytes};
 use axum::http::header::CONTENT_TYPE;
 use axum::http::{Request, Response, StatusCode};
 use bytes::Bytes;
+use cluster_client::local::kind::Kind;
 use cluster_client::local::{roster, server_file};
 use instant_acme::{
-    Account, AuthorizationStatus, BodyWrapper, BytesResponse, ChallengeType, Error, HttpClient,
+    Account, AuthorizationStatus, BodyWrapper, BytesResponse, CertificateIdentifier, ChallengeType, Error, HttpClient,
     Identifier, LetsEncrypt, NewAccount, NewOrder, Order, OrderStatus, RetryPolicy,
 };
-use proto::v1::{PublicCertificate, SharedSettings};
+use proto::v1::{PublicCertificate, Roster, SharedSettings};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::diagnosis;
@@ -55,26 +56,48 @@ pub(super) async fn run(
     })
 }
 
-async fn order(
+/// This server's account at the CA, and the file that stores it.
+pub(super) async fn connect(
     shared: &Shared,
     settings: &SharedSettings,
     retry_after: &Arc<Mutex<Option<Duration>>>,
-) -> anyhow::Result<PublicCertificate> {
+) -> anyhow::Result<(Account, PathBuf)> {
     let directory = match settings.acme_directory.as_str() {
         "" => LetsEncrypt::Production.url(),
         other => other,
     };
     let name = roster::sha256(format!("{directory} {}", settings.acme_email).as_bytes());
-    let name = format!(
-        "acme-{}.json",
-        roster::hex(name.get(..8).unwrap_or_default())
-    );
-    let file = server_file::directory(&shared.options.data).join(name);
-    let client = Client::new(directory, &settings.acme_ca, Arc::clone(retry_after))?;
+    let name = format!("acme-{}.json", roster::hex(name.get(..8).unwrap_or_default()));
+    let file = server_file::directory(&shared.data).join(name);
+    let proxy = shared.local().look_up(Kind::Gateway, "outgoing_proxy");
+    let client = Client::new(directory, &settings.acme_ca, proxy, Arc::clone(retry_after))?;
     let account = account(&file, client, directory, &settings.acme_email).await;
-    let account = account.with_context(|| format!("cannot use the CA at {directory}"))?;
+    Ok((account.with_context(|| format!("cannot use the CA at {directory}"))?, file))
+}
+
+/// How ACME names the current certificate.
+pub(super) fn identifier(roster: &Roster) -> Option<CertificateIdentifier<'static>> {
+    let certificate = tls::first_certificate(&roster::certificate(roster)?.chain)?;
+    Some(CertificateIdentifier::try_from(&certificate).ok()?.into_owned())
+}
+
+async fn order(
+    shared: &Shared,
+    settings: &SharedSettings,
+    retry_after: &Arc<Mutex<Option<Duration>>>,
+) -> anyhow::Result<PublicCertificate> {
+    let (account, file) = connect(shared, settings, retry_after).await?;
     let identifiers = [Identifier::Dns(settings.domain.clone())];
-    let order = account.new_order(&NewOrder::new(&identifiers)).await;
+    // A replacement is exempt from rate limits. The CA may not support that, or the certificate may belong to another
+    // server's account.
+    let mut replacing = None;
+    if let Some(old) = identifier(&shared.local().roster) {
+        replacing = account.new_order(&NewOrder::new(&identifiers).replaces(old)).await.ok();
+    }
+    let order = match replacing {
+        Some(order) => Ok(order),
+        None => account.new_order(&NewOrder::new(&identifiers)).await,
+    };
     if order
         .as_ref()
         .is_err_and(|error| is_account_lost(error, &file))
@@ -248,7 +271,7 @@ async fn publish(shared: &Shared, token: &str, key_authorization: &str) {
     }
 }
 
-/// Our HTTP client for `instant-acme`, which honours `https_proxy` and notes rate limits.
+/// Our HTTP client for `instant-acme`, which honours `outgoing_proxy` and `https_proxy`, and notes rate limits.
 #[derive(Clone)]
 struct Client {
     http: reqwest::Client,
@@ -259,11 +282,16 @@ impl Client {
     fn new(
         directory: &str,
         extra_roots: &str,
+        proxy: Option<String>,
         retry_after: Arc<Mutex<Option<Duration>>>,
     ) -> anyhow::Result<Self> {
         let mut http = cluster_client::http::client(directory)
             .https_only(true)
             .timeout(ACME_REQUEST_TIMEOUT);
+        // A private CA is usually inside the network.
+        if let Some(proxy) = proxy.filter(|_| extra_roots.is_empty()) {
+            http = http.proxy(reqwest::Proxy::all(proxy)?);
+        }
         for root in reqwest::Certificate::from_pem_bundle(extra_roots.as_bytes())? {
             http = http.add_root_certificate(root);
         }

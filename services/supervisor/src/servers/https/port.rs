@@ -1,7 +1,6 @@
 //! Port 80: answers the CA's challenge, and redirects every other request to HTTPS.
 
 use std::convert::Infallible;
-use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
@@ -19,7 +18,7 @@ use tokio::time::{sleep, timeout};
 
 use super::CHALLENGE_PATH;
 use crate::servers::limits::{HTTP_CONNECTIONS_MAX, HTTP_TIMEOUT, SYNC_INTERVAL};
-use crate::servers::server::{any_address, public_host};
+use crate::network::{any_address, describe_port_error, public_host};
 use crate::servers::shared::Shared;
 
 /// The smallest limit that hyper allows for a request's head.
@@ -57,18 +56,6 @@ async fn listen_with_retries(shared: &Arc<Shared>, address: SocketAddr) {
         shared.log_once("answer challenges", Err(anyhow::Error::msg(error)));
         sleep(SYNC_INTERVAL).await;
     }
-}
-
-/// Completes the sentence "SERVER …".
-pub(crate) fn describe_port_error(address: SocketAddr, error: &std::io::Error) -> String {
-    let why = match error.kind() {
-        ErrorKind::PermissionDenied => {
-            "it needs root or the capability CAP_NET_BIND_SERVICE".into()
-        }
-        ErrorKind::AddrInUse => "another process, such as a web server, uses it".into(),
-        _ => format!("{address}: {error}"),
-    };
-    format!("cannot listen on port {}: {why}", address.port())
 }
 
 async fn listen(shared: &Arc<Shared>, address: SocketAddr) -> std::io::Result<Infallible> {

@@ -95,7 +95,7 @@ fn record(
     wait
 }
 
-fn lifetime(roster: &Roster) -> Option<Duration> {
+pub(super) fn lifetime(roster: &Roster) -> Option<Duration> {
     let valid = tls::validity(&roster::certificate(roster)?.chain)?;
     Some(Duration::from_millis(valid.end.saturating_sub(valid.start)))
 }

@@ -710,6 +710,16 @@ impl Draw<'_> {
                     clock_ms: self.slot,
                 }),
             ),
+            Kind::ReportProblem => {
+                let body = body!(ReportProblem {
+                    owner: self.account(Account::is_admin),
+                    id: format!("problem {}", self.slot % 2),
+                    summary: "a problem".to_owned(),
+                    has_ended: self.slot.is_multiple_of(3),
+                    text: "a problem".to_owned()
+                });
+                (self.or_anybody(GATEWAY), body)
+            }
             Kind::RecordTestMail => (
                 self.account(Account::is_admin),
                 Body::RecordTestMail(v1::RecordTestMail::default()),

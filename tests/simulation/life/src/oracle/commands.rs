@@ -47,6 +47,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::ClaimDelivery(_)
         | Body::RenewLease(_)
         | Body::RecordBackup(_)
+        | Body::ReportProblem(_)
         | Body::EndHuddle(_)
         | Body::SendReminder(_)
         | Body::SendScheduled(_)

@@ -111,6 +111,7 @@ impl Team {
                     self.learn_service_account();
                 }
             }
+            (Body::ReportProblem(_), Answer::MessagePosted(_)) => self.learn_service_account(),
             (Body::RemindOfMessage(reminder), _) => {
                 let id = (outcome.slot << 16) | index as u64;
                 self.reminders.insert(id, (author, reminder.at_ms));

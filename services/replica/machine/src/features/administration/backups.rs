@@ -12,7 +12,7 @@ use proto::v1::{
 };
 use rusqlite::Connection;
 
-use crate::limits::{ARCHIVE_LAG_MS_MAX, CLOCK_TOLERANCE_MS};
+use crate::limits::{ARCHIVE_LAG_MS_MAX, CLOCK_TOLERANCE_MS, SERVER_SETTINGS_BYTES_MAX};
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, Error, StorageError};
 use crate::model::ids::{EventId, UserId, from_sql};
@@ -77,7 +77,10 @@ impl Context<'_> {
                 jobs.archived = Some(kept.unwrap_or(no_base));
                 jobs.archive_settings = Some(new);
             }
-            None => {}
+            Some(Kind::ServerSettings(new)) if new.len() <= SERVER_SETTINGS_BYTES_MAX => {
+                jobs.server_settings = new;
+            }
+            Some(Kind::ServerSettings(_)) | None => {}
         }
         job_lease::write(self.connection, &jobs)?;
         let has_started = location(&jobs).is_some_and(|now| Some(now) != location_before);
@@ -93,6 +96,12 @@ impl Context<'_> {
 }
 
 impl Reader {
+    /// The encoded `SavedSettings` of the servers, or nothing.
+    pub fn server_settings(&mut self) -> Result<Vec<u8>, Error> {
+        let view = self.read(|connection| Ok(job_lease::read(connection)?.server_settings));
+        Ok(view?.value)
+    }
+
     /// The backup status for operators, and the slot of the newest room event or audit entry. `now_ms` is the
     /// caller's clock, because the log's time does not advance while it is idle. `reported` is the position
     /// from a running archiver, which overrides the recorded one.

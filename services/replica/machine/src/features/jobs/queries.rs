@@ -1,7 +1,7 @@
 //! Reads the job lease and the jobs' results for gateways and admins.
 //! Tests: tests/suite/features/jobs.rs.
 
-use proto::v1::GetJobsResponse;
+use proto::v1::{GetJobsResponse, Jobs};
 
 use crate::features::later;
 use crate::features::sessions::terms;
@@ -22,7 +22,10 @@ impl Reader {
             }
             let next_ms = later::queries::next_due_ms(connection)?;
             Ok(Some(GetJobsResponse {
-                jobs: Some(job_lease::read(connection)?),
+                jobs: Some(Jobs {
+                    server_settings: Vec::new(),
+                    ..job_lease::read(connection)?
+                }),
                 // 0 means "no reminder", so report a reminder for the time 0 as 1.
                 next_reminder_ms: next_ms.map_or(0, |at_ms| from_sql(at_ms).max(1)),
                 next_session_end_ms: terms::next_end_ms(connection)?,

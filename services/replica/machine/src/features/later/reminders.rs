@@ -157,8 +157,8 @@ impl Context<'_> {
         self.notify_by_bot(UserId(from_sql(user)), cid, message(&text), note)
     }
 
-    /// Sends the user a direct message from the reminder bot: a reminder, or the failure of a scheduled
-    /// message. Does nothing for a deactivated user.
+    /// Sends the user a direct message from the reminder bot: a reminder, the failure of a scheduled
+    /// message, or a problem of the cluster. Does nothing for a deactivated user.
     pub(crate) fn notify_by_bot(
         &mut self,
         user: UserId,

@@ -136,6 +136,7 @@ configure_bot           OA
 record_bot              b
 record_test_mail        OA
 record_backup           -
+report_problem          -
 set_team_logo           O
 import                  O
 record_transfer:import  O
@@ -479,6 +480,7 @@ fn denies_everything_to_deactivated_accounts() {
                             | Body::SendScheduled(_)
                             | Body::RenewLease(_)
                             | Body::RecordBackup(_)
+| Body::ReportProblem(_)
                             | Body::RecordFailedSignIn(_)
                             | Body::RequestPasswordLink(_)
                             | Body::UsePasswordLink(_)

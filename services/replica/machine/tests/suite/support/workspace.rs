@@ -133,6 +133,7 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::RenewLease(_) => "renew_lease",
         Body::RecordTestMail(_) => "record_test_mail",
         Body::RecordBackup(_) => "record_backup",
+        Body::ReportProblem(_) => "report_problem",
         Body::SetTeamLogo(_) => "set_team_logo",
         Body::SetPicture(_) => "set_picture",
         Body::AddEmoji(_) => "add_emoji",
@@ -598,6 +599,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         }),
         Body::RecordTestMail(RecordTestMail {}),
         Body::RecordBackup(RecordBackup::default()),
+        Body::ReportProblem(ReportProblem { text: "a problem".to_owned(), ..Default::default() }),
         Body::SetTeamLogo(SetTeamLogo::default()),
         Body::SetSignUpMode(SetSignUpMode {
             mode: SignUpMode::Open.into(),

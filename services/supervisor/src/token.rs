@@ -1,20 +1,56 @@
 //! Join tokens. A token lets a new server and the cluster authenticate each other: it has the pin of the
 //! CA of the server that created it, and a secret of which the roster stores only the hash.
 
+use std::path::Path;
 use std::str::FromStr;
 use std::time::Duration;
 
 use anyhow::Context as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use cluster_client::local::roster;
+use cluster_client::local::plan::{LOCAL_CLUSTER, certificates, trial_file};
+use cluster_client::local::state::State;
+use cluster_client::local::{ca, roster};
+use cluster_client::terminal::shell_word;
 use cluster_client::local::server_file::Local;
 use proto::v1::JoinToken;
 use tls::Pin;
+use tls::authority::Authority;
+
+use crate::setup;
 
 const PREFIX: &str = "cbjoin1.";
 /// Long enough to set up the other servers, and short enough to be useless in an old log.
 pub(crate) const LIFETIME: Duration = Duration::from_hours(1);
+
+/// The default port of `join`.
+pub(crate) const SERVER_PORT: u16 = 1060;
+
+/// Creates a token, and returns the command that uses it. The supervisor then listens for other servers.
+pub fn join_command(data: &Path, lifetime: Duration) -> anyhow::Result<String> {
+    setup::require_tls(&State::require(data)?.plan)?;
+    anyhow::ensure!(
+        !trial_file(data).exists(),
+        "a trial is only for this computer: end it with `chatterbox up`, which keeps its data"
+    );
+    Local::update(data, |local| {
+        local.require_member()?;
+        anyhow::ensure!(
+            roster::active(&local.roster).iter().any(|one| one.id == local.own),
+            "this server is leaving its cluster: use another server"
+        );
+        setup::refresh_host(local);
+        let authority = certificates(data).join(ca::AUTHORITY);
+        let pin = Authority::open_or_create(&authority, LOCAL_CLUSTER)?.pin();
+        let token = Token::create(local, pin, lifetime)?.encode();
+        let server = local.server();
+        let address = match server.port == u32::from(SERVER_PORT) {
+            true => server.host,
+            false => roster::address(&server),
+        };
+        Ok(format!("chatterbox join {} {token}", shell_word(address)))
+    })
+}
 
 /// It has no `Debug`, so that it cannot end up in a log.
 #[derive(Clone)]
