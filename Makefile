@@ -8,9 +8,9 @@ PORT ?= 1050
 # compose: containers. local: processes on this machine. auto: containers if a Docker engine
 # answers. `make chaos` also has k8s, and its auto follows the cluster that is up.
 MODE ?= auto
-# The build that `make up` starts: quick or release. Not from the environment, in which
-# cross compilers use this name.
-BUILD := quick
+# The build that `make up` starts: quick or release, by default the previous one. Not from the
+# environment, in which cross compilers use this name.
+BUILD :=
 # PGO=1 makes `make package` and `make bench` use the binary of `make dist`.
 PGO ?=
 OPTIMISED = $(if $(filter-out 0,$(PGO)),dist,release)

@@ -10,9 +10,9 @@ ARG NODE_IMAGE=node:24-bookworm-slim
 ARG RUST_IMAGE=rust:1.95-slim-bookworm
 # Distroless: glibc, libgcc and the CA bundle, but no shell and no package manager, so there is
 # little to patch and nothing for an intruder to run. Probes use `chatterbox health`, and SQLite is
-# linked statically. The Debian release must match that of the Rust image, because the programs link
-# to its glibc.
-ARG RUNTIME_IMAGE=gcr.io/distroless/cc-debian12:nonroot
+# linked statically. Its Debian release must be that of the Rust image or a later one, because the
+# program links to its glibc.
+ARG RUNTIME_IMAGE=gcr.io/distroless/cc-debian13:nonroot
 # An image that has the program as /chatterbox. With one, nothing is compiled.
 ARG PROGRAM_IMAGE=compiled
 
@@ -78,7 +78,9 @@ FROM ${RUNTIME_IMAGE}
 ARG VERSION=1.1.0
 ARG REVISION=unknown
 ARG CREATED=1970-01-01T00:00:00Z
-LABEL org.opencontainers.image.title="Chatterbox Messenger" \
+ARG CARGO_PROFILE=dist
+LABEL chatterbox.build="${CARGO_PROFILE}" \
+      org.opencontainers.image.title="Chatterbox Messenger" \
       org.opencontainers.image.description="Team chat over a log replicated by Multi-Paxos." \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}" \

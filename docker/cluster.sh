@@ -24,9 +24,17 @@ DATA=${DATA:-data}
 READY_SECONDS=${READY_SECONDS:-120}
 PROJECT=$(setting COMPOSE_PROJECT_NAME)
 PROJECT=${PROJECT:-chatterbox}
+# The variables of the project's last `up`, so that a new shell turns off neither HTTPS nor the archive.
+REMEMBERED=docker/.remembered/$PROJECT
+if [ "$MODE" != local ] && [ -f "$REMEMBERED" ] && docker volume inspect "${PROJECT}_membership" >/dev/null 2>&1; then
+    while IFS= read -r line; do
+        name=${line%%=*}
+        printenv "$name" >/dev/null || grep -qsE "^[[:space:]]*(export +)?$name *=" docker/.env || export "${line?}"
+    done <"$REMEMBERED"
+fi
 IMAGE=$(setting CHATTERBOX_IMAGE)
 IMAGE=${IMAGE:-chatterbox:local}
-BUILD=${BUILD:-quick}
+BUILD=${BUILD:-}
 # The link that `up` leaves to the build that it has started, or else the build of `make programs`.
 PROGRAM=target/bin/chatterbox
 [ -x "$PROGRAM" ] || PROGRAM=target/release/chatterbox
@@ -111,13 +119,16 @@ compose_exposure() {
         END { exit !found }' || print "$configuration" | public_setting
 }
 
-# `chatterbox up` remembers --host and --domain in the data directory.
+# `chatterbox up` remembers --host, --domain and the settings in the data directory.
 local_exposure() {
-    if [ -e "$DATA/server/roster.pb" ] ||
+    if grep -qs '"version": 2' "$DATA/cluster.json" ||
         grep -s -m 1 '"host":' "$DATA/cluster.json" | grep -q -v -e '"127\.' -e '"::1"'; then
         print "the cluster in $DATA accepts connections from other computers"
     else
-        env | public_setting
+        # The stored settings, in the form of variables.
+        stored=$("$PROGRAM" settings --data "$DATA" 2>/dev/null |
+            awk '/^gateway\./ && $2 != "-" && $2 != "[]" { sub(/\./, "_", $1); print "CHATTERBOX_" toupper($1) "=" $2 }')
+        { env; print "$stored"; } | public_setting
     fi
 }
 
@@ -247,8 +258,30 @@ refuse_lost_volumes() {
   To start an empty cluster, first run: make down && docker volume rm --force ${PROJECT}_started ${PROJECT}_membership"
 }
 
+# The Cargo profile of the existing image, or nothing.
+image_build() { docker image inspect --format '{{index .Config.Labels "chatterbox.build"}}' "$IMAGE" 2>/dev/null || true; }
+
+has_volumes() { engine_answers && docker volume inspect "${PROJECT}_membership" >/dev/null 2>&1; }
+
+remember_variables() {
+    names='CHATTERBOX_(ARCHIVE_(TO|WINDOW|BASE_EVERY)|BACKUP_RECIPIENTS|CERTIFICATE|TURN_IP|GATEWAY_[A-Z_]+)'
+    case $ARCHIVE_TO in s3://*) names="$names|AWS_[A-Z0-9_]+" ;; esac
+    mkdir -p "${REMEMBERED%/*}"
+    (umask 077 && env | grep -E "^($names)=" | grep -v '_DEMO=' >"$REMEMBERED") || true
+}
+
 # Fails before the build, like check_local.
 check_compose() {
+    existing=$(image_build)
+    case $existing in
+        release | dist)
+            [ "$BUILD" != quick ] ||
+                fail "$IMAGE is a release build, which BUILD=quick would overwrite. Omit BUILD, or set CHATTERBOX_IMAGE"
+            BUILD=release
+            CARGO_PROFILE=${CARGO_PROFILE:-$existing}
+            ;;
+        *) BUILD=${BUILD:-quick} ;;
+    esac
     refuse_lost_volumes
     exposure=$(compose_exposure)
     choose_trial "$exposure"
@@ -288,6 +321,7 @@ how_to_sign_up() {
 up_compose() {
     [ -z "$PUBLISH" ] || [ "$PORT" = 1050 ] || [ "$PORT" = "${PUBLISH##*:}" ] ||
         print "PORT=$PORT has no effect, because CHATTERBOX_PUBLISH is $PUBLISH."
+    remember_variables
     print "Starting the containers …"
     compose up -d --no-build --remove-orphans || fail \
         "compose failed. If the port is taken: make up PORT=1060"
@@ -306,6 +340,10 @@ up_compose() {
 
 # Fails before the build, which takes minutes, on what would otherwise be found after it.
 check_local() {
+    case $(readlink target/bin/chatterbox) in
+        ../release/*) BUILD=${BUILD:-release} ;;
+        *) BUILD=${BUILD:-quick} ;;
+    esac
     need cargo node npm cc ||
         fail "build tools are missing. Install them, or install Docker so that 'make up' can build in a container"
     [ "$MODE" = local ] || [ -z "$PUBLISH$CERTIFICATE" ] ||
@@ -381,7 +419,7 @@ TEXT
 
 up() {
     case $BUILD in
-        quick | release) ;;
+        "" | quick | release) ;;
         *) fail "BUILD is '$BUILD'; it must be quick or release" ;;
     esac
     case $MODE in
@@ -404,6 +442,8 @@ up() {
             elif build_image "$BUILD"; then
                 up_compose
                 return 0
+            elif has_volumes; then
+                fail "the image cannot be built (see above). Local processes would not have the data of $PROJECT"
             else
                 # Behind a firewall, an engine often cannot pull the base images.
                 print "The image cannot be built (see above). Starting local processes instead;"
@@ -449,7 +489,7 @@ down() {
         compose_all down --remove-orphans
         stopped=1
     fi
-    if local_runs; then
+    if local_runs && [ -d "$DATA/logs" ]; then
         "$PROGRAM" down --data "$DATA"
         stopped=1
     fi
@@ -491,6 +531,7 @@ wipe() {
         read -r answer || answer=
         [ "$answer" = delete ] || fail "nothing was deleted"
         compose_all down --volumes --remove-orphans
+        rm -f "$REMEMBERED"
         print "Deleted."
     fi
     if local_runs; then

@@ -263,7 +263,7 @@ services:
   # all interfaces, but coturn starts only if CHATTERBOX_TURN_IP and the secret are set.
   turn:
     profiles: [turn]
-    image: ${CHATTERBOX_TURN_IMAGE:-coturn/coturn:4.17.0}
+    image: ${CHATTERBOX_TURN_IMAGE:-coturn/coturn:4.19.2}
     restart: unless-stopped
     read_only: true
     tmpfs: ["/tmp:size=16m,mode=1777"]

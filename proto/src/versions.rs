@@ -3,8 +3,8 @@
 use std::fmt;
 
 use crate::v1::{
-    Command, CreateInvitationWithTerms, RecordBackup, RestoreAccess, Role, command, record_backup, record_transfer,
-    restore_access,
+    Command, CreateInvitationWithTerms, RecordBackup, RestoreAccess, Role, command, record_backup,
+    record_transfer, restore_access,
 };
 
 /// The previous release. It is the oldest one that may share a cluster with this one.

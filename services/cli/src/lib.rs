@@ -20,7 +20,10 @@ pub fn abort_on_panic() {
     reason = "the test looks for this line in the log"
 )]
 pub fn idle_in_tests() {
-    if cfg!(feature = "shared-build") && std::env::var_os("TEST_IDLE_SERVICES").is_some() && std::env::args_os().all(|word| word != "--print-config") {
+    if cfg!(feature = "shared-build")
+        && std::env::var_os("TEST_IDLE_SERVICES").is_some()
+        && std::env::args_os().all(|word| word != "--print-config")
+    {
         println!("an idle service runs");
         std::thread::sleep(std::time::Duration::from_secs(600));
         std::process::exit(0);

@@ -77,7 +77,12 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
 }
 
 /// `program` is the `chatterbox` binary, which checks the cluster for problems. A test's binary cannot.
-async fn serve(options: Options, listener: TcpListener, program: Option<PathBuf>, stop: Stop) -> Result<(), Error> {
+async fn serve(
+    options: Options,
+    listener: TcpListener,
+    program: Option<PathBuf>,
+    stop: Stop,
+) -> Result<(), Error> {
     let tls = tls::Mutual::start(&options.tls, tls::Role::Gateway)?;
     let certificate = match options.public_tls.as_os_str().is_empty() {
         true => None,

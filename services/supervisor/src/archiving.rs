@@ -17,7 +17,11 @@ use crate::logs;
 /// archiver that never connects raises an alert. A failing archiver never stops the chat.
 pub(crate) async fn report(data: &Path, output: &mut Output) -> anyhow::Result<()> {
     let (state, local) = (State::require(data)?, Local::require(data)?);
-    let Some((archiver, to)) = state.processes_of(Kind::Archiver).next().zip(local.value(ARCHIVE_TO)) else {
+    let Some((archiver, to)) = state
+        .processes_of(Kind::Archiver)
+        .next()
+        .zip(local.value(ARCHIVE_TO))
+    else {
         return Ok(());
     };
     if let Err(error) = Box::pin(record::archiving(&ClusterArgs::local(data), true)).await {

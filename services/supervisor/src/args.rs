@@ -48,6 +48,9 @@ pub struct UpArgs {
     /// remembered: `up` without it ends a running trial.
     #[arg(long, env = TRIAL_VARIABLE, value_parser = switch)]
     pub trial: bool,
+    /// The data is a test restore. It gets no settings, which would make it use the original's domain and archive.
+    #[arg(skip)]
+    pub is_test_copy: bool,
     /// Run in the foreground until Ctrl+C.
     #[arg(long)]
     pub foreground: bool,

@@ -30,12 +30,15 @@ struct Child {
 
 impl Child {
     fn is(&self, spec: &Spec) -> bool {
-        let adopted = self.adopted.filter(|pid| running::is_service(*pid, &spec.log));
+        let adopted = self
+            .adopted
+            .filter(|pid| running::is_service(*pid, &spec.log));
         let Some(pid) = adopted.filter(|_| self.spec == *spec) else {
             return self.spec == *spec;
         };
         let found = running::environment(pid).unwrap_or_default();
-        let has = |(name, value): (&String, &String)| found.get(name).map_or("", String::as_str) == value;
+        let has =
+            |(name, value): (&String, &String)| found.get(name).map_or("", String::as_str) == value;
         running::runs_this_program(pid) && spec.env.iter().all(has)
     }
 }

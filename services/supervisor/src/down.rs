@@ -18,7 +18,11 @@ const PAUSE: Duration = Duration::from_millis(20);
 pub async fn run(args: &DataArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let started = Instant::now();
     let Some(state) = State::load(&args.data)? else {
-        bail!("there is no cluster in {}{}", args.data.display(), elsewhere());
+        bail!(
+            "there is no cluster in {}{}",
+            args.data.display(),
+            elsewhere()
+        );
     };
     let data = args
         .data

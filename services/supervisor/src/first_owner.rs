@@ -65,7 +65,8 @@ fn command(data: &Path) -> String {
 /// The URL at which users open the local cluster in `data`.
 pub fn page_url(data: &Path) -> anyhow::Result<String> {
     let state = State::require(data)?;
-    let public_url = Local::load(data)?.and_then(|local| local.look_up(Kind::Gateway, "public_url"));
+    let public_url =
+        Local::load(data)?.and_then(|local| local.look_up(Kind::Gateway, "public_url"));
     // With a domain, the state has a URL of its own.
     let urls = reach::urls(&state.plan, &network::own_addresses());
     let on_network = urls.into_iter().find(|_| state.url == state.plan.url());

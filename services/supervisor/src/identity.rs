@@ -42,12 +42,17 @@ pub(crate) async fn is_copy(local: &Local, port: u16) -> bool {
 pub(crate) fn describe(machine: &mut Machine) {
     let read = |path: std::path::PathBuf| Some(fs::read_to_string(path).ok()?.trim().to_owned());
     machine.id = read("/etc/machine-id".into()).unwrap_or_default();
-    let interfaces = fs::read_dir("/sys/class/net").into_iter().flatten().flatten();
+    let interfaces = fs::read_dir("/sys/class/net")
+        .into_iter()
+        .flatten()
+        .flatten();
     // Virtual interfaces, as in a container, get new addresses at each start.
     let permanent = interfaces.map(|one| one.path()).filter(|path| {
         path.join("device").exists() && read(path.join("addr_assign_type")).as_deref() == Some("0")
     });
-    machine.mac_addresses = permanent.filter_map(|path| read(path.join("address"))).collect();
+    machine.mac_addresses = permanent
+        .filter_map(|path| read(path.join("address")))
+        .collect();
     machine.mac_addresses.sort();
 }
 

@@ -21,7 +21,9 @@ use cluster_client::servers::probe_pinned;
 use cluster_client::terminal::Output;
 use cluster_client::{leader, remote};
 use proto::v1::servers_client::ServersClient;
-use proto::v1::{AddServerRequest, AddServerResponse, ListUsersRequest, Machine, SyncRosterRequest};
+use proto::v1::{
+    AddServerRequest, AddServerResponse, ListUsersRequest, Machine, SyncRosterRequest,
+};
 use tls::Pin;
 use tls::authority::Authority;
 use tokio::io::AsyncWriteExt as _;
@@ -40,10 +42,7 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(18);
 const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
 
-pub async fn run(
-    args: JoinArgs,
-    output: &mut Output,
-) -> anyhow::Result<ExitCode> {
+pub async fn run(args: JoinArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     ensure!(
         !args.up.trial,
         "a trial is only for this computer, so it cannot join a cluster: {}",
@@ -63,7 +62,9 @@ pub async fn run(
             Pin::of_authorities(&local.server().authority).contains(&token.pin)
         }
         // It may have been removed while it was off.
-        Some(local) => !probe_pinned(&address, vec![token.pin], &local.own).await.is_some_and(|one| one.removed),
+        Some(local) => !probe_pinned(&address, vec![token.pin], &local.own)
+            .await
+            .is_some_and(|one| one.removed),
         None => false,
     };
     match known {
@@ -144,13 +145,19 @@ async fn enter(
     let state = State::load(data)?;
     let is_running = Lock::is_held(data)?;
     // A cluster that this server was removed from, or that it is a copy in.
-    let former = before.as_ref().filter(|local| roster::has_grown(&local.roster));
+    let former = before
+        .as_ref()
+        .filter(|local| roster::has_grown(&local.roster));
     let plan = match &state {
         Some(state) if is_running => {
             state.require_current_supervisor(data)?;
             state.plan.clone()
         }
-        _ => up::plan(&args.up, state.as_ref().map(|state| &state.plan), before.as_ref())?,
+        _ => up::plan(
+            &args.up,
+            state.as_ref().map(|state| &state.plan),
+            before.as_ref(),
+        )?,
     };
     setup::require_tls(&plan)?;
     if former.is_none() {
@@ -162,16 +169,28 @@ async fn enter(
     slots::delete(data, &new_authority(data))?;
     let authority = Authority::open_or_create(&new_authority(data), LOCAL_CLUSTER)?;
     let connection = connect(address).await?;
-    let server = setup::new_entry(&authority, &plan, &args.up.server, connection.local_addr()?.ip())?;
-    let is_listening = |local: &&Local| is_running && local.exclusion().is_none() && roster::is_shared(&local.roster);
-    let listening = before.as_ref().filter(is_listening).map(|local| local.server().authority);
+    let server = setup::new_entry(
+        &authority,
+        &plan,
+        &args.up.server,
+        connection.local_addr()?.ip(),
+    )?;
+    let is_listening = |local: &&Local| {
+        is_running && local.exclusion().is_none() && roster::is_shared(&local.roster)
+    };
+    let listening = before
+        .as_ref()
+        .filter(is_listening)
+        .map(|local| local.server().authority);
     output.line(&format!("Joining as {} ({}) …", server.name, server.host))?;
     let own = server.id.clone();
     let request = AddServerRequest {
         secret: token.secret.to_vec(),
         server: Some(server),
         time_ms: 0,
-        former_roster: former.map(|local| local.roster.id.clone()).unwrap_or_default(),
+        former_roster: former
+            .map(|local| local.roster.id.clone())
+            .unwrap_or_default(),
         listening_authority: listening.clone().unwrap_or_default(),
     };
     let response = tokio::select! {
@@ -205,7 +224,8 @@ fn keep_own_settings(local: &mut Local, before: &Local, keeps_shared: bool) {
     let source = format!("the environment of {}", local.server().name);
     for (name, value) in before.environment() {
         let is_variable = before.machine.seen.get(&name) == Some(&settings::hash(&value));
-        let is_kept = settings::scope(&name) == Some(Scope::Server) || (keeps_shared && is_variable);
+        let is_kept =
+            settings::scope(&name) == Some(Scope::Server) || (keeps_shared && is_variable);
         if is_kept && local.value(&name).unwrap_or_default() != value {
             local.override_here(&name, &value, &source);
         }

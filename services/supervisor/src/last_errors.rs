@@ -9,7 +9,10 @@ pub(crate) struct LastErrors(HashMap<&'static str, String>);
 impl LastErrors {
     /// Logs the error of an attempt, unless the previous attempt had the same one.
     pub(crate) fn log(&mut self, task: &'static str, result: anyhow::Result<()>) {
-        let error = result.err().map(|error| format!("{error:#}")).unwrap_or_default();
+        let error = result
+            .err()
+            .map(|error| format!("{error:#}"))
+            .unwrap_or_default();
         let before = self.0.insert(task, error.clone());
         if !error.is_empty() && before.as_ref() != Some(&error) {
             tracing::error!(error, "cannot {task}, will retry");

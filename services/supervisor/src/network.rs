@@ -23,7 +23,10 @@ pub(crate) fn main_address() -> IpAddr {
         Ok(socket.local_addr()?.ip())
     });
     let any = || own_addresses().into_iter().min();
-    routed.ok().or_else(any).unwrap_or_else(|| Ipv4Addr::LOCALHOST.into())
+    routed
+        .ok()
+        .or_else(any)
+        .unwrap_or_else(|| Ipv4Addr::LOCALHOST.into())
 }
 
 /// The IP address in a roster's `host`. `None` for a DNS name.
@@ -72,4 +75,3 @@ pub(crate) fn describe_port_error(address: SocketAddr, error: &std::io::Error) -
     };
     format!("cannot listen on port {}: {why}", address.port())
 }
-

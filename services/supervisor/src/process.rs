@@ -259,7 +259,11 @@ fn start(spec: &Spec, state: &SharedState) -> anyhow::Result<Child> {
         Kind::Gateway => {
             let is_trial = trial_file(&state.data).exists();
             command.env_remove(TRIAL_VARIABLE);
-            command.arg(if is_trial { TRIAL_OPTION } else { "--trial=false" });
+            command.arg(if is_trial {
+                TRIAL_OPTION
+            } else {
+                "--trial=false"
+            });
         }
         // If the disks vanish, it must not create a new cluster from the empty replicas.
         Kind::Membership if !state.current().is_new => {

@@ -33,7 +33,11 @@ pub fn run(
                 directory.display()
             );
         }
-        bail!("{} does not exist, so nothing was deleted{}", directory.display(), elsewhere());
+        bail!(
+            "{} does not exist, so nothing was deleted{}",
+            directory.display(),
+            elsewhere()
+        );
     };
     let data = directory
         .canonicalize()

@@ -142,12 +142,18 @@ pub(crate) async fn wait(
 
 /// For a server that was already running. It does not wait, because scripts repeat `up`.
 pub(crate) async fn is_ready(state: &State, local: &Local) -> bool {
-    matches!(check(state, local).await.0, Progress::Ready(_) | Progress::Usable) && has_leader(state).await
+    matches!(
+        check(state, local).await.0,
+        Progress::Ready(_) | Progress::Usable
+    ) && has_leader(state).await
 }
 
 /// A replica still names its last leader after the quorum is lost, so this asks that leader.
 async fn has_leader(state: &State) -> bool {
-    let addresses: Vec<String> = state.processes_of(Kind::Replica).map(|one| one.address.clone()).collect();
+    let addresses: Vec<String> = state
+        .processes_of(Kind::Replica)
+        .map(|one| one.address.clone())
+        .collect();
     Leader::among(&addresses).await.is_some()
 }
 
@@ -196,7 +202,8 @@ async fn check(state: &State, local: &Local) -> (Progress, String) {
     let Some(leader) = leader(&statuses, all) else {
         let leads = statuses.iter().any(knows_leader);
         let is_missing = statuses.len() < all;
-        if leads && is_missing && has_leader(state).await && unready_gateway(state).await.is_none() {
+        if leads && is_missing && has_leader(state).await && unready_gateway(state).await.is_none()
+        {
             return (Progress::Usable, missing);
         }
         return (Progress::Joined(statuses.len(), all), missing);
@@ -248,7 +255,9 @@ fn knows_leader(status: &GetStatusResponse) -> bool {
 /// The leader, if all replicas of this server follow it.
 fn leader(statuses: &[GetStatusResponse], all: usize) -> Option<u64> {
     let leader = statuses.first()?.leader;
-    let agreed = statuses.iter().all(|status| status.leader == leader && knows_leader(status));
+    let agreed = statuses
+        .iter()
+        .all(|status| status.leader == leader && knows_leader(status));
     (agreed && statuses.len() == all).then_some(leader)
 }
 

@@ -47,7 +47,8 @@ impl Rollout {
         let outdated = children.outdated(wanted);
         let moves = |spec: &Spec| {
             spec.process.kind == Kind::Replica
-                && current(&spec.process.name).is_some_and(|one| one.address != spec.process.address())
+                && current(&spec.process.name)
+                    .is_some_and(|one| one.address != spec.process.address())
         };
         let is_moving = outdated.iter().any(|spec| moves(spec));
         self.waiting = self.waiting.filter(|_| is_moving);
@@ -91,7 +92,8 @@ async fn works(process: &Process) -> bool {
         });
     }
     // The restart may be the one that turns HTTPS on or off.
-    let is_ready = async |https| http::is_ready(&format!("{}://{}", scheme(https), process.address)).await;
+    let is_ready =
+        async |https| http::is_ready(&format!("{}://{}", scheme(https), process.address)).await;
     is_ready(true).await || is_ready(false).await
 }
 

@@ -21,13 +21,26 @@ pub(crate) async fn save(data: &Path) -> anyhow::Result<()> {
     if environment.is_empty() && shared.domain.is_empty() && local.machine.saved.is_empty() {
         return Ok(());
     }
-    let values = environment.keys().filter_map(|name| local.setting(name)).cloned().collect();
-    let bytes = SavedSettings { shared: Some(shared), values }.encode_to_vec();
+    let values = environment
+        .keys()
+        .filter_map(|name| local.setting(name))
+        .cloned()
+        .collect();
+    let bytes = SavedSettings {
+        shared: Some(shared),
+        values,
+    }
+    .encode_to_vec();
     let digest = roster::sha256(&bytes);
     if digest == local.machine.saved {
         return Ok(());
     }
-    Box::pin(record::submit(&ClusterArgs::local(data), None, Kind::ServerSettings(bytes))).await?;
+    Box::pin(record::submit(
+        &ClusterArgs::local(data),
+        None,
+        Kind::ServerSettings(bytes),
+    ))
+    .await?;
     Local::update(data, |local| {
         local.change_machine(|machine| machine.saved = digest);
         Ok(())
@@ -43,7 +56,11 @@ pub(crate) fn restore(data: &Path, local: &mut Local) -> bool {
         let bytes = StateReader::open(state).ok()?.server_settings().ok()?;
         SavedSettings::decode(bytes.as_slice()).ok()
     };
-    let Some(SavedSettings { shared: Some(shared), values }) = (1..=REPLICAS_MAX).find_map(read) else {
+    let Some(SavedSettings {
+        shared: Some(shared),
+        values,
+    }) = (1..=REPLICAS_MAX).find_map(read)
+    else {
         return false;
     };
     let voters = roster::settings(&local.roster).voters;
@@ -52,7 +69,10 @@ pub(crate) fn restore(data: &Path, local: &mut Local) -> bool {
         let applies = match scope(&setting.name) {
             Some(Scope::Cluster) => setting.name != ARCHIVE_TO,
             // The others name addresses and directories of the old machine.
-            _ => (setting.name == PUBLIC_TLS || setting.name.ends_with("_CONFIG")) && Path::new(&setting.value).exists(),
+            _ => {
+                (setting.name == PUBLIC_TLS || setting.name.ends_with("_CONFIG"))
+                    && Path::new(&setting.value).exists()
+            }
         };
         if applies {
             local.set(&setting.name, &setting.value, "the restored data");

@@ -20,9 +20,18 @@ const ACME_CA_BYTES_MAX: usize = 16 * 1024;
 
 /// The roster of a new cluster of one server.
 pub(crate) fn create(data: &Path, plan: &Plan) -> anyhow::Result<Local> {
-    let authority = Authority::open_or_create(&certificates(data).join(ca::AUTHORITY), LOCAL_CLUSTER)?;
-    let server = new_entry(&authority, plan, &ServerArgs::default(), network::main_address())?;
-    let mut local = Local { own: server.id.clone(), ..Local::default() };
+    let authority =
+        Authority::open_or_create(&certificates(data).join(ca::AUTHORITY), LOCAL_CLUSTER)?;
+    let server = new_entry(
+        &authority,
+        plan,
+        &ServerArgs::default(),
+        network::main_address(),
+    )?;
+    let mut local = Local {
+        own: server.id.clone(),
+        ..Local::default()
+    };
     local.machine.has_own_host = true;
     local.roster = Roster {
         id: uuid::Uuid::new_v4().to_string(),
@@ -40,14 +49,22 @@ pub(crate) fn create(data: &Path, plan: &Plan) -> anyhow::Result<Local> {
 pub(crate) fn with_absolute_path(variable: &str, value: String) -> String {
     let is_path = match variable {
         ARCHIVE_TO => !value.contains("://"),
-        _ => ["_CONFIG", "_PUBLIC_TLS", "_SCRATCH_DIR", "_FILE"].iter().any(|end| variable.ends_with(end)) && Path::new(&value).exists(),
+        _ => {
+            ["_CONFIG", "_PUBLIC_TLS", "_SCRATCH_DIR", "_FILE"]
+                .iter()
+                .any(|end| variable.ends_with(end))
+                && Path::new(&value).exists()
+        }
     };
     let absolute = std::path::absolute(&value).ok().filter(|_| is_path);
     absolute.map_or(value, |path| path.display().to_string())
 }
 
 pub(crate) fn require_tls(plan: &Plan) -> anyhow::Result<()> {
-    ensure!(!plan.plain, "servers always use TLS between them: start without --plain");
+    ensure!(
+        !plan.plain,
+        "servers always use TLS between them: start without --plain"
+    );
     Ok(())
 }
 
@@ -60,11 +77,18 @@ pub(crate) fn new_entry(
 ) -> anyhow::Result<RosterServer> {
     let hostname = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     let hostname = entry::name(hostname.trim().split('.').next().unwrap_or_default());
-    let name = args.name.clone().or_else(|| hostname.ok()).filter(|name| !name.is_empty());
+    let name = args
+        .name
+        .clone()
+        .or_else(|| hostname.ok())
+        .filter(|name| !name.is_empty());
     Ok(RosterServer {
         id: entry::id(authority.pin()),
         name: name.unwrap_or_else(|| "server".to_owned()),
-        host: args.advertise.clone().map_or_else(|| entry::host(&address.to_string()), Ok)?,
+        host: args
+            .advertise
+            .clone()
+            .map_or_else(|| entry::host(&address.to_string()), Ok)?,
         port: plan.server_port().into(),
         public_host: plan.listens_on().to_string(),
         zone: args.zone.clone().unwrap_or_default(),
@@ -100,9 +124,15 @@ pub(crate) fn configure(local: &mut Local, args: &UpArgs) -> anyhow::Result<()> 
     });
     let own = local.server();
     ensure!(!own.name.is_empty(), "--name must not be empty");
-    let mut others = roster::members(&local.roster).into_iter().filter(|one| one.id != own.id);
+    let mut others = roster::members(&local.roster)
+        .into_iter()
+        .filter(|one| one.id != own.id);
     if let Some(other) = others.find(|one| one.name == own.name) {
-        bail!("the server at {} already has the name {}", other.host, other.name);
+        bail!(
+            "the server at {} already has the name {}",
+            other.host,
+            other.name
+        );
     }
     if given.advertise.is_some() {
         // A restart by systemd is no decision of an operator.
@@ -121,7 +151,10 @@ pub(crate) fn configure(local: &mut Local, args: &UpArgs) -> anyhow::Result<()> 
     set(&mut settings.leader_zone, &given.leader_zone);
     settings.voters = args.replicas.map_or(settings.voters, u32::from);
     ensure!(
-        args.foreground || settings.voters >= 3 || args.replicas.is_none() || !roster::has_grown(&local.roster),
+        args.foreground
+            || settings.voters >= 3
+            || args.replicas.is_none()
+            || !roster::has_grown(&local.roster),
         "a cluster that has had several servers needs 3, 5 or 7 voters"
     );
     settings.version += u64::from(settings != before);
@@ -130,7 +163,11 @@ pub(crate) fn configure(local: &mut Local, args: &UpArgs) -> anyhow::Result<()> 
 }
 
 /// Applies the domain and the options for its CA.
-pub(crate) fn configure_https(local: &mut Local, given: &ServerArgs, is_restart: bool) -> anyhow::Result<()> {
+pub(crate) fn configure_https(
+    local: &mut Local,
+    given: &ServerArgs,
+    is_restart: bool,
+) -> anyhow::Result<()> {
     let before = roster::settings(&local.roster);
     let mut settings = before.clone();
     set(&mut settings.domain, &given.domain);
@@ -139,7 +176,8 @@ pub(crate) fn configure_https(local: &mut Local, given: &ServerArgs, is_restart:
     let acme_ca = given.acme_ca.as_deref().map(read_ca).transpose()?;
     set(&mut settings.acme_ca, &acme_ca);
     ensure!(
-        given.domain.as_ref().is_none_or(String::is_empty) || local.look_up(Kind::Gateway, "public_tls").is_none(),
+        given.domain.as_ref().is_none_or(String::is_empty)
+            || local.look_up(Kind::Gateway, "public_tls").is_none(),
         "automatic HTTPS cannot be combined with your own certificate: turn one of them \
          off with `chatterbox set public_tls=` or `chatterbox set domain=`"
     );

@@ -4,7 +4,9 @@ use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 
 use cluster_client::local::kind::Kind;
-use cluster_client::local::plan::{LOCAL_CLUSTER, Plan, PlannedProcess, REPLICAS_MAX, certificates, log_file};
+use cluster_client::local::plan::{
+    LOCAL_CLUSTER, Plan, PlannedProcess, REPLICAS_MAX, certificates, log_file,
+};
 use cluster_client::local::server_file::{Local, https_directory};
 use cluster_client::local::settings::{COPY_TO, Environment, OF_BACKUPS};
 use cluster_client::local::state::{Process, State};
@@ -68,7 +70,13 @@ impl<'a> Planner<'a> {
         let plan = plan.clone().following(local);
         let certificate = roster::served_certificate(&local.roster).filter(|_| !plan.https);
         let https = certificate.map(|one| format!("https://{}", one.domain));
-        Self { plan, local, program, data, https }
+        Self {
+            plan,
+            local,
+            program,
+            data,
+            https,
+        }
     }
 
     /// Keeps the gateway on its old port if it cannot move to the HTTPS port, and returns why.
@@ -90,13 +98,21 @@ impl<'a> Planner<'a> {
     /// The processes with the replicas in these `slots`.
     pub(crate) fn specs(&self, slots: &[u16], archives: bool) -> Vec<Spec> {
         let mut processes = self.plan.processes_up_to(REPLICAS_MAX);
-        processes.retain(|one| one.kind != Kind::Replica || slots.iter().any(|slot| one.name == format!("r{slot}")));
+        processes.retain(|one| {
+            one.kind != Kind::Replica || slots.iter().any(|slot| one.name == format!("r{slot}"))
+        });
         processes.extend(archives.then(PlannedProcess::archiver));
-        processes.into_iter().map(|process| self.spec(process)).collect()
+        processes
+            .into_iter()
+            .map(|process| self.spec(process))
+            .collect()
     }
 
     fn spec(&self, process: PlannedProcess) -> Spec {
-        let (kind, directory) = (process.kind, self.data.join(&process.name).display().to_string());
+        let (kind, directory) = (
+            process.kind,
+            self.data.join(&process.name).display().to_string(),
+        );
         let mut spec = Spec {
             program: self.program.to_owned(),
             args: vec![kind.program().to_owned()],
@@ -106,7 +122,10 @@ impl<'a> Planner<'a> {
             process,
         };
         if let Some(certificates) = &spec.certificates {
-            spec.set("TLS", ca::role_directory(certificates, kind.role()).display());
+            spec.set(
+                "TLS",
+                ca::role_directory(certificates, kind.role()).display(),
+            );
         }
         if let Some(address) = spec.process.metrics.clone() {
             spec.set("METRICS", address);
@@ -116,13 +135,17 @@ impl<'a> Planner<'a> {
             Kind::Replica => self.replica(&mut spec, &directory),
             Kind::Gateway => self.gateway(&mut spec),
             Kind::Archiver => {
-                spec.args = ["archive", "run", "--work", &directory].map(str::to_owned).into();
+                spec.args = ["archive", "run", "--work", &directory]
+                    .map(str::to_owned)
+                    .into();
                 spec.set("DATA", self.data.display());
             }
         }
         // A gateway's restart would disconnect its users. It needs the host only if its server cannot reach that.
         let host = self.local.server().host;
-        if roster::has_grown(&self.local.roster) && (kind != Kind::Gateway || !is_own_address(&host)) {
+        if roster::has_grown(&self.local.roster)
+            && (kind != Kind::Gateway || !is_own_address(&host))
+        {
             spec.env.insert(tls::OWN_HOST_VARIABLE.to_owned(), host);
         }
         spec
@@ -130,7 +153,8 @@ impl<'a> Planner<'a> {
 
     /// Only what a process uses, so that a change restarts no other.
     fn settings_of(&self, kind: Kind) -> Environment {
-        let uses_s3 = kind == Kind::Archiver || (kind == Kind::Replica && self.is_set(kind, "file_storage"));
+        let uses_s3 =
+            kind == Kind::Archiver || (kind == Kind::Replica && self.is_set(kind, "file_storage"));
         let mut settings = self.local.environment();
         settings.retain(|name, _| match kind {
             _ if name.starts_with("AWS_") => uses_s3,
@@ -201,10 +225,16 @@ impl<'a> Planner<'a> {
         };
         spec.set("NAME", &name);
         spec.process.label = Some(name).filter(|name| *name != spec.process.name);
-        spec.set("LISTEN", SocketAddr::new(self.plan.listens_on(), spec.process.port));
+        spec.set(
+            "LISTEN",
+            SocketAddr::new(self.plan.listens_on(), spec.process.port),
+        );
         spec.set("MEMBERSHIP", format!("http://{}", self.plan.membership()));
         // For its checks of the cluster.
-        spec.env.insert("CHATTERBOX_SERVER_DATA".to_owned(), self.data.display().to_string());
+        spec.env.insert(
+            "CHATTERBOX_SERVER_DATA".to_owned(),
+            self.data.display().to_string(),
+        );
         let Some(url) = &self.https else {
             // Email needs a URL, also while the first certificate is being ordered.
             let domain = roster::settings(&self.local.roster).domain;
@@ -218,7 +248,10 @@ impl<'a> Planner<'a> {
         spec.set("PUBLIC_TLS", https_directory(self.data).display());
         if is_first {
             spec.process.port = HTTPS_PORT;
-            spec.set("LISTEN", SocketAddr::new(public_host(self.local, any_address()), HTTPS_PORT));
+            spec.set(
+                "LISTEN",
+                SocketAddr::new(public_host(self.local, any_address()), HTTPS_PORT),
+            );
         }
     }
 }
@@ -244,8 +277,15 @@ mod tests {
             }),
             ..Roster::default()
         };
-        let mut local = Local { roster, ..Local::default() };
-        local.set("CHATTERBOX_GATEWAY_PUBLIC_TLS", if has_own { "/own" } else { "" }, "a test");
+        let mut local = Local {
+            roster,
+            ..Local::default()
+        };
+        local.set(
+            "CHATTERBOX_GATEWAY_PUBLIC_TLS",
+            if has_own { "/own" } else { "" },
+            "a test",
+        );
         let (plan, path) = (Plan::new(None, None, None, None, None), Path::new(""));
         let mut specs = Planner::new(&plan, &local, path, path).specs(&[1], false);
         let mut env = specs.pop().expect("the gateway").env;
@@ -256,7 +296,12 @@ mod tests {
     #[test]
     fn keeps_the_old_url_until_the_new_one_has_a_certificate() {
         let plain = ("127.0.0.1:1050".to_owned(), None);
-        let https = |name: &str| (SocketAddr::new(any_address(), 443).to_string(), Some(format!("https://{name}/")));
+        let https = |name: &str| {
+            (
+                SocketAddr::new(any_address(), 443).to_string(),
+                Some(format!("https://{name}/")),
+            )
+        };
         assert_eq!(gateway("a.test", None, false), plain);
         assert_eq!(gateway("a.test", Some("a.test"), false), https("a.test"));
         assert_eq!(gateway("b.test", Some("a.test"), false), https("a.test"));

@@ -130,7 +130,8 @@ impl Supervisor {
         self.state.note_formation();
         if self.certified.elapsed() >= ca::CHECK_EVERY && !self.plan.plain {
             self.certified = Instant::now();
-            self.last_errors.log("renew the certificates", renew(&self.data));
+            self.last_errors
+                .log("renew the certificates", renew(&self.data));
         }
         if self.server.as_mut().is_none_or(Server::has_ended) {
             self.server = None;
@@ -174,21 +175,34 @@ impl Supervisor {
     async fn run_processes(&mut self, server: &mut Server) {
         let (local, data, program) = (server.local(), self.data.clone(), self.program.clone());
         let count = roster::replicas_of(&local.roster, &local.own);
-        let slots = self.slots.choose(count, &data, &self.plan, server.leader()).await;
+        let slots = self
+            .slots
+            .choose(count, &data, &self.plan, server.leader())
+            .await;
         let mut planner = Planner::new(&self.plan, &local, &program, &data);
         let https_error = planner.check_https_port(&self.state.current());
         let archives = server.should_archive();
         let wanted = planner.specs(&slots, archives);
         self.keep_only(&local, &wanted).await;
         let state = self.state.current();
-        let applying = self.rollout.step(&wanted, &mut self.children, &state, server).await;
-        let is_due = self.inspected.is_none_or(|at| at.elapsed() >= INSPECT_INTERVAL) || !state.follows(&local);
+        let applying = self
+            .rollout
+            .step(&wanted, &mut self.children, &state, server)
+            .await;
+        let is_due = self
+            .inspected
+            .is_none_or(|at| at.elapsed() >= INSPECT_INTERVAL)
+            || !state.follows(&local);
         if is_due && roster::has_grown(&local.roster) {
             self.inspected = Some(Instant::now());
             name_replicas(&self.plan, &slots, &self.state).await;
             self.processes.problems = machine::issues(&data, &self.state.current(), Some(&local));
         }
-        let is_gateway_outdated = self.children.outdated(&wanted).iter().any(|one| one.process.kind == Kind::Gateway);
+        let is_gateway_outdated = self
+            .children
+            .outdated(&wanted)
+            .iter()
+            .any(|one| one.process.kind == Kind::Gateway);
         self.state.change_if_different(|state| {
             if !is_gateway_outdated {
                 (state.plan, state.url) = (planner.plan.clone(), planner.url());
@@ -198,7 +212,10 @@ impl Supervisor {
             }
         });
         self.processes = Processes {
-            replica_ports: slots.iter().map(|slot| self.plan.replica_port(*slot)).collect(),
+            replica_ports: slots
+                .iter()
+                .map(|slot| self.plan.replica_port(*slot))
+                .collect(),
             archives,
             https_error,
             settings_digest: roster::settings_digest(&local.roster),
@@ -212,8 +229,12 @@ impl Supervisor {
     async fn keep_only(&mut self, local: &Local, wanted: &[Spec]) {
         for process in std::mem::take(&mut self.adopted) {
             let every_slot: Vec<u16> = (1..=REPLICAS_MAX).collect();
-            let others = Planner::new(&self.plan, local, &self.program, &self.data).specs(&every_slot, true);
-            let spec = wanted.iter().chain(&others).find(|spec| spec.process.name == process.name);
+            let others =
+                Planner::new(&self.plan, local, &self.program, &self.data).specs(&every_slot, true);
+            let spec = wanted
+                .iter()
+                .chain(&others)
+                .find(|spec| spec.process.name == process.name);
             if let Some((spec, pid)) = spec.zip(process.pid) {
                 self.children.adopt(spec.clone(), pid);
             }
@@ -222,7 +243,11 @@ impl Supervisor {
     }
 
     async fn wait(&mut self) {
-        let interval = if self.processes.applying.is_empty() { CHECK_INTERVAL } else { ROLLOUT_INTERVAL };
+        let interval = if self.processes.applying.is_empty() {
+            CHECK_INTERVAL
+        } else {
+            ROLLOUT_INTERVAL
+        };
         match &mut self.server {
             Some(server) => drop(timeout(interval, server.changed()).await),
             None => sleep(interval).await,

@@ -9,10 +9,10 @@ use anyhow::Context as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cluster_client::local::plan::{LOCAL_CLUSTER, certificates, trial_file};
+use cluster_client::local::server_file::Local;
 use cluster_client::local::state::State;
 use cluster_client::local::{ca, roster};
 use cluster_client::terminal::shell_word;
-use cluster_client::local::server_file::Local;
 use proto::v1::JoinToken;
 use tls::Pin;
 use tls::authority::Authority;
@@ -36,7 +36,9 @@ pub fn join_command(data: &Path, lifetime: Duration) -> anyhow::Result<String> {
     Local::update(data, |local| {
         local.require_member()?;
         anyhow::ensure!(
-            roster::active(&local.roster).iter().any(|one| one.id == local.own),
+            roster::active(&local.roster)
+                .iter()
+                .any(|one| one.id == local.own),
             "this server is leaving its cluster: use another server"
         );
         setup::refresh_host(local);

@@ -28,7 +28,12 @@ pub(crate) fn is_on(data: &Path) -> bool {
 }
 
 /// Rejects a trial that other computers could reach. `before`: the plan of the previous start.
-pub(crate) fn check(args: &UpArgs, data: &Path, before: Option<&Plan>, local: Option<&Local>) -> anyhow::Result<()> {
+pub(crate) fn check(
+    args: &UpArgs,
+    data: &Path,
+    before: Option<&Plan>,
+    local: Option<&Local>,
+) -> anyhow::Result<()> {
     if !args.trial {
         return Ok(());
     }

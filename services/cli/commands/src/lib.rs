@@ -124,7 +124,9 @@ fn needs_certificate(command: &Command) -> bool {
         | Command::Compact(_)
         | Command::Supervise(_)
         | Command::ReplayBatch { .. }
-        | Command::Archive(ArchiveCommand::List(_) | ArchiveCommand::Check(_) | ArchiveCommand::CheckSettings) => false,
+        | Command::Archive(
+            ArchiveCommand::List(_) | ArchiveCommand::Check(_) | ArchiveCommand::CheckSettings,
+        ) => false,
         Command::Backup(args) => args.command.is_none(),
         _ => true,
     }

@@ -25,18 +25,32 @@ pub(crate) fn redirect(command: &Command) -> anyhow::Result<()> {
         ["--data", "--membership", "--replica", "--tls"].contains(&option)
     };
     let is_named = std::env::args_os().any(names_cluster)
-        || ["CHATTERBOX_DATA", "CHATTERBOX_TLS"].iter().any(|name| std::env::var_os(name).is_some())
+        || ["CHATTERBOX_DATA", "CHATTERBOX_TLS"]
+            .iter()
+            .any(|name| std::env::var_os(name).is_some())
         || Path::new("data/cluster.json").exists();
     let is_packaged = std::env::current_exe().is_ok_and(|path| path == Path::new(PROGRAM));
-    let Some(owner) = Path::new(DATA).metadata().ok().filter(|_| is_packaged && !is_named) else {
+    let Some(owner) = Path::new(DATA)
+        .metadata()
+        .ok()
+        .filter(|_| is_packaged && !is_named)
+    else {
         return Ok(());
     };
     let (needs_supervisor, changes_data) = match command {
         // With `--port` alone, the command is meant for a second cluster.
-        Command::Up(args) if args.foreground || (args.port.is_some() && !args.server.is_any_set()) => return Ok(()),
+        Command::Up(args)
+            if args.foreground || (args.port.is_some() && !args.server.is_any_set()) =>
+        {
+            return Ok(());
+        }
         Command::Join(args) if args.up.foreground => return Ok(()),
         Command::Up(_) | Command::Join(_) | Command::SetupLink(_) => (true, true),
-        Command::Server(_) | Command::Set(_) | Command::Settings(_) | Command::Down(_) | Command::Purge(_) => (false, true),
+        Command::Server(_)
+        | Command::Set(_)
+        | Command::Settings(_)
+        | Command::Down(_)
+        | Command::Purge(_) => (false, true),
         _ => (false, false),
     };
     if !rustix::process::geteuid().is_root() {
@@ -55,7 +69,9 @@ pub(crate) fn redirect(command: &Command) -> anyhow::Result<()> {
         start()?;
     }
     let mut again = std::process::Command::new(PROGRAM);
-    again.args(std::env::args_os().skip(1)).env("CHATTERBOX_DATA", DATA);
+    again
+        .args(std::env::args_os().skip(1))
+        .env("CHATTERBOX_DATA", DATA);
     // Other commands stay root, because they read or write the operator's own files.
     if changes_data || writes_for(command, owner.uid()) {
         again.uid(owner.uid()).gid(owner.gid());
@@ -68,8 +84,14 @@ fn writes_for(command: &Command, user: u32) -> bool {
     let Command::Backup(args) = command else {
         return false;
     };
-    let mut directories = args.into.iter().chain(&args.target).flat_map(|path| path.ancestors());
-    directories.find_map(|path| path.metadata().ok()).is_some_and(|found| found.uid() == user)
+    let mut directories = args
+        .into
+        .iter()
+        .chain(&args.target)
+        .flat_map(|path| path.ancestors());
+    directories
+        .find_map(|path| path.metadata().ok())
+        .is_some_and(|found| found.uid() == user)
 }
 
 /// The supervisor must run in the unit, which gives it its variables and its privileges.
@@ -87,6 +109,8 @@ fn start() -> anyhow::Result<()> {
 }
 
 fn systemctl(verb: &str) -> bool {
-    let output = std::process::Command::new("systemctl").args([verb, UNIT]).output();
+    let output = std::process::Command::new("systemctl")
+        .args([verb, UNIT])
+        .output();
     output.is_ok_and(|output| output.status.success())
 }

@@ -29,6 +29,10 @@ pub(crate) fn add(command: &Command, data: &Path) -> anyhow::Result<()> {
         return Ok(());
     }
     let mut again = std::process::Command::new(std::env::current_exe()?);
-    let error = again.arg0("chatterbox").args(std::env::args_os().skip(1)).envs(missing).exec();
+    let error = again
+        .arg0("chatterbox")
+        .args(std::env::args_os().skip(1))
+        .envs(missing)
+        .exec();
     Err(error).context("cannot run the command with the stored settings")
 }

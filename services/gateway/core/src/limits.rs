@@ -327,8 +327,9 @@ pub(crate) const FAN_OUT_TRACES_MAX: usize = 256;
 pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long a closing socket may take for the close handshake.
 pub const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
-/// Clients reconnect at a random moment within this time after a shutdown, not all at once.
-pub(crate) const DRAIN_SPREAD_MS: u32 = 2000;
+/// Clients reconnect at a random moment within this time after a shutdown, not all at once. It is a
+/// millisecond for each socket within this range, so that a restart delays a small team's messages less.
+pub(crate) const DRAIN_SPREAD_MS: std::ops::RangeInclusive<u32> = 300..=2000;
 
 /// The participants of one huddle. Each browser sends its audio and video to every other one.
 pub const HUDDLE_PEOPLE_MAX: usize = 8;

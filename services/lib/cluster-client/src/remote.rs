@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use crate::local::plan::certificates;
 use crate::local::server_file::Local;
 use crate::local::{ca, roster};
-use crate::local::plan::certificates;
 use anyhow::{Context, ensure};
 use proto::v1::admin_client::AdminClient;
 use proto::v1::membership_client::MembershipClient;

@@ -8,7 +8,8 @@ use anyhow::{Context as _, ensure};
 use futures_util::future::join_all;
 use proto::v1::servers_client::ServersClient;
 use proto::v1::{
-    GetStatusResponse, IsRemovedRequest, IsRemovedResponse, RosterServer, SyncRosterRequest, SyncRosterResponse,
+    GetStatusResponse, IsRemovedRequest, IsRemovedResponse, RosterServer, SyncRosterRequest,
+    SyncRosterResponse,
 };
 use tls::{Pin, Role};
 use tokio::net::TcpStream;
@@ -47,9 +48,17 @@ pub async fn probe(address: &str, authority: &str, id: &str) -> Option<IsRemoved
 pub async fn probe_pinned(address: &str, pins: Vec<Pin>, id: &str) -> Option<IsRemovedResponse> {
     let call = async {
         let connection = TcpStream::connect(address).await.ok()?;
-        let channel = tls::connect_pinned(connection, LOCAL_CLUSTER, pins).await.ok()?;
+        let channel = tls::connect_pinned(connection, LOCAL_CLUSTER, pins)
+            .await
+            .ok()?;
         let request = IsRemovedRequest { id: id.to_owned() };
-        Some(ServersClient::new(channel).is_removed(request).await.ok()?.into_inner())
+        Some(
+            ServersClient::new(channel)
+                .is_removed(request)
+                .await
+                .ok()?
+                .into_inner(),
+        )
     };
     tokio::time::timeout(CALL_TIMEOUT, call).await.ok()?
 }

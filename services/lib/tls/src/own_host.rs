@@ -24,7 +24,10 @@ pub fn set_own_host(host: &str) {
 /// # Errors
 /// If nothing listens there.
 pub async fn connect_tcp(address: &str) -> io::Result<TcpStream> {
-    let own = OWN_HOST.read().unwrap_or_else(PoisonError::into_inner).clone();
+    let own = OWN_HOST
+        .read()
+        .unwrap_or_else(PoisonError::into_inner)
+        .clone();
     let connection = match address.rsplit_once(':') {
         Some((host, port)) if Some(host) == own.as_deref() => {
             TcpStream::connect(format!("127.0.0.1:{port}")).await?

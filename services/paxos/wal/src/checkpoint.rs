@@ -34,12 +34,12 @@ thread_local! {
 /// Installs a hook that records the WAL's length after every commit. Querying it with a pragma
 /// would parse a statement each time. Call this after `PRAGMA wal_autocheckpoint`, which removes
 /// the hook.
-pub(crate) fn count_frames(connection: &Connection) {
+pub(crate) fn count_frames(connection: &mut Connection) -> rusqlite::Result<()> {
     fn note(_: &mut rusqlite::hooks::Wal, frames: c_int) -> rusqlite::Result<()> {
         FRAMES.set(u64::try_from(frames).unwrap_or(0));
         Ok(())
     }
-    connection.wal_hook(Some(note));
+    connection.wal_hook(Some(note))
 }
 
 /// The size of the WAL after this thread's last commit.

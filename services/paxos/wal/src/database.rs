@@ -182,10 +182,10 @@ pub(crate) fn in_memory() -> rusqlite::Result<Connection> {
 /// Opens a log that `recovery/examine.rs` has accepted. No other descriptor of the file may be closed
 /// in this process afterwards, because that releases SQLite's locks.
 pub(crate) fn open(path: &Path) -> Result<Connection, Error> {
-    let connection = connect(path)?;
+    let mut connection = connect(path)?;
     checkpoint_on_close(&connection, false)
         .map_err(|source| Error::sqlite("open", path, source))?;
-    configure(&connection, path)?;
+    configure(&mut connection, path)?;
     // SQLite has created the WAL file by now, but ignores errors when it syncs the directory at the
     // first commit. A killed process may also have left directory entries that are not durable.
     sync_directory(path)?;
@@ -251,7 +251,7 @@ fn connect(path: &Path) -> Result<Connection, Error> {
 
 /// Applies the settings and verifies them. `locking_mode` has to come first: set before the first
 /// access, it keeps the WAL index in memory (no -shm file) and locks out all other processes.
-fn configure(connection: &Connection, path: &Path) -> Result<(), Error> {
+fn configure(connection: &mut Connection, path: &Path) -> Result<(), Error> {
     let failed = |source| Error::sqlite("open", path, source);
     connection.set_prepared_statement_cache_capacity(STATEMENTS_MAX);
     // No other process can hold a lock, so there is nothing to wait for.
@@ -288,7 +288,7 @@ fn configure(connection: &Connection, path: &Path) -> Result<(), Error> {
             });
         }
     }
-    checkpoint::count_frames(connection);
+    checkpoint::count_frames(connection).map_err(failed)?;
     connection
         .pragma_update(None, "cache_size", CACHE_KIB)
         .and_then(|()| connection.pragma_update(None, "cache_spill", SPILL_PAGES))

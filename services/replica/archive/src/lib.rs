@@ -51,7 +51,8 @@ pub use create::{
 };
 pub use error::Error;
 pub use files::{
-    BUCKET_FILE, ChunkStore, Content, DIRECTORY as CONTENT_DIRECTORY, chunk_name, create_private_directory,
+    BUCKET_FILE, ChunkStore, Content, DIRECTORY as CONTENT_DIRECTORY, chunk_name,
+    create_private_directory,
 };
 pub use inspection::{Digest, Inspection, NotInspected, inspect};
 pub use losses::Losses;

@@ -52,7 +52,11 @@ pub(crate) fn remember(data: &Path, setting: &str) -> Result<String, machine::Er
     }
     let file = json!({"url": setting}).to_string();
     let written = tls::replace(&path, checksum::add_to_json(file.as_bytes()), 0o600);
-    written.map_err(|source| machine::Error::Io { doing: "write", path, source })?;
+    written.map_err(|source| machine::Error::Io {
+        doing: "write",
+        path,
+        source,
+    })?;
     Ok(setting.to_owned())
 }
 

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use paxos::ids::NodeId;
 use tls::Connection;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
-use tokio::net::TcpStream;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 

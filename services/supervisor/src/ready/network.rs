@@ -28,7 +28,13 @@ pub(super) struct Check {
 
 impl Check {
     pub(super) const fn new(needs_certificate: bool, deadline: Instant) -> Self {
-        Self { needs_certificate, deadline, has_announced_order: false, closed_since: None, has_passed: false }
+        Self {
+            needs_certificate,
+            deadline,
+            has_announced_order: false,
+            closed_since: None,
+            has_passed: false,
+        }
     }
 
     /// Pauses before it returns `false`, and fails when waiting is no use.
@@ -43,15 +49,24 @@ impl Check {
             return Ok(true);
         }
         remote::use_operator_certificate(data)?;
-        self.has_passed = self.has_certificate(local, state, output)? && self.has_open_ports(local, state).await?;
+        self.has_passed = self.has_certificate(local, state, output)?
+            && self.has_open_ports(local, state).await?;
         if !self.has_passed {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         Ok(self.has_passed)
     }
 
-    fn has_certificate(&mut self, local: &Local, state: &State, output: &mut Output) -> anyhow::Result<bool> {
-        let (domain, order) = (roster::settings(&local.roster).domain, local.roster.order.clone().unwrap_or_default());
+    fn has_certificate(
+        &mut self,
+        local: &Local,
+        state: &State,
+        output: &mut Output,
+    ) -> anyhow::Result<bool> {
+        let (domain, order) = (
+            roster::settings(&local.roster).domain,
+            local.roster.order.clone().unwrap_or_default(),
+        );
         let is_ordering = roster::certificate(&local.roster).is_none() || order.requested;
         if !self.needs_certificate || domain.is_empty() || !is_ordering {
             return Ok(true);
@@ -63,7 +78,10 @@ impl Check {
             order.error,
             state.url
         );
-        ensure!(Instant::now() < self.deadline, "no certificate for {domain} yet: see `chatterbox status`");
+        ensure!(
+            Instant::now() < self.deadline,
+            "no certificate for {domain} yet: see `chatterbox status`"
+        );
         if !std::mem::replace(&mut self.has_announced_order, true) {
             output.line(&format!("  ordering a certificate for {domain} …"))?;
         }
@@ -74,13 +92,19 @@ impl Check {
         let reports = reports(local).await;
         let own = reports.iter().filter(|(server, _)| server.id == local.own);
         if let Some(error) = own.flat_map(|(_, report)| &report.port_errors).next() {
-            bail!("this server {error}. It runs at {}, and keeps trying", state.url);
+            bail!(
+                "this server {error}. It runs at {}, and keeps trying",
+                state.url
+            );
         }
         let Some(problem) = closed_port(&local.server(), &reports) else {
             return Ok(true);
         };
         // The first server's replicas listen only on loopback until each has restarted.
-        if let Some((server, _)) = reports.iter().find(|(_, report)| !report.applying.is_empty()) {
+        if let Some((server, _)) = reports
+            .iter()
+            .find(|(_, report)| !report.applying.is_empty())
+        {
             self.closed_since = None;
             ensure!(
                 Instant::now() < self.deadline,
@@ -131,4 +155,3 @@ fn closed_port(own: &RosterServer, reports: &[(RosterServer, ServerReport)]) -> 
         Some(format!("{} cannot connect to {address}", server.name))
     })
 }
-

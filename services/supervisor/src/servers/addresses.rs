@@ -24,25 +24,50 @@ pub(crate) async fn search(shared: &Shared, server: &RosterServer, missing_for: 
     let mut hosts: BTreeSet<String> = {
         let observed = shared.observed();
         // With a broken link, two servers would otherwise take turns at changing the address of a third.
-        let mut reports = reached.iter().filter_map(|id| observed.peers.get(id)?.report.as_ref());
-        if reports.any(|report| report.reaches.contains(&server.id)) || (is_name && missing_for < NAME_KEPT_FOR) {
+        let mut reports = reached
+            .iter()
+            .filter_map(|id| observed.peers.get(id)?.report.as_ref());
+        if reports.any(|report| report.reaches.contains(&server.id))
+            || (is_name && missing_for < NAME_KEPT_FOR)
+        {
             return;
         }
-        let call = observed.peers.get(&server.id).and_then(|peer| peer.last_call.clone());
+        let call = observed
+            .peers
+            .get(&server.id)
+            .and_then(|peer| peer.last_call.clone());
         let call = call.filter(|(_, at)| at.elapsed() < SERVER_DOWN_AFTER);
         call.map(|(host, _)| host).into_iter().collect()
     };
-    let silent = roster::members(&local.roster).into_iter().filter(|one| !reached.contains(&one.id));
-    hosts.extend(silent.map(|one| one.host.clone()).filter(|host| !is_own_address(host)));
+    let silent = roster::members(&local.roster)
+        .into_iter()
+        .filter(|one| !reached.contains(&one.id));
+    hosts.extend(
+        silent
+            .map(|one| one.host.clone())
+            .filter(|host| !is_own_address(host)),
+    );
     hosts.remove(&server.host);
     let check = async |host: String| {
         let address = format!("{host}:{}", server.port);
-        probe(&address, &server.authority, &local.own).await.map(|_| host)
+        probe(&address, &server.authority, &local.own)
+            .await
+            .map(|_| host)
     };
-    let Some(host) = join_all(hosts.into_iter().map(check)).await.into_iter().flatten().next() else {
+    let Some(host) = join_all(hosts.into_iter().map(check))
+        .await
+        .into_iter()
+        .flatten()
+        .next()
+    else {
         return;
     };
-    tracing::warn!(server = server.name, from = server.host, to = host, "a server has a new address");
+    tracing::warn!(
+        server = server.name,
+        from = server.host,
+        to = host,
+        "a server has a new address"
+    );
     shared.update(|local| {
         // Another server may have been faster.
         if let Some(entry) = local.roster.servers.iter_mut().find(|one| *one == server) {
@@ -58,7 +83,10 @@ pub(crate) async fn follow_own(shared: Arc<Shared>) {
     let mut host = shared.local().server().host;
     loop {
         tls::set_own_host(&host);
-        let _ = changes.wait_for(|local| local.server().host != host).await.is_ok();
+        let _ = changes
+            .wait_for(|local| local.server().host != host)
+            .await
+            .is_ok();
         let local = shared.local();
         host = local.server().host;
         if identity::has_twin(&local).await {

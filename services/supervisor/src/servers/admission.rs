@@ -34,7 +34,11 @@ pub(crate) async fn add(
         ));
     }
     let (address, authority) = (roster::address(&server), &request.listening_authority);
-    if authority.is_empty() || servers::probe(&address, authority, &local.own).await.is_none() {
+    if authority.is_empty()
+        || servers::probe(&address, authority, &local.own)
+            .await
+            .is_none()
+    {
         check_reachable(&local, &server).await?;
     }
     let Some(leader) = shared.leader().await else {

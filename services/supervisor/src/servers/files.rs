@@ -34,7 +34,8 @@ pub(crate) async fn follow(shared: Arc<Shared>, written: watch::Sender<Local>) {
         let result = write(data, &local);
         // On a full disk, the services keep their old files, but must follow the rest.
         let has_certificate = https_directory(data).join(CERTIFICATE_FILE).exists();
-        if result.is_ok() || has_certificate || roster::served_certificate(&local.roster).is_none() {
+        if result.is_ok() || has_certificate || roster::served_certificate(&local.roster).is_none()
+        {
             written.send_if_modified(|known| std::mem::replace(known, local) != *known);
         }
         shared.log_once("write the certificates", result);

@@ -106,14 +106,30 @@ async fn sync(shared: &Shared, server: &RosterServer) {
                 "cannot reach a server, will retry"
             );
         }
-        match probe(&roster::address(server), &server.authority, &shared.local().own).await {
+        match probe(
+            &roster::address(server),
+            &server.authority,
+            &shared.local().own,
+        )
+        .await
+        {
             Some(answer) if answer.removed => {
-                shared.update(|local| roster::advance(&mut local.roster, &local.own, State::Removed));
+                shared
+                    .update(|local| roster::advance(&mut local.roster, &local.own, State::Removed));
             }
             Some(_) => {}
             None => {
-                let heard = shared.observed().peers.get(&server.id).map(|peer| peer.heard);
-                addresses::search(shared, server, heard.map(|at| at.elapsed()).unwrap_or_default()).await;
+                let heard = shared
+                    .observed()
+                    .peers
+                    .get(&server.id)
+                    .map(|peer| peer.heard);
+                addresses::search(
+                    shared,
+                    server,
+                    heard.map(|at| at.elapsed()).unwrap_or_default(),
+                )
+                .await;
             }
         }
         sleep(SYNC_INTERVAL).await;

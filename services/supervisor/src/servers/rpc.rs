@@ -19,13 +19,13 @@ use tokio::time::{Instant, sleep, timeout};
 
 use tonic::{Request, Response, Status};
 
+use crate::network::any_address;
 use crate::servers::admission;
 use crate::servers::limits::{
     MEMBERSHIP_DOWN_AFTER, MESSAGE_BYTES_MAX, PORT_CHECK_TIMEOUT, STREAMS_MAX, SYNC_INTERVAL,
 };
-use crate::network::any_address;
-use crate::{entry, identity};
 use crate::servers::shared::Shared;
+use crate::{entry, identity};
 
 pub(crate) async fn serve(shared: Arc<Shared>) {
     loop {
@@ -73,7 +73,10 @@ impl Servers for Rpc {
         if self.stop.is_cancelled() {
             return Err(Status::unavailable("the server has stopped"));
         }
-        let from = request.extensions().get::<Peer>().and_then(|peer| peer.address);
+        let from = request
+            .extensions()
+            .get::<Peer>()
+            .and_then(|peer| peer.address);
         let (shared, request) = (&self.shared, request.into_inner());
         if let Some(host) = from.and_then(|from| entry::host(&from.ip().to_string()).ok())
             && let Some(peer) = shared.observed().peers.get_mut(&request.caller)
@@ -119,7 +122,10 @@ impl Servers for Rpc {
         let local = self.shared.local.borrow();
         let server = roster::server(&local.roster, &request.get_ref().id);
         let removed = server.is_some_and(|one| one.state() == State::Removed);
-        Ok(Response::new(IsRemovedResponse { removed, process: *identity::PROCESS }))
+        Ok(Response::new(IsRemovedResponse {
+            removed,
+            process: *identity::PROCESS,
+        }))
     }
 }
 

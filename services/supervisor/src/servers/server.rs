@@ -36,7 +36,7 @@ impl Server {
             true => tls::Mutual::default(),
             false => tls::Mutual::load(&certificate, &[Role::Operator])?,
         };
-        let shared = Arc::new(Shared::new(data, plan, tls, local.clone()));
+        let shared = Arc::new(Shared::new(data, plan, tls, local));
         shared.log_once("write the certificates", written);
         // Adds the checksum to an older file, and stores a corrected bit.
         shared.log_once("save the roster", Local::rewrite(data));
@@ -45,7 +45,11 @@ impl Server {
         tasks.spawn(files::follow(Arc::clone(&shared), publish));
         tasks.spawn(save_settings(Arc::clone(&shared)));
         tasks.spawn(connect(Arc::clone(&shared)));
-        Ok(Self { shared, written, _tasks: tasks })
+        Ok(Self {
+            shared,
+            written,
+            _tasks: tasks,
+        })
     }
 
     pub(crate) fn local(&mut self) -> Local {
@@ -61,7 +65,8 @@ impl Server {
     /// Whether this server was removed, is a copy, or has joined another cluster.
     pub(crate) fn has_ended(&mut self) -> bool {
         let (local, stored) = (self.shared.local(), Local::load(&self.shared.data));
-        local.exclusion().is_some() || stored.is_ok_and(|one| one.is_some_and(|one| one.own != local.own))
+        local.exclusion().is_some()
+            || stored.is_ok_and(|one| one.is_some_and(|one| one.own != local.own))
     }
 
     pub(crate) fn set_processes(&self, processes: Processes) {
@@ -77,13 +82,17 @@ impl Server {
     /// Whether the servers before this one have restarted their services of this kind for the same settings.
     pub(crate) fn has_turn(&self, kind: Kind) -> bool {
         let (local, live) = (self.shared.local(), self.shared.live_servers());
-        let (digest, observed) = (roster::settings_digest(&local.roster), self.shared.observed());
+        let (digest, observed) = (
+            roster::settings_digest(&local.roster),
+            self.shared.observed(),
+        );
         let earlier = live.iter().take_while(|one| one.id != local.own);
         let mut reports = earlier.filter_map(|one| observed.peers.get(&one.id)?.report.as_ref());
         reports.all(|report| {
             // COMPAT(1.1): its reports have no digest. Delete the first condition.
             report.settings_digest.is_empty()
-                || (report.settings_digest == digest && !report.applying.iter().any(|one| one == kind.program()))
+                || (report.settings_digest == digest
+                    && !report.applying.iter().any(|one| one == kind.program()))
         })
     }
 
@@ -94,7 +103,12 @@ impl Server {
 
 /// A cluster that is only for this computer opens no further port, and calls no one.
 async fn connect(shared: Arc<Shared>) {
-    let _ = shared.local.subscribe().wait_for(|local| roster::is_shared(&local.roster)).await.is_ok();
+    let _ = shared
+        .local
+        .subscribe()
+        .wait_for(|local| roster::is_shared(&local.roster))
+        .await
+        .is_ok();
     let mut tasks = JoinSet::new();
     tasks.spawn(rpc::serve(Arc::clone(&shared)));
     tasks.spawn(peers::follow(Arc::clone(&shared)));
@@ -113,7 +127,10 @@ async fn save_settings(shared: Arc<Shared>) {
     loop {
         sleep(SAVE_INTERVAL).await;
         if shared.is_first() {
-            shared.log_once("write the settings to the log", saved::save(&shared.data).await);
+            shared.log_once(
+                "write the settings to the log",
+                saved::save(&shared.data).await,
+            );
         }
     }
 }

@@ -8,10 +8,10 @@ use std::time::Duration;
 use cluster_client::local::kind::Kind;
 use cluster_client::local::plan::Plan;
 use cluster_client::local::roster;
-use cluster_client::local::settings::{self, ARCHIVE_TO, PUBLIC_TLS, Scope};
-use cluster_client::status::Issue;
 use cluster_client::local::server_file::{self, Local};
+use cluster_client::local::settings::{self, ARCHIVE_TO, PUBLIC_TLS, Scope};
 use cluster_client::servers::Leader;
+use cluster_client::status::Issue;
 use proto::v1::{RosterServer, ServerReport};
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -129,14 +129,18 @@ impl Shared {
 
     /// Whether this is the oldest server that responds, which does what only one should.
     pub(crate) fn is_first(&self) -> bool {
-        self.live_servers().first().is_some_and(|one| one.id == self.local.borrow().own)
+        self.live_servers()
+            .first()
+            .is_some_and(|one| one.id == self.local.borrow().own)
     }
 
     /// The ids of the other servers that have just responded.
     pub(crate) fn reached(&self) -> Vec<String> {
         let (own, observed) = (self.local.borrow().own.clone(), self.observed());
         let peers = observed.peers.iter();
-        let reached = peers.filter(|(id, peer)| **id != own && peer.report.is_some() && peer.heard.elapsed() < MEMBERSHIP_DOWN_AFTER);
+        let reached = peers.filter(|(id, peer)| {
+            **id != own && peer.report.is_some() && peer.heard.elapsed() < MEMBERSHIP_DOWN_AFTER
+        });
         reached.map(|(id, _)| id.clone()).collect()
     }
 
@@ -151,7 +155,8 @@ impl Shared {
         let able =
             self.members(|peer| peer.heard.elapsed() < SERVER_DOWN_AFTER && can_archive(peer));
         let local = self.local();
-        able.into_iter().find(|one| one.id != local.own || local.value(ARCHIVE_TO).is_some())
+        able.into_iter()
+            .find(|one| one.id != local.own || local.value(ARCHIVE_TO).is_some())
     }
 
     /// The host at which this server reaches `server`.
@@ -181,7 +186,10 @@ impl Shared {
             addresses.extend(ports.iter().map(|port| format!("{}:{port}", server.host)));
         }
         if !roster::has_grown(&local.roster) {
-            addresses = own_ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
+            addresses = own_ports
+                .iter()
+                .map(|port| format!("127.0.0.1:{port}"))
+                .collect();
         }
         Leader::among(&addresses).await
     }
@@ -190,7 +198,9 @@ impl Shared {
         let (local, reaches) = (self.local(), self.reached());
         let membership = self.membership_server().unwrap_or_default().id;
         // Its path may differ, but a server without it would serve plain HTTP.
-        let own_certificate = local.look_up(Kind::Gateway, "public_tls").map(|_| (PUBLIC_TLS.to_owned(), 1));
+        let own_certificate = local
+            .look_up(Kind::Gateway, "public_tls")
+            .map(|_| (PUBLIC_TLS.to_owned(), 1));
         let shared = shared_settings(&local).map(|(name, value)| (name, settings::hash(&value)));
         let observed = self.observed();
         let processes = &observed.processes;
@@ -198,7 +208,11 @@ impl Shared {
         ServerReport {
             version: ops::version::with_commit().to_owned(),
             time_ms: ops::clock::now_ms(),
-            replica_ports: processes.replica_ports.iter().map(|port| u32::from(*port)).collect(),
+            replica_ports: processes
+                .replica_ports
+                .iter()
+                .map(|port| u32::from(*port))
+                .collect(),
             membership,
             can_archive: local.value(ARCHIVE_TO).is_some(),
             archives: processes.archives,
@@ -206,7 +220,11 @@ impl Shared {
             closed_ports: Vec::new(),
             port_errors: errors.into_iter().flatten().cloned().collect(),
             settings_digest: processes.settings_digest.clone(),
-            applying: processes.applying.iter().map(|kind| kind.program().to_owned()).collect(),
+            applying: processes
+                .applying
+                .iter()
+                .map(|kind| kind.program().to_owned())
+                .collect(),
             reaches,
             problems: serde_json::to_string(&processes.problems).unwrap_or_default(),
             id: local.own,

@@ -45,25 +45,44 @@ pub(crate) async fn validate(data: &Path, plan: &Plan, local: &Local) -> anyhow:
              as --recipient or the setting backup_recipients"
         );
     }
-    let bytes: usize = local.environment().iter().map(|(name, value)| name.len() + value.len()).sum();
-    ensure!(bytes <= BYTES_MAX, "the settings must not exceed {} KiB together", BYTES_MAX / 1024);
+    let bytes: usize = local
+        .environment()
+        .iter()
+        .map(|(name, value)| name.len() + value.len())
+        .sum();
+    ensure!(
+        bytes <= BYTES_MAX,
+        "the settings must not exceed {} KiB together",
+        BYTES_MAX / 1024
+    );
     let has_domain = !roster::settings(&local.roster).domain.is_empty();
     ensure!(
         !has_domain || local.look_up(Kind::Gateway, "public_tls").is_none() || plan.https,
         "your own certificate cannot be combined with automatic HTTPS: add `domain=` to turn that off"
     );
-    try_join_all(specs(data, plan, local, archives)?.into_iter().map(run)).await.map(drop)
+    try_join_all(specs(data, plan, local, archives)?.into_iter().map(run))
+        .await
+        .map(drop)
 }
 
 /// With their sources and the CA's certificate, they must fit into the roster and into the log's 64 KiB.
 const BYTES_MAX: usize = 32 * 1024;
 
 /// All settings of the three services.
-pub(super) async fn effective(data: &Path, plan: &Plan, local: &Local) -> anyhow::Result<Vec<Effective>> {
+pub(super) async fn effective(
+    data: &Path,
+    plan: &Plan,
+    local: &Local,
+) -> anyhow::Result<Vec<Effective>> {
     let specs = specs(data, plan, local, false)?;
     let kinds: Vec<Kind> = specs.iter().map(|spec| spec.process.kind).collect();
     let outputs = try_join_all(specs.into_iter().map(run)).await?;
-    Ok(kinds.into_iter().zip(&outputs).rev().flat_map(|(kind, text)| parse(kind, text)).collect())
+    Ok(kinds
+        .into_iter()
+        .zip(&outputs)
+        .rev()
+        .flat_map(|(kind, text)| parse(kind, text))
+        .collect())
 }
 
 /// One process of each kind.
@@ -80,20 +99,39 @@ async fn run(mut spec: Spec) -> anyhow::Result<String> {
         service => vec![service.program().to_owned(), "--print-config".to_owned()],
     };
     // The supervisor does not have the variables of this shell.
-    let mut env: Environment = variables().into_keys().map(|name| (name, String::new())).collect();
+    let mut env: Environment = variables()
+        .into_keys()
+        .map(|name| (name, String::new()))
+        .collect();
     env.append(&mut spec.env);
     spec.env = env;
-    let output = spec.command().env_remove(crate::args::TRIAL_VARIABLE).stdin(Stdio::null()).output().await?;
+    let output = spec
+        .command()
+        .env_remove(crate::args::TRIAL_VARIABLE)
+        .stdin(Stdio::null())
+        .output()
+        .await?;
     let error = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "{}", error.trim().trim_start_matches("error: "));
+    ensure!(
+        output.status.success(),
+        "{}",
+        error.trim().trim_start_matches("error: ")
+    );
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 /// Each setting has the line `# From: SOURCE.`, followed by `KEY = VALUE`, which is a comment for a secret.
 fn parse(kind: Kind, text: &str) -> impl Iterator<Item = Effective> {
-    text.lines().zip(text.lines().skip(1)).filter_map(move |(from, line)| {
-        let source = from.strip_prefix("# From: ")?.strip_suffix('.')?.to_owned();
-        let (key, value) = line.trim_start_matches("# ").split_once(" =")?;
-        Some(Effective { kind, key: key.to_owned(), value: value.trim().to_owned(), source })
-    })
+    text.lines()
+        .zip(text.lines().skip(1))
+        .filter_map(move |(from, line)| {
+            let source = from.strip_prefix("# From: ")?.strip_suffix('.')?.to_owned();
+            let (key, value) = line.trim_start_matches("# ").split_once(" =")?;
+            Some(Effective {
+                kind,
+                key: key.to_owned(),
+                value: value.trim().to_owned(),
+                source,
+            })
+        })
 }

@@ -9,9 +9,16 @@ pub(super) const OF_HTTPS: [&str; 4] = ["domain", "acme_email", "acme_directory"
 
 /// The long name of a variable's setting.
 pub(super) fn long(variable: &str) -> String {
-    let of_service = |kind: Kind| Some(format!("{}.{}", kind.program(), variable.strip_prefix(kind.prefix())?));
+    let of_service = |kind: Kind| {
+        Some(format!(
+            "{}.{}",
+            kind.program(),
+            variable.strip_prefix(kind.prefix())?
+        ))
+    };
     let name = Kind::SERVICES.into_iter().find_map(of_service);
-    name.unwrap_or_else(|| variable.trim_start_matches("CHATTERBOX_").to_owned()).to_lowercase()
+    name.unwrap_or_else(|| variable.trim_start_matches("CHATTERBOX_").to_owned())
+        .to_lowercase()
 }
 
 /// The variable that an operator means. `known`: those of the services.
@@ -24,9 +31,22 @@ pub(super) fn resolve(typed: &str, known: &[String]) -> anyhow::Result<String> {
         return Ok(name.to_uppercase());
     }
     let files = Kind::SERVICES.map(|kind| format!("{}CONFIG", kind.prefix()));
-    let all: Vec<&str> = known.iter().chain(&files).map(String::as_str).chain(OF_BACKUPS).collect();
-    let short = |variable: &str| long(variable).rsplit('.').next().unwrap_or_default().to_owned();
-    let is_meant = |variable: &&str| [variable.to_lowercase(), long(variable), short(variable)].contains(&name);
+    let all: Vec<&str> = known
+        .iter()
+        .chain(&files)
+        .map(String::as_str)
+        .chain(OF_BACKUPS)
+        .collect();
+    let short = |variable: &str| {
+        long(variable)
+            .rsplit('.')
+            .next()
+            .unwrap_or_default()
+            .to_owned()
+    };
+    let is_meant = |variable: &&str| {
+        [variable.to_lowercase(), long(variable), short(variable)].contains(&name)
+    };
     let meant: Vec<&str> = all.iter().copied().filter(is_meant).collect();
     match meant[..] {
         [] => {
@@ -38,12 +58,17 @@ pub(super) fn resolve(typed: &str, known: &[String]) -> anyhow::Result<String> {
             }
         }
         [first, ..] if scope(first).is_none() => {
-            bail!("the supervisor chooses `{typed}`: see `chatterbox up --help` for ports, addresses and names")
+            bail!(
+                "the supervisor chooses `{typed}`: see `chatterbox up --help` for ports, addresses and names"
+            )
         }
         [variable] => Ok(variable.to_owned()),
         _ => {
             let names: Vec<String> = meant.into_iter().map(long).collect();
-            bail!("several services have the setting `{typed}`: use {}", names.join(" or "))
+            bail!(
+                "several services have the setting `{typed}`: use {}",
+                names.join(" or ")
+            )
         }
     }
 }
@@ -54,10 +79,20 @@ mod tests {
 
     #[test]
     fn accepts_short_long_and_variable_names() {
-        let known = ["GATEWAY_SMTP_URL", "GATEWAY_METRICS", "REPLICA_METRICS", "GATEWAY_LISTEN"];
+        let known = [
+            "GATEWAY_SMTP_URL",
+            "GATEWAY_METRICS",
+            "REPLICA_METRICS",
+            "GATEWAY_LISTEN",
+        ];
         let known = known.map(|name| format!("CHATTERBOX_{name}"));
         let resolved = |name: &str| resolve(name, &known).unwrap_or_else(|error| error.to_string());
-        for name in ["smtp_url", "SMTP-URL", "gateway.smtp_url", "CHATTERBOX_GATEWAY_SMTP_URL"] {
+        for name in [
+            "smtp_url",
+            "SMTP-URL",
+            "gateway.smtp_url",
+            "CHATTERBOX_GATEWAY_SMTP_URL",
+        ] {
             assert_eq!(resolved(name), known[0]);
         }
         for (name, expected) in [

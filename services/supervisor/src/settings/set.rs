@@ -37,7 +37,10 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
     let before = Local::require(&data)?;
     before.require_member()?;
     // Without the stored values, so that an invalid one can be corrected.
-    let bare = Local { own: before.own.clone(), ..Local::default() };
+    let bare = Local {
+        own: before.own.clone(),
+        ..Local::default()
+    };
     let known = check::effective(&data, &state.plan, &bare).await?;
     let known: Vec<String> = known.iter().map(check::Effective::variable).collect();
     let mut changes = Vec::new();
@@ -48,11 +51,20 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
     apply(&mut after, &changes, &data)?;
     if roster::is_shared(&after.roster) {
         setup::require_tls(&state.plan)?;
-        ensure!(!trial_file(&data).exists(), "a trial cannot have a domain: end it with `chatterbox up`");
+        ensure!(
+            !trial_file(&data).exists(),
+            "a trial cannot have a domain: end it with `chatterbox up`"
+        );
     }
-    check::validate(&data, &state.plan, &after).await.context("nothing was changed")?;
+    check::validate(&data, &state.plan, &after)
+        .await
+        .context("nothing was changed")?;
     Local::update(&data, |local| apply(local, &changes, &data))?;
-    let is_changed = |name: &str| changes.iter().any(|(variable, _)| names::long(variable) == name);
+    let is_changed = |name: &str| {
+        changes
+            .iter()
+            .any(|(variable, _)| names::long(variable) == name)
+    };
     output.line(&show::text(&data, is_changed).await?)?;
     if !Lock::is_held(&data)? {
         output.line("\nChatterbox is not running. The change applies from its next start.")?;
@@ -73,7 +85,11 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
 }
 
 /// The variable and its value.
-fn parse(assignment: &str, known: &[String], output: &mut Output) -> anyhow::Result<(String, String)> {
+fn parse(
+    assignment: &str,
+    known: &[String],
+    output: &mut Output,
+) -> anyhow::Result<(String, String)> {
     let (name, given) = assignment.split_once('=').unzip();
     let variable = names::resolve(name.unwrap_or(assignment), known)?;
     let value = match given {
@@ -85,11 +101,18 @@ fn parse(assignment: &str, known: &[String], output: &mut Output) -> anyhow::Res
             let line = std::io::stdin().lines().next().transpose()?;
             let line = line.with_context(|| format!("give a value, as in {assignment}=VALUE"))?;
             let value = line.trim_start_matches('\u{feff}').trim().to_owned();
-            ensure!(!value.is_empty(), "the value is empty: to restore the default, use {assignment}=");
+            ensure!(
+                !value.is_empty(),
+                "the value is empty: to restore the default, use {assignment}="
+            );
             value
         }
     };
-    ensure!(!value.contains(char::is_control), "the value of {} must be one line", names::long(&variable));
+    ensure!(
+        !value.contains(char::is_control),
+        "the value of {} must be one line",
+        names::long(&variable)
+    );
     let value = setup::with_absolute_path(&variable, value);
     Ok((variable, value))
 }
@@ -102,7 +125,9 @@ fn apply(local: &mut Local, changes: &[(String, String)], data: &Path) -> anyhow
         match name.as_str() {
             "domain" => https.domain = Some(args::domain(value).with_context(invalid)?),
             "acme_email" => https.acme_email = Some(args::email(value).with_context(invalid)?),
-            "acme_directory" => https.acme_directory = Some(args::directory(value).with_context(invalid)?),
+            "acme_directory" => {
+                https.acme_directory = Some(args::directory(value).with_context(invalid)?)
+            }
             "acme_ca" => https.acme_ca = Some(value.into()),
             FILE_STORAGE if value.is_empty() && has_files_in_bucket(data) => bail!(
                 "the uploaded files are only in the bucket. To move them back to the disks, see docs/operate/s3.md"
@@ -114,10 +139,18 @@ fn apply(local: &mut Local, changes: &[(String, String)], data: &Path) -> anyhow
 }
 
 fn has_files_in_bucket(data: &Path) -> bool {
-    (1..=REPLICAS_MAX).any(|slot| slots::directory(data, slot).join(archive::BUCKET_FILE).exists())
+    (1..=REPLICAS_MAX).any(|slot| {
+        slots::directory(data, slot)
+            .join(archive::BUCKET_FILE)
+            .exists()
+    })
 }
 
-async fn wait_until_applied(data: &Path, within: Duration, output: &mut Output) -> anyhow::Result<()> {
+async fn wait_until_applied(
+    data: &Path,
+    within: Duration,
+    output: &mut Output,
+) -> anyhow::Result<()> {
     let started = Instant::now();
     loop {
         let (state, local) = (State::require(data)?, Local::require(data)?);
@@ -127,14 +160,24 @@ async fn wait_until_applied(data: &Path, within: Duration, output: &mut Output) 
             if server.id == local.own {
                 return Some(state.follows(&local));
             }
-            let report = servers::ask(server, SyncRosterRequest::default()).await.ok()?.report?;
-            (!report.settings_digest.is_empty()).then(|| report.settings_digest == digest && report.applying.is_empty())
+            let report = servers::ask(server, SyncRosterRequest::default())
+                .await
+                .ok()?
+                .report?;
+            (!report.settings_digest.is_empty())
+                .then(|| report.settings_digest == digest && report.applying.is_empty())
         };
         let members = roster::members(&local.roster);
         let results = join_all(members.iter().map(|server| is_done(server))).await;
         let names = |wanted: Option<bool>| {
-            let found = members.iter().zip(&results).filter(|(_, result)| **result == wanted);
-            found.map(|(server, _)| server.name.as_str()).collect::<Vec<_>>().join(", ")
+            let found = members
+                .iter()
+                .zip(&results)
+                .filter(|(_, result)| **result == wanted);
+            found
+                .map(|(server, _)| server.name.as_str())
+                .collect::<Vec<_>>()
+                .join(", ")
         };
         let (done, waiting, absent) = (names(Some(true)), names(Some(false)), names(None));
         if waiting.is_empty() {

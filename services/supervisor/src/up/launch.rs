@@ -26,12 +26,19 @@ pub(super) async fn background(
     started: Instant,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let mut supervisor = supervisor_command(data)?.spawn().context("cannot start the supervisor")?;
+    let mut supervisor = supervisor_command(data)?
+        .spawn()
+        .context("cannot start the supervisor")?;
     let is_alive = || matches!(supervisor.try_wait(), Ok(None));
     Box::pin(finish(args, purpose, data, started, output, is_alive)).await
 }
 
-pub(super) async fn foreground(args: &UpArgs, data: &Path, started: Instant, output: &mut Output) -> anyhow::Result<()> {
+pub(super) async fn foreground(
+    args: &UpArgs,
+    data: &Path,
+    started: Instant,
+    output: &mut Output,
+) -> anyhow::Result<()> {
     // The cluster runs on when the terminal is closed, which makes every write fail.
     output.ignore_errors();
     let log = tracing_subscriber::fmt().with_writer(Mutex::new(supervisor_log(data)?));
@@ -71,19 +78,41 @@ pub(super) async fn finish(
     if !State::require(data)?.plan.plain {
         remote::use_operator_certificate(data)?;
     }
-    ready::wait(data, within, server.domain.is_some(), output, is_supervisor_alive).await?;
+    ready::wait(
+        data,
+        within,
+        server.domain.is_some(),
+        output,
+        is_supervisor_alive,
+    )
+    .await?;
     if purpose == Purpose::Up {
         // The supervisor tries again.
         let _ = saved::save(data).await;
     }
     archiving::report(data, output).await?;
-    let invites = purpose == Purpose::Up && !args.foreground && (server.domain.is_some() || server.advertise.is_some());
-    output.line(&match invites || roster::is_shared(&Local::require(data)?.roster) {
-        true => welcome::shared(data, invites)?,
-        false => welcome::local(&State::require(data)?.plan, &args.data.data, started.elapsed()),
-    })?;
+    let invites = purpose == Purpose::Up
+        && !args.foreground
+        && (server.domain.is_some() || server.advertise.is_some());
+    output.line(
+        &match invites || roster::is_shared(&Local::require(data)?.roster) {
+            true => welcome::shared(data, invites)?,
+            false => welcome::local(
+                &State::require(data)?.plan,
+                &args.data.data,
+                started.elapsed(),
+            ),
+        },
+    )?;
     match purpose {
-        Purpose::Up => first_owner::report(data, args.foreground && !std::io::stdout().is_terminal(), output).await,
+        Purpose::Up => {
+            first_owner::report(
+                data,
+                args.foreground && !std::io::stdout().is_terminal(),
+                output,
+            )
+            .await
+        }
         Purpose::Join => Ok(()),
     }
 }

@@ -25,10 +25,7 @@ pub(crate) enum Purpose {
     Join,
 }
 
-pub async fn run(
-    args: UpArgs,
-    output: &mut Output,
-) -> anyhow::Result<ExitCode> {
+pub async fn run(args: UpArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     Box::pin(start(args, Purpose::Up, output)).await
 }
 
@@ -42,7 +39,12 @@ pub(crate) async fn start(
     let starting = lock_start(&data).await?;
     let before = State::load(&data)?;
     let plan_before = before.as_ref().map(|state| &state.plan);
-    trial::check(&args, &data, plan_before, Local::load(&data).ok().flatten().as_ref())?;
+    trial::check(
+        &args,
+        &data,
+        plan_before,
+        Local::load(&data).ok().flatten().as_ref(),
+    )?;
     let has_ended_trial = !args.trial && trial::end(&data, output).await?;
     if starting.is_none() {
         Box::pin(running::repeat(
@@ -59,10 +61,7 @@ pub(crate) async fn start(
     if args.foreground {
         Box::pin(launch::foreground(&args, &data, started, output)).await?;
     } else {
-        Box::pin(launch::background(
-            &args, purpose, &data, started, output,
-        ))
-        .await?;
+        Box::pin(launch::background(&args, purpose, &data, started, output)).await?;
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -19,17 +19,29 @@ use crate::settings::check;
 use crate::{identity, saved, setup, trial};
 
 /// `before` is the state of the last start.
-pub(super) async fn run(args: &UpArgs, data: &Path, before: Option<State>, output: &mut Output) -> anyhow::Result<()> {
+pub(super) async fn run(
+    args: &UpArgs,
+    data: &Path,
+    before: Option<State>,
+    output: &mut Output,
+) -> anyhow::Result<()> {
     let stored = load_roster(data, before.as_ref())?;
     lost_data::require_replicas(data, before.as_ref())?;
-    let plan = plan(args, before.as_ref().map(|state| &state.plan), stored.as_ref())?;
+    let plan = plan(
+        args,
+        before.as_ref().map(|state| &state.plan),
+        stored.as_ref(),
+    )?;
     // A first start that fails leaves no roster, so that the next one may have other options.
     let mut local = match &stored {
         Some(local) => local.clone(),
+        None if args.is_test_copy => setup::create(data, &plan)?,
         None => first_roster(data, &plan, before.as_ref(), output)?,
     };
     let unchanged = local.environment();
-    local.import(variables(args));
+    if !args.is_test_copy {
+        local.import(variables(args));
+    }
     Box::pin(apply_options(&mut local, &plan, args)).await?;
     let plan = plan.following(&local);
     if let Some(state) = &before {
@@ -52,8 +64,13 @@ pub(super) async fn run(args: &UpArgs, data: &Path, before: Option<State>, outpu
             plan.options()
         ))?;
     }
-    if let Some(to) = unchanged.get(ARCHIVE_TO).filter(|to| !to.is_empty() && local.value(ARCHIVE_TO).is_none()) {
-        output.line(&format!("Archiving to {to} is now off, because its setting is empty."))?;
+    if let Some(to) = unchanged
+        .get(ARCHIVE_TO)
+        .filter(|to| !to.is_empty() && local.value(ARCHIVE_TO).is_none())
+    {
+        output.line(&format!(
+            "Archiving to {to} is now off, because its setting is empty."
+        ))?;
     }
     output.line(&beginning(&local, &args.data.data, adopted.len()))?;
     if !plan.plain {
@@ -79,18 +96,34 @@ fn load_roster(data: &Path, state: Option<&State>) -> anyhow::Result<Option<Loca
             "the roster in {} is missing: see docs/runbooks/server-lost.md",
             server_file::directory(data).display()
         ),
-        Err(error) if !is_shared && state.is_some_and(|state| !state.rebuilt) && !error.is::<std::io::Error>() => Ok(None),
+        Err(error)
+            if !is_shared
+                && state.is_some_and(|state| !state.rebuilt)
+                && !error.is::<std::io::Error>() =>
+        {
+            Ok(None)
+        }
         other => other,
     }
 }
 
-fn first_roster(data: &Path, plan: &Plan, before: Option<&State>, output: &mut Output) -> anyhow::Result<Local> {
+fn first_roster(
+    data: &Path,
+    plan: &Plan,
+    before: Option<&State>,
+    output: &mut Output,
+) -> anyhow::Result<Local> {
     let mut local = setup::create(data, plan)?;
     if saved::restore(data, &mut local) {
         output.line("Using the settings that the data contains: see `chatterbox settings`.")?;
     }
-    if let Some(Archiving { to, recipients }) = before.and_then(|state| state.plan.archiving.clone()) {
-        local.add_old_values([(ARCHIVE_TO.to_owned(), to), (RECIPIENTS.to_owned(), recipients)]);
+    if let Some(Archiving { to, recipients }) =
+        before.and_then(|state| state.plan.archiving.clone())
+    {
+        local.add_old_values([
+            (ARCHIVE_TO.to_owned(), to),
+            (RECIPIENTS.to_owned(), recipients),
+        ]);
     }
     Ok(local)
 }
@@ -109,7 +142,10 @@ pub(crate) fn variables(args: &UpArgs) -> Environment {
 /// Only those on the command line.
 pub(super) fn archive_options(args: &UpArgs) -> impl Iterator<Item = (String, String)> + use<> {
     let keys = &args.recipients.recipient;
-    let options = [(ARCHIVE_TO, args.archive_to.clone()), (RECIPIENTS, (!keys.is_empty()).then(|| keys.join(",")))];
+    let options = [
+        (ARCHIVE_TO, args.archive_to.clone()),
+        (RECIPIENTS, (!keys.is_empty()).then(|| keys.join(","))),
+    ];
     options.into_iter().filter_map(|(name, value)| {
         let value = value.filter(|value| std::env::var(name).ok().as_ref() != Some(value))?;
         Some((name.to_owned(), setup::with_absolute_path(name, value)))
@@ -117,14 +153,21 @@ pub(super) fn archive_options(args: &UpArgs) -> impl Iterator<Item = (String, St
 }
 
 /// Applies the options that the roster stores, whether the supervisor runs or not.
-pub(super) async fn apply_options(local: &mut Local, plan: &Plan, args: &UpArgs) -> anyhow::Result<()> {
+pub(super) async fn apply_options(
+    local: &mut Local,
+    plan: &Plan,
+    args: &UpArgs,
+) -> anyhow::Result<()> {
     if args.server.is_any_set() || roster::is_shared(&local.roster) {
         setup::require_tls(plan)?;
     }
     // The supervisor would look for the original at the new address.
     if args.server.advertise.is_some() && local.machine.is_copy && !args.foreground {
         let name = local.server().name;
-        ensure!(!identity::has_twin(local).await, "the server {name} is running, so this copy cannot take its place");
+        ensure!(
+            !identity::has_twin(local).await,
+            "the server {name} is running, so this copy cannot take its place"
+        );
     }
     // Under systemd, the options are as old as the variables, and must not undo `chatterbox set`.
     for (name, value) in archive_options(args).filter(|_| !args.foreground) {
@@ -145,9 +188,14 @@ fn require_https(plan: &Plan, before: &Plan, local: &Local) -> anyhow::Result<()
     Ok(())
 }
 
-pub(crate) fn plan(args: &UpArgs, before: Option<&Plan>, local: Option<&Local>) -> anyhow::Result<Plan> {
+pub(crate) fn plan(
+    args: &UpArgs,
+    before: Option<&Plan>,
+    local: Option<&Local>,
+) -> anyhow::Result<Plan> {
     // The services inherit these settings.
-    let setting = |kind: Kind, key| ops::config::look_up(kind.prefix(), key, |name| std::env::var(name).ok());
+    let setting =
+        |kind: Kind, key| ops::config::look_up(kind.prefix(), key, |name| std::env::var(name).ok());
     if let Some(listen) = setting(Kind::Gateway, "listen") {
         bail!(
             "CHATTERBOX_GATEWAY_LISTEN is `{listen}`, but `chatterbox up` chooses the addresses: use \
@@ -227,7 +275,11 @@ fn beginning(local: &Local, directory: &Path, adopted: usize) -> String {
         let processes = counted(adopted, "process", "processes");
         return format!("Adopting {processes} running without a supervisor in {directory} …");
     }
-    let replicas = counted(roster::replicas_of(&local.roster, &local.own) as u64, "replica", "replicas");
+    let replicas = counted(
+        roster::replicas_of(&local.roster, &local.own) as u64,
+        "replica",
+        "replicas",
+    );
     format!("Starting {replicas} in {directory} …")
 }
 

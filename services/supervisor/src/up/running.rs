@@ -29,14 +29,24 @@ pub(super) async fn repeat(
     // Only an older version runs without a roster.
     let local = Local::load(data).ok().flatten().unwrap_or_default();
     let changes_server = purpose == Purpose::Join || args.replicas.is_some() || args.host.is_some();
-    let changes_archive = prepare::archive_options(args).any(|(name, value)| local.value(&name).unwrap_or_default() != value);
-    let is_change = args.server.is_any_set() || changes_archive || (changes_server && roster::is_shared(&local.roster));
+    let changes_archive = prepare::archive_options(args)
+        .any(|(name, value)| local.value(&name).unwrap_or_default() != value);
+    let is_change = args.server.is_any_set()
+        || changes_archive
+        || (changes_server && roster::is_shared(&local.roster));
     if !is_change {
         local.require_member()?;
-        output.line(&format!("Already running: {}  (chatterbox status, chatterbox down)", state.url))?;
+        output.line(&format!(
+            "Already running: {}  (chatterbox status, chatterbox down)",
+            state.url
+        ))?;
     }
     if state.program != ops::version::with_commit() {
-        let version = if state.program.is_empty() { "An older version" } else { &state.program };
+        let version = if state.program.is_empty() {
+            "An older version"
+        } else {
+            &state.program
+        };
         let text = format!(
             "WARNING: {version} is still running, but this is {}. To upgrade, run `chatterbox down && chatterbox up`.",
             ops::version::with_commit()
@@ -49,8 +59,13 @@ pub(super) async fn repeat(
             && local.machine.seen.get(name) != Some(&settings::hash(value))
             && local.value(name).unwrap_or_default() != value
     };
-    for (name, _) in prepare::variables(args).into_iter().filter(|one| !is_change && is_unused(one)) {
-        output.line(&format!("{name} takes effect only at startup: use `chatterbox set` to change it now."))?;
+    for (name, _) in prepare::variables(args)
+        .into_iter()
+        .filter(|one| !is_change && is_unused(one))
+    {
+        output.line(&format!(
+            "{name} takes effect only at startup: use `chatterbox set` to change it now."
+        ))?;
     }
     if is_change {
         state.require_current_supervisor(data)?;
@@ -62,7 +77,14 @@ pub(super) async fn repeat(
         let _ = remote::use_operator_certificate(data);
     }
     if has_ended_trial && !state.program.is_empty() {
-        ready::wait(data, Duration::from_secs(args.timeout), false, output, || true).await?;
+        ready::wait(
+            data,
+            Duration::from_secs(args.timeout),
+            false,
+            output,
+            || true,
+        )
+        .await?;
     } else if !ready::is_ready(&state, &local).await {
         return Ok(output.line("WARNING: it is not ready. `chatterbox status` shows why.")?);
     }
@@ -82,9 +104,18 @@ async fn change(args: &UpArgs, data: &Path, plan: &Plan, before: Local) -> anyho
     let unchanged = stored.clone();
     roster::merge(&mut stored.roster, &after.roster);
     if after.machine != before.machine {
-        stored.change_machine(|machine| *machine = Machine { version: machine.version, ..after.machine });
+        stored.change_machine(|machine| {
+            *machine = Machine {
+                version: machine.version,
+                ..after.machine
+            }
+        });
     }
-    if stored == unchanged { Ok(()) } else { stored.save(data) }
+    if stored == unchanged {
+        Ok(())
+    } else {
+        stored.save(data)
+    }
 }
 
 /// Names the options that differ from the running cluster's, and that it cannot apply.

@@ -16,6 +16,7 @@ import type {
   OverviewAnswer,
   PeopleTableAnswer,
   PersonSignIn,
+  ProblemsAnswer,
   RoomTableAnswer,
   SendTestMail,
   StorageAnswer,
@@ -51,6 +52,10 @@ export interface TableQuery {
 
 export function overview(): Promise<OverviewAnswer> {
   return get("api/v1/admin/overview");
+}
+
+export function problems(): Promise<ProblemsAnswer> {
+  return get("api/v1/problems");
 }
 
 export function peopleTable(page: TableQuery, filter: { role?: AccountRole; active?: boolean }): Promise<PeopleTableAnswer> {

@@ -2,10 +2,10 @@
 
 import type { ComponentChildren, VNode } from "preact";
 
-import { overview, storage } from "../../core/http/administration.ts";
+import { overview, problems, storage } from "../../core/http/administration.ts";
 import { administration } from "../../core/i18n/administration/words.ts";
 import { language } from "../../core/i18n/language.ts";
-import type { ArchiveStatus, LastBackup } from "../../generated/api.ts";
+import type { ArchiveStatus, LastBackup, Problem } from "../../generated/api.ts";
 import { shortDate, shortDay } from "../../ui/dates.ts";
 import { CheckIcon, WarningIcon } from "../../ui/icons.tsx";
 import { Failed, Loading } from "../../ui/pages.tsx";
@@ -13,6 +13,7 @@ import { useLoaded } from "../../ui/use-request.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { stateOf, summary } from "../cluster/summary.ts";
 import { sizeText } from "../files/size.ts";
+import { Problems } from "./problems.tsx";
 import "./overview.css";
 
 const DAY_MS = 24 * 3_600_000;
@@ -23,12 +24,15 @@ const OLD_RESTORE_TEST_MS = 35 * DAY_MS;
 export function Overview({ show }: { show(section: "people" | "storage"): void }): VNode {
   const text = administration.value.overview;
   const { found, failure, reload } = useLoaded(() => Promise.all([overview(), storage()]));
+  // Apart from the rest, because the check takes seconds while a server is silent.
+  const listed = useLoaded(problems).found.value?.problems;
   if (found.value === undefined)
     return failure.value === undefined ? (
       <Loading />
     ) : (
       <>
-        <ClusterHealth />
+        <Problems problems={listed ?? []} />
+        <ClusterHealth problems={listed} />
         <Failed retry={reload} />
       </>
     );
@@ -36,6 +40,7 @@ export function Overview({ show }: { show(section: "people" | "storage"): void }
   const { format } = new Intl.NumberFormat(language.value);
   return (
     <div class="overview-cards">
+      <Problems problems={listed ?? []} />
       <Card name="people">
         <strong>{format(team.people)}</strong>
         <p>{text.peopleDetail(team.guests)}</p>
@@ -66,7 +71,7 @@ export function Overview({ show }: { show(section: "people" | "storage"): void }
         </dl>
         <p>{text.activityHint}</p>
       </Card>
-      <ClusterHealth />
+      <ClusterHealth problems={listed} />
       <Backup backup={team.last_backup} />
       <Archive archive={team.archive} />
       <RestoreTest testedMs={team.restore_tested_ms} />
@@ -77,9 +82,10 @@ export function Overview({ show }: { show(section: "people" | "storage"): void }
   );
 }
 
-function ClusterHealth(): VNode {
+function ClusterHealth({ problems }: { problems: readonly Problem[] | undefined }): VNode {
   const cluster = useWorkspace().cluster.value;
-  const state = stateOf(cluster);
+  const hasFailed = problems?.some(({ level }) => level !== "risk") === true;
+  const state = hasFailed && stateOf(cluster) === "good" ? "degraded" : stateOf(cluster);
   return (
     <Card name="cluster">
       <Status isGood={state === "good"}>{administration.value.overview.health[state]}</Status>

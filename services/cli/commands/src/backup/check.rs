@@ -106,6 +106,7 @@ pub(crate) async fn start_restored(
         metrics: Some(0),
         plain: true,
         trial: false,
+        is_test_copy: true,
         foreground: false,
         timeout: READY_SECONDS,
     };
@@ -117,7 +118,7 @@ pub(crate) async fn start_restored(
         }
     };
     let started_cluster = tokio::select! {
-        started = supervisor::up::run(up, archiver::check_environment, &mut quiet) => started,
+        started = supervisor::up::run(up, &mut quiet) => started,
         () = interrupted => Err(anyhow::anyhow!("interrupted")),
     };
     let answered = match &started_cluster {

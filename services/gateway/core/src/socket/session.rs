@@ -586,7 +586,9 @@ impl Session {
         if self.draining.is_none() {
             self.flush_markers();
             let pause_ms = u32::try_from(pause.as_millis()).unwrap_or(u32::MAX);
-            let after_ms = pause_ms.max(rand::random_range(0..DRAIN_SPREAD_MS));
+            let sockets = u32::try_from(self.app.sockets.len()).unwrap_or(u32::MAX);
+            let spread_ms = sockets.clamp(*DRAIN_SPREAD_MS.start(), *DRAIN_SPREAD_MS.end());
+            let after_ms = pause_ms.max(rand::random_range(0..spread_ms));
             self.send(&ServerFrame::Bye {
                 reason: ByeReason::Drain,
                 after_ms,

@@ -48,7 +48,9 @@ pub fn routes() -> Routes<Notifications> {
         post "/api/v1/jobs/test-mail" => send_test_mail, "sendTestMail", "Send a test email",
             |op| op.tag("workspace");
     };
-    routes.merge(link::routes()).merge(crate::problems::routes())
+    routes
+        .merge(link::routes())
+        .merge(crate::problems::routes())
 }
 
 async fn get(

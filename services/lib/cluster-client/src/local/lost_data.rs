@@ -26,7 +26,11 @@ pub fn require_replicas(data: &Path, state: Option<&State>) -> anyhow::Result<()
         return Ok(());
     }
     // The other servers have the data.
-    if Local::load(data).ok().flatten().is_some_and(|local| roster::has_grown(&local.roster)) {
+    if Local::load(data)
+        .ok()
+        .flatten()
+        .is_some_and(|local| roster::has_grown(&local.roster))
+    {
         return Ok(());
     }
     let start_over = match state {

@@ -149,7 +149,10 @@ impl Plan {
     /// Sets the first port for metrics. `None`: as before. 0 turns them off.
     pub fn metrics(self, port: Option<u16>) -> Self {
         let metrics_port = port.or(self.metrics_port).filter(|port| *port > 0);
-        Self { metrics_port, ..self }
+        Self {
+            metrics_port,
+            ..self
+        }
     }
 
     /// Takes over what the roster and the settings decide.
@@ -390,7 +393,10 @@ mod tests {
         // The setting of one kind wins, and `--metrics` is kept without it.
         let setting = [(Kind::Replica, "0.0.0.0:1090".to_owned())];
         let again = Plan::new(None, None, None, None, Some(&plan));
-        let again = Plan { metrics: BTreeMap::from(setting), ..again.metrics(None) };
+        let again = Plan {
+            metrics: BTreeMap::from(setting),
+            ..again.metrics(None)
+        };
         assert_eq!(
             metrics(&again),
             ["9000", "1090", "1091", "1092", "9004", "9005"]

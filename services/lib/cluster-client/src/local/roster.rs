@@ -57,7 +57,12 @@ pub fn merge(roster: &mut Roster, other: &Roster) {
 
 pub(super) fn merge_values(values: &mut Vec<Setting>, other: &[Setting]) {
     values.extend_from_slice(other);
-    values.sort_by_cached_key(|one| (one.name.clone(), Reverse((one.version, one.encode_to_vec()))));
+    values.sort_by_cached_key(|one| {
+        (
+            one.name.clone(),
+            Reverse((one.version, one.encode_to_vec())),
+        )
+    });
     values.dedup_by(|older, kept| older.name == kept.name);
 }
 

@@ -153,7 +153,12 @@ impl Local {
     /// Identifies all that the processes of this server depend on.
     pub fn digest(&self) -> String {
         let mut bytes = self.roster.encode_to_vec();
-        bytes.extend(self.machine.values.iter().flat_map(prost::Message::encode_to_vec));
+        bytes.extend(
+            self.machine
+                .values
+                .iter()
+                .flat_map(prost::Message::encode_to_vec),
+        );
         roster::hex(&roster::sha256(&bytes))
     }
 
@@ -166,7 +171,10 @@ impl Local {
         let join = "add it as a new server with the command that `chatterbox server token` prints on another \
                     one, or delete its data with `chatterbox down` and `chatterbox purge`";
         if self.is_removed() {
-            return Some(("this server was removed from its cluster".to_owned(), join.to_owned()));
+            return Some((
+                "this server was removed from its cluster".to_owned(),
+                join.to_owned(),
+            ));
         }
         let RosterServer { name, host, .. } = self.server();
         self.machine.is_copy.then(|| {

@@ -26,14 +26,36 @@ pub const OF_BACKUPS: [&str; 5] = [
 ];
 
 /// The settings of a service that name an address, a file or a property of one machine.
-const PER_SERVER: [&str; 6] = ["CONFIG", "METRICS", "PUBLIC_TLS", "SCRATCH_DIR", "WORKER_THREADS", "ZONE"];
+const PER_SERVER: [&str; 6] = [
+    "CONFIG",
+    "METRICS",
+    "PUBLIC_TLS",
+    "SCRATCH_DIR",
+    "WORKER_THREADS",
+    "ZONE",
+];
 /// The settings of a service that the supervisor chooses.
 const MANAGED: [&str; 11] = [
-    "ADVERTISE", "ALLOW_PLAINTEXT", "CLUSTER", "DATA", "DRAINED_HOSTS", "LISTEN", "MEMBERSHIP", "NAME", "REPLICAS", "TLS", "TRIAL",
+    "ADVERTISE",
+    "ALLOW_PLAINTEXT",
+    "CLUSTER",
+    "DATA",
+    "DRAINED_HOSTS",
+    "LISTEN",
+    "MEMBERSHIP",
+    "NAME",
+    "REPLICAS",
+    "TLS",
+    "TRIAL",
 ];
 /// Either names the source of the S3 credentials.
 const AWS_IDENTITY: [&str; 2] = ["AWS_ACCESS_KEY_ID", "AWS_PROFILE"];
-const AWS_CREDENTIALS: [&str; 4] = ["AWS_ACCESS_KEY_ID", "AWS_PROFILE", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"];
+const AWS_CREDENTIALS: [&str; 4] = [
+    "AWS_ACCESS_KEY_ID",
+    "AWS_PROFILE",
+    "AWS_SECRET_ACCESS_KEY",
+    "AWS_SESSION_TOKEN",
+];
 
 pub type Environment = BTreeMap<String, String>;
 
@@ -60,7 +82,8 @@ pub fn variables() -> Environment {
         Some((name.into_string().ok()?, value.into_string().ok()?))
     };
     let all = std::env::vars_os().filter_map(text);
-    all.filter(|(name, _)| scope(name).is_some() && !name.ends_with("_DEMO")).collect()
+    all.filter(|(name, _)| scope(name).is_some() && !name.ends_with("_DEMO"))
+        .collect()
 }
 
 /// Compares values without revealing or storing them.
@@ -78,19 +101,25 @@ impl Local {
     pub fn setting(&self, name: &str) -> Option<&Setting> {
         let both = [&self.roster.values, &self.machine.values];
         // Of two equal versions, this picks the last.
-        both.into_iter().filter_map(|values| find(values, name)).max_by_key(|one| one.version)
+        both.into_iter()
+            .filter_map(|values| find(values, name))
+            .max_by_key(|one| one.version)
     }
 
     /// A stored value that is not empty.
     pub fn value(&self, name: &str) -> Option<&str> {
-        self.setting(name).map(|one| one.value.as_str()).filter(|value| !value.is_empty())
+        self.setting(name)
+            .map(|one| one.value.as_str())
+            .filter(|value| !value.is_empty())
     }
 
     /// All stored settings, as variables that override the inherited ones. An empty value unsets one.
     pub fn environment(&self) -> Environment {
         let all = self.roster.values.iter().chain(&self.machine.values);
         let applying = all.filter_map(|one| self.setting(&one.name));
-        applying.map(|one| (one.name.clone(), one.value.clone())).collect()
+        applying
+            .map(|one| (one.name.clone(), one.value.clone()))
+            .collect()
     }
 
     /// The value that a service gets for `key`, also from its configuration file.
@@ -106,12 +135,23 @@ impl Local {
         // Copies that have not met yet may count alike, but the clock tells which change came later.
         let version = self.setting(name).map_or(0, |one| one.version) + 1;
         let version = version.max(ops::clock::now_ms());
-        self.store(scope(name).unwrap_or(Scope::Server), name, value, version, source);
+        self.store(
+            scope(name).unwrap_or(Scope::Server),
+            name,
+            value,
+            version,
+            source,
+        );
     }
 
     fn store(&mut self, scope: Scope, name: &str, value: &str, version: u64, source: &str) {
         let [name, value, source] = [name, value, source].map(str::to_owned);
-        let setting = Setting { name, value, version, source };
+        let setting = Setting {
+            name,
+            value,
+            version,
+            source,
+        };
         let replace = |values: &mut Vec<Setting>| {
             values.retain(|one| one.name != setting.name);
             roster::merge_values(values, std::slice::from_ref(&setting));
@@ -139,31 +179,50 @@ impl Local {
 
     /// Stores the variables of a start that differ from those of the last start.
     pub fn import(&mut self, mut given: Environment) {
-        let uses_s3 = given.values().chain(self.environment().values()).any(|one| one.starts_with("s3://"));
+        let uses_s3 = given
+            .values()
+            .chain(self.environment().values())
+            .any(|one| one.starts_with("s3://"));
         if !uses_s3 && self.look_up(Kind::Replica, "file_storage").is_none() {
             // They are the operator's own.
             given.retain(|name, _| !name.starts_with("AWS_"));
         }
-        let seen = given.iter().map(|(name, value)| (name.clone(), hash(value))).collect();
+        let seen = given
+            .iter()
+            .map(|(name, value)| (name.clone(), hash(value)))
+            .collect();
         let is_new = |name: &str, value: &str| self.machine.seen.get(name) != Some(&hash(value));
         let is_other_identity = |name: &&str| {
-            given.get(*name).is_some_and(|value| is_new(name, value) && self.value(name) != Some(value))
+            given
+                .get(*name)
+                .is_some_and(|value| is_new(name, value) && self.value(name) != Some(value))
         };
         let mut changed = Environment::new();
         if AWS_IDENTITY.iter().any(is_other_identity) {
             // The token of an earlier key, or a key beside a new profile, would spoil the new credentials.
-            let outdated = AWS_CREDENTIALS.into_iter().filter(|name| !given.contains_key(*name) && self.value(name).is_some());
+            let outdated = AWS_CREDENTIALS
+                .into_iter()
+                .filter(|name| !given.contains_key(*name) && self.value(name).is_some());
             changed.extend(outdated.map(|name| (name.to_owned(), String::new())));
         }
-        changed.extend(given.into_iter().filter(|(name, value)| is_new(name, value)));
+        changed.extend(
+            given
+                .into_iter()
+                .filter(|(name, value)| is_new(name, value)),
+        );
         // Until 1.1.0 each server had its own variables, and they may differ on purpose.
         let is_upgrade = self.machine.version == 0 && roster::has_grown(&self.roster);
-        let is_first = roster::members(&self.roster).first().is_some_and(|one| one.id == self.own);
+        let is_first = roster::members(&self.roster)
+            .first()
+            .is_some_and(|one| one.id == self.own);
         let source = format!("the environment of {}", self.server().name);
         for (name, value) in changed {
             let is_shared = scope(&name) == Some(Scope::Cluster);
             let is_own = self.setting(&name) == find(&self.machine.values, &name);
-            match self.setting(&name).map(|one| (one.version, one.value == value)) {
+            match self
+                .setting(&name)
+                .map(|one| (one.version, one.value == value))
+            {
                 None | Some((0 | 1, _)) if is_upgrade => {
                     if is_first && is_shared {
                         self.store(Scope::Cluster, &name, &value, 1, &source);
@@ -208,14 +267,23 @@ mod tests {
     const SMTP: &str = "CHATTERBOX_GATEWAY_SMTP_URL";
 
     fn server(own: &str, ids: &[&str]) -> Local {
-        let mut local = Local { own: own.to_owned(), ..Local::default() };
-        let entry = |id: &&str| RosterServer { id: (*id).to_owned(), ..RosterServer::default() };
+        let mut local = Local {
+            own: own.to_owned(),
+            ..Local::default()
+        };
+        let entry = |id: &&str| RosterServer {
+            id: (*id).to_owned(),
+            ..RosterServer::default()
+        };
         local.roster.servers = ids.iter().map(entry).collect();
         local
     }
 
     fn variables(pairs: &[(&str, &str)]) -> Environment {
-        pairs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect()
+        pairs
+            .iter()
+            .map(|(name, value)| ((*name).to_owned(), (*value).to_owned()))
+            .collect()
     }
 
     #[test]
@@ -262,6 +330,9 @@ mod tests {
         let own = local.missing_from(&variables(&[(key, "2"), (secret, "s2")]));
         assert_eq!(own, variables(&[(ARCHIVE_TO, "s3://bucket/archive")]));
         local.import(variables(&[(key, "2"), (secret, "s2")]));
-        assert_eq!([key, secret, token].map(|name| local.value(name)), [Some("2"), Some("s2"), None]);
+        assert_eq!(
+            [key, secret, token].map(|name| local.value(name)),
+            [Some("2"), Some("s2"), None]
+        );
     }
 }

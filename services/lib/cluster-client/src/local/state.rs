@@ -257,13 +257,14 @@ impl State {
         };
         let written = match write() {
             // A server must start on a full disk. The new content fits into the block of the old one.
-            Err(error) if error.kind() == io::ErrorKind::StorageFull => {
-                File::options().write(true).open(&path).and_then(|mut file| {
+            Err(error) if error.kind() == io::ErrorKind::StorageFull => File::options()
+                .write(true)
+                .open(&path)
+                .and_then(|mut file| {
                     file.write_all(&content)?;
                     file.set_len(content.len() as u64)?;
                     file.sync_all()
-                })
-            }
+                }),
             other => other,
         };
         written.with_context(|| format!("cannot write {}", path.display()))

@@ -65,15 +65,25 @@ impl Backups {
     /// None is severe, because the chat works and scripts wait for `status` to succeed.
     pub(super) fn issues(&self) -> Vec<Issue> {
         let mut issues = Vec::new();
-        let mut add = |id: &str, message: String, remedy: String| issues.push(Issue::new(id, message, remedy));
+        let mut add = |id: &str, message: String, remedy: String| {
+            issues.push(Issue::new(id, message, remedy))
+        };
         if let Some(archive) = &self.archive {
             let remedy = format!("check the archiver and its storage: {RUNBOOK}");
             if let Some(problem) = &archive.problem {
-                add("archive-broken", format!("the archive is broken: {problem}"), remedy.clone());
+                add(
+                    "archive-broken",
+                    format!("the archive is broken: {problem}"),
+                    remedy.clone(),
+                );
             }
             if archive.behind {
                 let lag = duration(archive.lag_ms);
-                add("archive-behind", format!("archiving is {lag} behind"), remedy);
+                add(
+                    "archive-behind",
+                    format!("archiving is {lag} behind"),
+                    remedy,
+                );
             }
             if archive.rolled_back_ms.is_some() {
                 add("rolled-back",
@@ -85,7 +95,8 @@ impl Backups {
             }
         }
         if let Some(ahead_ms) = self.log_ahead_ms {
-            add("log-time",
+            add(
+                "log-time",
                 format!(
                     "the log's time is {} ahead of the clock, so one of them is wrong",
                     duration(ahead_ms)
@@ -106,11 +117,17 @@ impl Backups {
             None => "there is no backup".to_owned(),
         };
         let remedy = match is_package {
-            true => "run `sudo systemctl enable --now chatterbox-backup.timer && sudo systemctl start chatterbox-backup`, \
-                     which backs up now and every night",
+            true => {
+                "run `sudo systemctl enable --now chatterbox-backup.timer && sudo systemctl start chatterbox-backup`, \
+                     which backs up now and every night"
+            }
             false => "run `chatterbox backup --into backups` every day",
         };
-        Some(Issue::new("no-backup", message, format!("{remedy} (docs/operate/backup.md)")))
+        Some(Issue::new(
+            "no-backup",
+            message,
+            format!("{remedy} (docs/operate/backup.md)"),
+        ))
     }
 
     pub(super) fn text(&self, now_ms: u64) -> String {

@@ -14,10 +14,10 @@ use futures_util::future::{OptionFuture, join_all};
 use proto::v1;
 
 use super::backups::Backups;
-use super::{half_broken, machine, overall, remedies};
 use super::issues::{self, Issue};
 use super::servers::{self, Reports};
 use super::view::{self, Gateway, Membership, Replica, View};
+use super::{half_broken, machine, overall, remedies};
 use crate::args::ClusterArgs;
 use crate::http;
 use crate::remote::{self, host_and_port};
@@ -95,7 +95,10 @@ impl Services {
 
     /// Makes the commands in a text work for this cluster.
     pub fn adapt(&self, text: &str) -> String {
-        let adapted = self.data.as_ref().map(|data| remedies::for_directory(text, data));
+        let adapted = self
+            .data
+            .as_ref()
+            .map(|data| remedies::for_directory(text, data));
         adapted.unwrap_or_else(|| text.to_owned())
     }
 
@@ -158,7 +161,9 @@ fn locate(data: &Path, membership: Option<&str>, replicas: &[String]) -> anyhow:
         // The supervisor replaces a damaged file.
         let local = Local::load(data).ok().flatten();
         let server = local.clone().filter(|one| roster::is_shared(&one.roster));
-        let has_grown = server.as_ref().is_some_and(|one| roster::has_grown(&one.roster));
+        let has_grown = server
+            .as_ref()
+            .is_some_and(|one| roster::has_grown(&one.roster));
         let mut services = Services {
             membership: Some(state.membership.clone()),
             replicas: of(Kind::Replica)
@@ -181,8 +186,12 @@ fn locate(data: &Path, membership: Option<&str>, replicas: &[String]) -> anyhow:
         if !stopped {
             services.use_certificate(data, &state);
             let name = machine::name_of(local.as_ref());
-            services.issues.extend((!supervised).then(|| machine::no_supervisor(&name)));
-            services.issues.extend(machine::issues(data, &state, local.as_ref()));
+            services
+                .issues
+                .extend((!supervised).then(|| machine::no_supervisor(&name)));
+            services
+                .issues
+                .extend(machine::issues(data, &state, local.as_ref()));
         }
         return Ok(services);
     }
@@ -233,8 +242,14 @@ pub async fn examine(services: &Services) -> View {
     let data = services.data.as_deref();
     if !data.is_some_and(|data| trial_file(data).exists()) {
         let (is_package, now_ms) = (data == Some(Path::new(PACKAGE_DATA)), ops::clock::now_ms());
-        let backups = view.backups.as_ref().and_then(|one| one.risk(is_package, now_ms));
-        view.risks = overall::single_point_of_failure(&view).into_iter().chain(backups).collect();
+        let backups = view
+            .backups
+            .as_ref()
+            .and_then(|one| one.risk(is_package, now_ms));
+        view.risks = overall::single_point_of_failure(&view)
+            .into_iter()
+            .chain(backups)
+            .collect();
     }
     for issue in view.issues.iter_mut().chain(&mut view.risks) {
         issue.remedy = services.adapt(&issue.remedy);
@@ -300,7 +315,10 @@ async fn collect_once(services: &Services, request: v1::GetStatusRequest) -> Vie
     for replica in &mut replicas {
         replica.name_if_unknown(services.names.get(&replica.address));
         replica.identify(&peers);
-        replica.server = services.server.as_ref().and_then(|local| servers::server_at(local, &replica.address));
+        replica.server = services
+            .server
+            .as_ref()
+            .and_then(|local| servers::server_at(local, &replica.address));
     }
     // The membership service may still list a node at its first address.
     let is_advertised = |one: &Replica| {
@@ -327,9 +345,14 @@ async fn collect_once(services: &Services, request: v1::GetStatusRequest) -> Vie
     if services.data.is_none() {
         issues.extend(issues::of_own_certificate());
         // In a gateway's container.
-        let setting = |key| ops::config::look_up(Kind::Gateway.prefix(), key, |name| std::env::var(name).ok());
+        let setting = |key| {
+            ops::config::look_up(Kind::Gateway.prefix(), key, |name| std::env::var(name).ok())
+        };
         let public = setting("public_tls");
-        issues.extend(public.and_then(|directory| issues::of_public_certificate_in("the gateways", &directory)));
+        issues
+            .extend(public.and_then(|directory| {
+                issues::of_public_certificate_in("the gateways", &directory)
+            }));
     }
     issues.extend(public);
     View::judge(membership, replicas, gateways)

@@ -18,7 +18,14 @@ pub(super) fn of_releases(replicas: &[Replica]) -> Vec<Issue> {
     let issue = |replica: &Replica| {
         let error = require_supported(replica.status.as_ref()?.batch_version).err()?;
         let remedy = "follow \"Upgrade from an older release\" in docs/operate/upgrade.md";
-        Some(Issue::new(replica.id("release"), format!("{}: {error}", replica.label()), remedy).severe(true))
+        Some(
+            Issue::new(
+                replica.id("release"),
+                format!("{}: {error}", replica.label()),
+                remedy,
+            )
+            .severe(true),
+        )
     };
     replicas.iter().filter_map(issue).collect()
 }
@@ -28,28 +35,46 @@ pub(super) fn of_replicas(replicas: &[Replica], voters: &[u64]) -> Vec<Issue> {
     let mut issues = Vec::new();
     for replica in replicas {
         let label = replica.label();
-        let mut add = |kind: &str, message: String, remedy: &str| issues.push(Issue::new(replica.id(kind), message, remedy));
+        let mut add = |kind: &str, message: String, remedy: &str| {
+            issues.push(Issue::new(replica.id(kind), message, remedy))
+        };
         if replica.disk_stalled_ms > 0 {
             let time = duration(replica.disk_stalled_ms);
-            let message = format!("{label} counts as down: its disk has completed no write for {time}");
-            add("disk-stalled", message, "check the disk: docs/runbooks/disk-stalled.md");
+            let message =
+                format!("{label} counts as down: its disk has completed no write for {time}");
+            add(
+                "disk-stalled",
+                message,
+                "check the disk: docs/runbooks/disk-stalled.md",
+            );
         }
-        let mut peers = replicas.iter().flat_map(|one| &one.status).flat_map(|status| &status.peers);
+        let mut peers = replicas
+            .iter()
+            .flat_map(|one| &one.status)
+            .flat_map(|status| &status.peers);
         if !replica.is_reachable() && peers.any(|peer| peer.node == replica.node && peer.heard) {
             add(
                 "replica-down",
-                format!("{label} counts as down because it does not respond to this command, but other replicas hear it"),
+                format!(
+                    "{label} counts as down because it does not respond to this command, but other replicas hear it"
+                ),
                 "run the command again, or from another machine: docs/runbooks/network.md",
             );
         }
         if replica.stuck_ms > 0 {
             let time = duration(replica.stuck_ms);
-            let message = format!("{label} is behind the other replicas, and has received no entry for {time}");
+            let message = format!(
+                "{label} is behind the other replicas, and has received no entry for {time}"
+            );
             add("stuck", message, NETWORK);
         }
         if replica.clock_ahead_ms != 0 {
             let time = duration(replica.clock_ahead_ms.unsigned_abs());
-            let direction = if replica.clock_ahead_ms > 0 { "ahead of" } else { "behind" };
+            let direction = if replica.clock_ahead_ms > 0 {
+                "ahead of"
+            } else {
+                "behind"
+            };
             add(
                 "clock",
                 format!("the clock of {label} is {time} {direction} the other replicas' clocks"),
@@ -59,7 +84,10 @@ pub(super) fn of_replicas(replicas: &[Replica], voters: &[u64]) -> Vec<Issue> {
         issues.extend(of_storage(replica));
     }
     let place = |node: u64| {
-        let server = replicas.iter().find(|one| one.node == node).and_then(|one| one.server.clone());
+        let server = replicas
+            .iter()
+            .find(|one| one.node == node)
+            .and_then(|one| one.server.clone());
         server.unwrap_or_else(|| name(node))
     };
     for (a, b) in broken_links(replicas, voters) {
@@ -77,24 +105,52 @@ pub(super) fn of_replicas(replicas: &[Replica], voters: &[u64]) -> Vec<Issue> {
 fn of_storage(replica: &Replica) -> Vec<Issue> {
     let (label, mut issues) = (replica.label(), Vec::new());
     let mut add = |kind: &str, message: String, remedy: &str| {
-        issues.push(Issue::new(replica.id(kind), format!("{label}{message}"), remedy));
+        issues.push(Issue::new(
+            replica.id(kind),
+            format!("{label}{message}"),
+            remedy,
+        ));
     };
     if let Some(why) = &replica.why {
-        let remedy = replica.remedy.as_deref().unwrap_or("wait, and check its log if this lasts");
-        add(&replica.role, format!(" is {}: {why}", replica.role), remedy);
+        let remedy = replica
+            .remedy
+            .as_deref()
+            .unwrap_or("wait, and check its log if this lasts");
+        add(
+            &replica.role,
+            format!(" is {}: {why}", replica.role),
+            remedy,
+        );
     }
     if let Some(trouble) = &replica.trouble {
-        add("trouble", format!(": {trouble}"), "if this persists, see docs/runbooks/bug.md");
+        add(
+            "trouble",
+            format!(": {trouble}"),
+            "if this persists, see docs/runbooks/bug.md",
+        );
     }
     if replica.no_space {
-        add("disk-full", ": its disk is nearly full, so it rejects new writes".to_owned(), FREE_SPACE);
+        add(
+            "disk-full",
+            ": its disk is nearly full, so it rejects new writes".to_owned(),
+            FREE_SPACE,
+        );
     }
     if replica.disk_slow && replica.disk_stalled_ms == 0 {
-        let message = ": its disk is slow, which delays messages whenever the cluster needs its vote";
-        add("disk-slow", message.to_owned(), "check the disk (docs/runbooks/slow.md)");
+        let message =
+            ": its disk is slow, which delays messages whenever the cluster needs its vote";
+        add(
+            "disk-slow",
+            message.to_owned(),
+            "check the disk (docs/runbooks/slow.md)",
+        );
     }
     if replica.damaged_slots > 0 {
-        let entries = counted(replica.damaged_slots, "undecided log entry is", "undecided log entries are");
+        let entries = counted(
+            replica.damaged_slots,
+            "undecided log entry is",
+            "undecided log entries are",
+        );
         let message = format!(
             ": {entries} corrupt on its disk; it cannot vote in elections until its log is repaired from other replicas"
         );
@@ -104,17 +160,37 @@ fn of_storage(replica: &Replica) -> Vec<Issue> {
     let missing = replica.missing_chunks.unwrap_or(0);
     if missing > 0 && replica.no_space_for_files {
         let remedy = "its disk has no space for them: free some space, or enlarge the volume";
-        add("missing-files", format!(": {} missing", chunks(missing)), remedy);
+        add(
+            "missing-files",
+            format!(": {} missing", chunks(missing)),
+            remedy,
+        );
     } else if missing > 0 && replica.doubtful_chunks > 0 {
         let remedy = "start the unreachable voter, which may have the only copy of some chunks (docs/runbooks/node-dead.md)";
-        add("missing-files", format!(": {} missing", chunks(missing)), remedy);
-    } else if replica.status.as_ref().is_some_and(|one| one.unavailable_chunks > one.lost_chunks) {
+        add(
+            "missing-files",
+            format!(": {} missing", chunks(missing)),
+            remedy,
+        );
+    } else if replica
+        .status
+        .as_ref()
+        .is_some_and(|one| one.unavailable_chunks > one.lost_chunks)
+    {
         let remedy = "if the number does not fall, check its log";
-        add("missing-files", format!(": {} missing", chunks(missing)), remedy);
+        add(
+            "missing-files",
+            format!(": {} missing", chunks(missing)),
+            remedy,
+        );
     }
     if replica.lost_chunks > 0 {
         let message = format!(": {} missing from all voters", chunks(replica.lost_chunks));
-        add("lost-files", message, "copy them from a backup (docs/runbooks/data-lost.md)");
+        add(
+            "lost-files",
+            message,
+            "copy them from a backup (docs/runbooks/data-lost.md)",
+        );
     }
     issues
 }
@@ -161,13 +237,22 @@ pub(super) fn of_gateways(
         } else if gateway.ready == Some(false) {
             let message = format!("gateway {name} is not ready: {problem}");
             let is_last = gateways.iter().all(|other| other.ready == Some(false));
-            issues.push(Issue::new(id, message, "see docs/runbooks/cannot-connect.md").severe(is_last));
+            issues.push(
+                Issue::new(id, message, "see docs/runbooks/cannot-connect.md").severe(is_last),
+            );
         }
         for tunnelled in &gateway.tunnelled {
-            let server = replicas.iter().find(|one| one.name == *tunnelled).and_then(|one| one.server.as_ref());
+            let server = replicas
+                .iter()
+                .find(|one| one.name == *tunnelled)
+                .and_then(|one| one.server.as_ref());
             let replica = server.unwrap_or(tunnelled);
             let message = format!("gateway {name} reaches {replica} only through another replica");
-            issues.push(Issue::new(format!("tunnel:{name}:{replica}"), message, NETWORK));
+            issues.push(Issue::new(
+                format!("tunnel:{name}:{replica}"),
+                message,
+                NETWORK,
+            ));
         }
     }
     issues
@@ -186,7 +271,9 @@ pub(super) fn silent_gateway(gateway: &GatewayInfo) -> Issue {
 pub(super) fn unknown_backups(replica: &str, error: &anyhow::Error) -> Issue {
     Issue::new(
         "backups-unknown",
-        format!("the state of backups and the archive is unknown, because {replica} cannot read it: {error:#}"),
+        format!(
+            "the state of backups and the archive is unknown, because {replica} cannot read it: {error:#}"
+        ),
         "if this persists, check that replica's log and disk: docs/runbooks/slow.md",
     )
 }

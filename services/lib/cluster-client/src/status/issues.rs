@@ -32,7 +32,11 @@ pub struct Issue {
 }
 
 impl Issue {
-    pub fn new(id: impl Into<String>, message: impl Into<String>, remedy: impl Into<String>) -> Self {
+    pub fn new(
+        id: impl Into<String>,
+        message: impl Into<String>,
+        remedy: impl Into<String>,
+    ) -> Self {
         Self {
             id: id.into(),
             message: message.into(),
@@ -61,13 +65,22 @@ pub async fn explain(address: &str, error: anyhow::Error) -> anyhow::Error {
 /// Something that failed alike on a majority. The chat goes on, so it is not severe.
 pub(super) fn bug(text: &str) -> Issue {
     let id = format!("bug:{:x}", crate::local::settings::hash(text));
-    Issue::new(id, format!("bug: {text}"), "please report it: docs/runbooks/bug.md")
+    Issue::new(
+        id,
+        format!("bug: {text}"),
+        "please report it: docs/runbooks/bug.md",
+    )
 }
 
 /// The certificate that this command needs cannot be used.
 pub(super) fn unusable_certificate(error: &str) -> Issue {
     let message = format!("cannot query the replicas: {error}");
-    Issue::new("operator-certificate", message, "see docs/runbooks/certificate-ends.md").severe(true)
+    Issue::new(
+        "operator-certificate",
+        message,
+        "see docs/runbooks/certificate-ends.md",
+    )
+    .severe(true)
 }
 
 /// The certificate for browsers.
@@ -75,7 +88,12 @@ pub(super) fn of_public_certificate(gateway: &str, days: i64) -> Option<Issue> {
     let remedy = "with automatic HTTPS, run `chatterbox server renew`; otherwise get a new certificate from \
                   its issuer and replace tls.crt and tls.key; no restart is needed";
     let id = format!("public-certificate:{gateway}");
-    expiring(&id, &format!("the public certificate of {gateway}"), days, remedy)
+    expiring(
+        &id,
+        &format!("the public certificate of {gateway}"),
+        days,
+        remedy,
+    )
 }
 
 /// The same for the certificate in a gateway's `public_tls` directory.
@@ -88,9 +106,13 @@ pub(super) fn of_public_certificate_in(gateway: &str, directory: &str) -> Option
 /// The certificate that this command uses.
 pub(super) fn of_own_certificate() -> Option<Issue> {
     let days = remote::certificate_days_left()?;
-    let remedy =
-        "run `chatterbox ca ensure`, then copy each role's directory to the machines with that role";
-    expiring("internal-certificate", "an internal TLS certificate", days, remedy)
+    let remedy = "run `chatterbox ca ensure`, then copy each role's directory to the machines with that role";
+    expiring(
+        "internal-certificate",
+        "an internal TLS certificate",
+        days,
+        remedy,
+    )
 }
 
 pub(super) fn expiring(id: &str, certificate: &str, days: i64, remedy: &str) -> Option<Issue> {

@@ -29,7 +29,9 @@ pub async fn of_cluster(view: &View) -> Vec<String> {
 /// None is severe, because the chat works.
 pub(super) fn issues(losses: &Losses, now_ms: u64) -> Vec<Issue> {
     let issue = |what: &str, lines: &[String], remedy: &str| Issue {
-        summary: Some(format!("disk damage has destroyed {what}, which `chatterbox status` names")),
+        summary: Some(format!(
+            "disk damage has destroyed {what}, which `chatterbox status` names"
+        )),
         ..Issue::new(
             format!("lost:{what}"),
             format!("lost to disk damage: {}", lines.join("; ")),

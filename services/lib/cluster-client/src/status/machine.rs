@@ -34,9 +34,15 @@ pub fn issues(data: &Path, state: &State, local: Option<&Local>) -> Vec<Issue> {
     if let Some(directory) = local.and_then(|local| local.look_up(Kind::Gateway, "public_tls"))
         && let Some(gateway) = state.processes_of(Kind::Gateway).next()
     {
-        issues.extend(issues::of_public_certificate_in(gateway.shown_name(), &directory));
+        issues.extend(issues::of_public_certificate_in(
+            gateway.shown_name(),
+            &directory,
+        ));
     }
-    if state.processes_of(Kind::Archiver).any(|one| one.pid.is_none()) {
+    if state
+        .processes_of(Kind::Archiver)
+        .any(|one| one.pid.is_none())
+    {
         issues.push(Issue::new(
             format!("archiver:{name}"),
             format!("the archiver of {name} has exited, so new messages are not archived"),
@@ -59,7 +65,8 @@ pub(super) const FREE_SPACE: &str = "free some space (never delete log.db*), or 
 
 fn of_disk(data: &Path, name: &str) -> Option<Issue> {
     let disk = rustix::fs::statvfs(data).ok()?;
-    let [free, size] = [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
+    let [free, size] =
+        [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
     let message = match free {
         _ if free >= FREE_BYTES_MIN.min(size / 20) => return None,
         ..FULL_BYTES => format!("the disk of {name} is full"),
@@ -80,9 +87,16 @@ fn of_certificates(data: &Path, name: &str) -> Vec<Issue> {
         ));
     }
     let expiry = Role::ALL.map(|role| tls::expiry(&ca::role_directory(&directory, role)));
-    let days = expiry.into_iter().flatten().map(|found| found.certificate.min(found.authority)).min();
+    let days = expiry
+        .into_iter()
+        .flatten()
+        .map(|found| found.certificate.min(found.authority))
+        .min();
     let remedy = "the supervisor renews them within ten seconds, or `chatterbox logs supervisor` shows why it cannot";
-    let (id, subject) = (format!("internal-certificate:{name}"), format!("an internal TLS certificate of {name}"));
+    let (id, subject) = (
+        format!("internal-certificate:{name}"),
+        format!("an internal TLS certificate of {name}"),
+    );
     issues.extend(days.and_then(|days| expiring(&id, &subject, days, remedy)));
     issues
 }

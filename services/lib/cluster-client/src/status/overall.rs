@@ -10,7 +10,9 @@ pub(super) fn issues(view: &View) -> Vec<Issue> {
     if !view.writable {
         let remedy = match view.quorum {
             true => "see the problems of the disks and replicas",
-            false => "start the servers or replicas that are down. If most disks are lost, see docs/runbooks/quorum-lost.md",
+            false => {
+                "start the servers or replicas that are down. If most disks are lost, see docs/runbooks/quorum-lost.md"
+            }
         };
         issues.push(Issue::new("cannot-send", view.summary.clone(), remedy).severe(true));
     }
@@ -18,13 +20,22 @@ pub(super) fn issues(view: &View) -> Vec<Issue> {
         let mut servers = view.servers.iter();
         servers.any(|one| one.state == "down" && one.address == host_of(&replica.address))
     };
-    let voters = view.replicas.iter().filter(|one| view.voter_names.contains(&one.name));
+    let voters = view
+        .replicas
+        .iter()
+        .filter(|one| view.voter_names.contains(&one.name));
     for voter in voters.filter(|one| !one.is_reachable() && !is_server_down(one)) {
         let remedy = match &voter.server {
-            Some(server) => format!("run `chatterbox logs` on {server} to see why it does not start"),
+            Some(server) => {
+                format!("run `chatterbox logs` on {server} to see why it does not start")
+            }
             None => "start it, or replace it: docs/runbooks/node-dead.md".to_owned(),
         };
-        issues.push(Issue::new(voter.id("replica-down"), format!("{} does not respond", voter.label()), remedy));
+        issues.push(Issue::new(
+            voter.id("replica-down"),
+            format!("{} does not respond", voter.label()),
+            remedy,
+        ));
     }
     if view.membership.error.is_some() && view.quorum {
         issues.push(Issue::new(
@@ -38,10 +49,16 @@ pub(super) fn issues(view: &View) -> Vec<Issue> {
 
 /// A cluster that works, but that one failure would stop.
 pub(super) fn single_point_of_failure(view: &View) -> Option<Issue> {
-    let survives = view.survives.as_ref().filter(|one| !one.any_server && view.up == view.voters)?;
+    let survives = view
+        .survives
+        .as_ref()
+        .filter(|one| !one.any_server && view.up == view.voters)?;
     Some(Issue::new(
         "single-machine",
-        format!("one machine is a single point of failure: {}", survives.summary),
+        format!(
+            "one machine is a single point of failure: {}",
+            survives.summary
+        ),
         "use three servers: `chatterbox server token` prints the command that adds one \
          (docs/operate/high-availability.md)",
     ))

@@ -19,9 +19,17 @@ pub fn for_directory(text: &str, data: &Path) -> String {
     let adapt = |(index, part): (usize, &str)| match index % 2 {
         0 if is_package => part.replace("docs/", "/usr/share/doc/chatterbox/"),
         0 => part.to_owned(),
-        _ => part.split(" && ").map(command).collect::<Vec<_>>().join(" && "),
+        _ => part
+            .split(" && ")
+            .map(command)
+            .collect::<Vec<_>>()
+            .join(" && "),
     };
-    text.split('`').enumerate().map(adapt).collect::<Vec<_>>().join("`")
+    text.split('`')
+        .enumerate()
+        .map(adapt)
+        .collect::<Vec<_>>()
+        .join("`")
 }
 
 #[cfg(test)]

@@ -23,7 +23,13 @@ pub fn text(view: &View) -> String {
         }
     }
     // Otherwise a risk says it, or the cluster is a trial.
-    let is_news = |found: &&Survival| found.servers > 1 && !view.risks.iter().any(|risk| risk.message.ends_with(&found.summary));
+    let is_news = |found: &&Survival| {
+        found.servers > 1
+            && !view
+                .risks
+                .iter()
+                .any(|risk| risk.message.ends_with(&found.summary))
+    };
     if let Some(survives) = view.survives.as_ref().filter(is_news) {
         text.push_str(&format!("\n{}", survives.summary));
     }
@@ -104,8 +110,15 @@ pub fn text(view: &View) -> String {
             .unwrap_or_default();
         text.push_str(&format!("\n\nmembership{address}: {message}"));
     }
-    if view.replicas.iter().flat_map(|one| &one.status).any(|status| status.is_quick_build) {
-        text.push_str("\nThis is the quick build, which is mostly unoptimised and meant for trials.");
+    if view
+        .replicas
+        .iter()
+        .flat_map(|one| &one.status)
+        .any(|status| status.is_quick_build)
+    {
+        text.push_str(
+            "\nThis is the quick build, which is mostly unoptimised and meant for trials.",
+        );
     }
     if !view.metrics.is_empty() {
         let metrics = view.metrics.iter();
@@ -135,7 +148,11 @@ fn gateway(gateway: &Gateway) -> Vec<String> {
 /// Files that a replica is still fetching, which is no problem.
 fn fetching(replica: &Replica) -> Option<String> {
     let count = replica.missing_chunks.filter(|count| *count > 0)?;
-    Some(format!("{} is fetching {}", replica.label(), counted(count, "file chunk", "file chunks")))
+    Some(format!(
+        "{} is fetching {}",
+        replica.label(),
+        counted(count, "file chunk", "file chunks")
+    ))
 }
 
 fn row(replica: &Replica) -> Vec<String> {

@@ -111,7 +111,8 @@ impl Reports {
         // A server that is down explains the silence of its gateway.
         for (server, _) in self.members.iter().filter(|(_, report)| report.is_err()) {
             let id = format!("gateway:{}", roster::gateway_name(&self.roster, server));
-            view.issues.retain(|issue| issue.id != id || server.id == self.own);
+            view.issues
+                .retain(|issue| issue.id != id || server.id == self.own);
         }
         view.issues.extend(self.different_settings());
         view.issues
@@ -175,27 +176,49 @@ impl Reports {
         let closed = report.closed_ports.iter().filter(should_listen);
         let closed = closed.map(|address| {
             let message = format!("{name} cannot connect to {address}");
-            Issue::new(format!("port:{name}:{address}"), message, "open that TCP port in the firewall")
+            Issue::new(
+                format!("port:{name}:{address}"),
+                message,
+                "open that TCP port in the firewall",
+            )
         });
         let ports = report.port_errors.iter().zip(1..).map(|(error, number)| {
             let remedy = "HTTPS needs the ports 80 and 443 on every server (docs/operate/tls.md)";
-            Issue::new(format!("https-port:{name}:{number}"), format!("{name} {error}"), remedy)
+            Issue::new(
+                format!("https-port:{name}:{number}"),
+                format!("{name} {error}"),
+                remedy,
+            )
         });
         let gateway = roster::gateway_name(&self.roster, server);
         let has_gateway = view.gateways.iter().any(|one| one.name == gateway);
         let gateway = (view.membership.reachable && view.quorum && !has_gateway).then(|| {
             let remedy = format!("run `chatterbox logs gateway-1` on {name}");
-            Issue::new(format!("gateway:{gateway}"), format!("the gateway of {name} does not run"), remedy)
+            Issue::new(
+                format!("gateway:{gateway}"),
+                format!("the gateway of {name} does not run"),
+                remedy,
+            )
         });
         let applying = (!report.applying.is_empty()).then(|| {
-            let message = format!("{name} has not applied the settings to its {} yet", report.applying.join(" and "));
-            let remedy = format!("if this lasts, see the other problems, or run `chatterbox logs` on {name}");
+            let message = format!(
+                "{name} has not applied the settings to its {} yet",
+                report.applying.join(" and ")
+            );
+            let remedy = format!(
+                "if this lasts, see the other problems, or run `chatterbox logs` on {name}"
+            );
             Issue::new(format!("applying:{name}"), message, remedy)
         });
         let local: Vec<Issue> = serde_json::from_str(&report.problems).unwrap_or_default();
         // This command has looked at its own machine just now.
         let local = local.into_iter().filter(|_| server.id != self.own);
-        closed.chain(ports).chain(gateway).chain(applying).chain(local).collect()
+        closed
+            .chain(ports)
+            .chain(gateway)
+            .chain(applying)
+            .chain(local)
+            .collect()
     }
 
     /// Users would otherwise get email from some gateways only, or the archiver would not fail over.
@@ -268,7 +291,9 @@ impl Reports {
                 "cannot get a certificate for {}: {}",
                 https.domain, https.error?
             ),
-            format!("remove the cause, and run `chatterbox server renew`, or wait {wait} for the next attempt"),
+            format!(
+                "remove the cause, and run `chatterbox server renew`, or wait {wait} for the next attempt"
+            ),
         ))
     }
 }
@@ -301,7 +326,8 @@ fn down(server: &RosterServer, error: &str, is_own: bool, view: &View) -> Issue 
     } else if is_own {
         "run `chatterbox logs supervisor`".to_owned()
     } else if !view.quorum {
-        "start it; without a quorum, no server can be removed (docs/runbooks/quorum-lost.md)".to_owned()
+        "start it; without a quorum, no server can be removed (docs/runbooks/quorum-lost.md)"
+            .to_owned()
     } else {
         format!(
             "start it, or run `chatterbox server remove {name}` if it is gone for good \

@@ -180,7 +180,11 @@ pub(super) fn environment<T: Settings>(
 /// One setting of a service, from its variable, else from its configuration file. For programs that start services.
 /// `prefix` is that of its variables, and `environment` gives the value of a variable.
 #[must_use]
-pub fn look_up(prefix: &str, key: &str, environment: impl Fn(&str) -> Option<String>) -> Option<String> {
+pub fn look_up(
+    prefix: &str,
+    key: &str,
+    environment: impl Fn(&str) -> Option<String>,
+) -> Option<String> {
     let variable = |key: &str| {
         let value = environment(&format!("{prefix}{}", key.to_ascii_uppercase()))?;
         Some(unquoted(&value).to_owned()).filter(|value| !value.is_empty())

@@ -153,8 +153,7 @@ fn copy_tables(from: &Connection, to: &Connection) -> rusqlite::Result<()> {
         let mut insert = to.prepare(&format!("INSERT INTO {name} VALUES ({values})"))?;
         let mut rows = select.query([])?;
         while let Some(row) = rows.next()? {
-            let values =
-                (0..columns).map(|column| row.get_ref_unwrap(column));
+            let values = (0..columns).map(|column| row.get_ref_unwrap(column));
             insert.execute(params_from_iter(values))?;
         }
     }

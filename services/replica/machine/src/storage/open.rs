@@ -69,7 +69,9 @@ pub(crate) fn connect_writer(path: &Path) -> Result<Connection, Error> {
     connection
         .pragma_update(None, "secure_delete", true)
         .map_err(failed)?;
-    connection.wal_hook(Some(checkpoint_when_long));
+    connection
+        .wal_hook(Some(checkpoint_when_long))
+        .map_err(failed)?;
     connection
         .pragma_update(None, "journal_size_limit", limits::WAL_BYTES_KEPT)
         .map_err(failed)?;

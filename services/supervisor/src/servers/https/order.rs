@@ -13,8 +13,9 @@ use bytes::Bytes;
 use cluster_client::local::kind::Kind;
 use cluster_client::local::{roster, server_file};
 use instant_acme::{
-    Account, AuthorizationStatus, BodyWrapper, BytesResponse, CertificateIdentifier, ChallengeType, Error, HttpClient,
-    Identifier, LetsEncrypt, NewAccount, NewOrder, Order, OrderStatus, RetryPolicy,
+    Account, AuthorizationStatus, BodyWrapper, BytesResponse, CertificateIdentifier, ChallengeType,
+    Error, HttpClient, Identifier, LetsEncrypt, NewAccount, NewOrder, Order, OrderStatus,
+    RetryPolicy,
 };
 use proto::v1::{PublicCertificate, Roster, SharedSettings};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
@@ -67,18 +68,28 @@ pub(super) async fn connect(
         other => other,
     };
     let name = roster::sha256(format!("{directory} {}", settings.acme_email).as_bytes());
-    let name = format!("acme-{}.json", roster::hex(name.get(..8).unwrap_or_default()));
+    let name = format!(
+        "acme-{}.json",
+        roster::hex(name.get(..8).unwrap_or_default())
+    );
     let file = server_file::directory(&shared.data).join(name);
     let proxy = shared.local().look_up(Kind::Gateway, "outgoing_proxy");
     let client = Client::new(directory, &settings.acme_ca, proxy, Arc::clone(retry_after))?;
     let account = account(&file, client, directory, &settings.acme_email).await;
-    Ok((account.with_context(|| format!("cannot use the CA at {directory}"))?, file))
+    Ok((
+        account.with_context(|| format!("cannot use the CA at {directory}"))?,
+        file,
+    ))
 }
 
 /// How ACME names the current certificate.
 pub(super) fn identifier(roster: &Roster) -> Option<CertificateIdentifier<'static>> {
     let certificate = tls::first_certificate(&roster::certificate(roster)?.chain)?;
-    Some(CertificateIdentifier::try_from(&certificate).ok()?.into_owned())
+    Some(
+        CertificateIdentifier::try_from(&certificate)
+            .ok()?
+            .into_owned(),
+    )
 }
 
 async fn order(
@@ -92,7 +103,10 @@ async fn order(
     // server's account.
     let mut replacing = None;
     if let Some(old) = identifier(&shared.local().roster) {
-        replacing = account.new_order(&NewOrder::new(&identifiers).replaces(old)).await.ok();
+        replacing = account
+            .new_order(&NewOrder::new(&identifiers).replaces(old))
+            .await
+            .ok();
     }
     let order = match replacing {
         Some(order) => Ok(order),

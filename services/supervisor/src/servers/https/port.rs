@@ -17,8 +17,8 @@ use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
 use super::CHALLENGE_PATH;
-use crate::servers::limits::{HTTP_CONNECTIONS_MAX, HTTP_TIMEOUT, SYNC_INTERVAL};
 use crate::network::{any_address, describe_port_error, public_host};
+use crate::servers::limits::{HTTP_CONNECTIONS_MAX, HTTP_TIMEOUT, SYNC_INTERVAL};
 use crate::servers::shared::Shared;
 
 /// The smallest limit that hyper allows for a request's head.

@@ -27,7 +27,11 @@ pub(crate) async fn follow(shared: Arc<Shared>) {
         let checked = Box::pin(check(&shared, &roster)).await;
         let wait = checked.as_ref().copied().unwrap_or_default();
         shared.log_once("get the CA's renewal information", checked.map(drop));
-        sleep(wait.clamp(RENEWAL_INFO_AGE_MIN, RENEWAL_INFO_AGE_MAX).min(lifetime / 30)).await;
+        sleep(
+            wait.clamp(RENEWAL_INFO_AGE_MIN, RENEWAL_INFO_AGE_MAX)
+                .min(lifetime / 30),
+        )
+        .await;
     }
 }
 
@@ -42,19 +46,28 @@ async fn check(shared: &Shared, roster: &Roster) -> anyhow::Result<Duration> {
         other => other?,
     };
     let window = [info.suggested_window.start, info.suggested_window.end];
-    let [start, end] = window.map(|time| u64::try_from(time.unix_timestamp()).unwrap_or_default() * 1000);
+    let [start, end] =
+        window.map(|time| u64::try_from(time.unix_timestamp()).unwrap_or_default() * 1000);
     let due_ms = time_in(start..end, &id.serial).context("the CA's window is empty")?;
     let left = Duration::from_millis(due_ms.saturating_sub(now_ms()));
     shared.update(|local| {
         let last = local.roster.order.clone().unwrap_or_default();
         // A failing order keeps its pause.
-        let is_idle = !last.requested && last.failures == 0 && local.roster.certificate == roster.certificate;
+        let is_idle =
+            !last.requested && last.failures == 0 && local.roster.certificate == roster.certificate;
         if left.is_zero() && is_idle {
-            tracing::info!(explanation = info.explanation_url, "the CA asks for a renewal");
+            tracing::info!(
+                explanation = info.explanation_url,
+                "the CA asks for a renewal"
+            );
             request_certificate(&mut local.roster, true);
         }
     });
-    Ok(if left.is_zero() { RENEWAL_INFO_AGE_MAX } else { wait.min(left) })
+    Ok(if left.is_zero() {
+        RENEWAL_INFO_AGE_MAX
+    } else {
+        wait.min(left)
+    })
 }
 
 /// A random time that is the same on each server and at each check.

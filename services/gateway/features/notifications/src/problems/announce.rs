@@ -129,12 +129,22 @@ impl Announcer {
     }
 
     fn end(&mut self, has_ended: impl Fn(&str) -> bool) {
-        let ended: Vec<OpenProblem> = self.known.extract_if(.., |one| has_ended(&one.id)).collect();
+        let ended: Vec<OpenProblem> = self
+            .known
+            .extract_if(.., |one| has_ended(&one.id))
+            .collect();
         for open in ended {
             for &user in &open.owners {
                 // A former owner gets nothing, but the record must end.
                 let owner = self.owners.iter().find(|one| one.user == user).cloned();
-                self.queue(&owner.unwrap_or_else(|| Owner { user, ..Owner::default() }), &open, None);
+                self.queue(
+                    &owner.unwrap_or_else(|| Owner {
+                        user,
+                        ..Owner::default()
+                    }),
+                    &open,
+                    None,
+                );
             }
         }
     }
@@ -142,7 +152,11 @@ impl Announcer {
     /// `current` is `None` for a problem that has ended.
     fn queue(&mut self, owner: &Owner, open: &OpenProblem, current: Option<&Problem>) {
         let (kind, problem, remedy) = match current {
-            Some(problem) => ("problem", shortened(&problem.message), shortened(&problem.remedy)),
+            Some(problem) => (
+                "problem",
+                shortened(&problem.message),
+                shortened(&problem.remedy),
+            ),
             None => ("resolved", open.summary.clone(), String::new()),
         };
         let arguments = [("problem", problem.as_str()), ("remedy", remedy.as_str())];
@@ -164,8 +178,10 @@ impl Announcer {
             text: text.trim_end().to_owned(),
         };
         self.reports.push_back((Cid(cid), report));
-        self.emails.drain(..self.emails.len().saturating_sub(PROBLEM_QUEUE_MAX));
-        self.reports.drain(..self.reports.len().saturating_sub(PROBLEM_QUEUE_MAX));
+        self.emails
+            .drain(..self.emails.len().saturating_sub(PROBLEM_QUEUE_MAX));
+        self.reports
+            .drain(..self.reports.len().saturating_sub(PROBLEM_QUEUE_MAX));
     }
 
     /// Stops at a transient error, and continues after the next check.
@@ -179,7 +195,10 @@ impl Announcer {
                 stop: None,
             };
             if let Err(failure) = mailer.send(mail, MAIL_SEND_TIMEOUT).await {
-                tracing::warn!(error = failure.error, "cannot email an owner about a problem");
+                tracing::warn!(
+                    error = failure.error,
+                    "cannot email an owner about a problem"
+                );
                 if failure.is_temporary {
                     return;
                 }
@@ -190,7 +209,10 @@ impl Announcer {
 
     async fn send_reports(&mut self) {
         while let Some((cid, report)) = self.reports.front().cloned() {
-            let sent = self.replicas.router.execute(UserId(0), cid, Body::ReportProblem(report));
+            let sent = self
+                .replicas
+                .router
+                .execute(UserId(0), cid, Body::ReportProblem(report));
             let Ok(Ok(outcome)) = timeout(PROBLEM_REQUEST_TIMEOUT, sent).await else {
                 return;
             };

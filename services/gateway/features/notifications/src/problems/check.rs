@@ -74,7 +74,12 @@ impl Checker {
             }
         }
         let gateway = options.name.clone();
-        Self { program, arguments, gateway, is_trial: options.trial }
+        Self {
+            program,
+            arguments,
+            gateway,
+            is_trial: options.trial,
+        }
     }
 
     pub(super) async fn run(&self) -> Findings {
@@ -84,14 +89,20 @@ impl Checker {
         let mut command = Command::new(program);
         // The name of the file may select a service.
         command.arg0("chatterbox").args(&self.arguments);
-        command.env_remove("CHATTERBOX_TLS").stdin(Stdio::null()).kill_on_drop(true);
+        command
+            .env_remove("CHATTERBOX_TLS")
+            .stdin(Stdio::null())
+            .kill_on_drop(true);
         match status(command).await {
             Ok(status) => self.findings(status),
             Err(error) => Findings {
                 problems: vec![Problem {
                     id: format!("check:{}", self.gateway),
                     level: ProblemLevel::Warning,
-                    message: format!("gateway {} cannot check the cluster: {error:#}", self.gateway),
+                    message: format!(
+                        "gateway {} cannot check the cluster: {error:#}",
+                        self.gateway
+                    ),
                     remedy: "run `chatterbox status` on its server".to_owned(),
                 }],
                 is_complete: false,
@@ -103,11 +114,18 @@ impl Checker {
     fn findings(&self, status: Status) -> Findings {
         let problem = |issue: Issue, level: ProblemLevel| Problem {
             id: issue.id,
-            level: if issue.severe { ProblemLevel::Outage } else { level },
+            level: if issue.severe {
+                ProblemLevel::Outage
+            } else {
+                level
+            },
             message: issue.summary.unwrap_or(issue.message),
             remedy: issue.remedy,
         };
-        let issues = status.issues.into_iter().map(|one| problem(one, ProblemLevel::Warning));
+        let issues = status
+            .issues
+            .into_iter()
+            .map(|one| problem(one, ProblemLevel::Warning));
         let risks = status.risks.into_iter().filter(|_| !self.is_trial);
         let risks = risks.map(|one| problem(one, ProblemLevel::Risk));
         let mut problems: Vec<Problem> = issues.chain(risks).collect();
@@ -126,5 +144,7 @@ async fn status(mut command: Command) -> anyhow::Result<Status> {
     let output = timeout(PROBLEM_CHECK_TIMEOUT, command.output()).await;
     let output = output.ok().context("the check did not finish in time")??;
     let error = || String::from_utf8_lossy(&output.stderr).trim().to_owned();
-    serde_json::from_slice(&output.stdout).ok().with_context(error)
+    serde_json::from_slice(&output.stdout)
+        .ok()
+        .with_context(error)
 }

@@ -46,7 +46,9 @@ impl Watch {
             is_failing: AtomicBool::new(false),
         }));
         let delay = Duration::from_secs(options.problem_after_seconds.into());
-        let running = watch.clone().run(delay, Announcer::new(replicas.clone(), mailer));
+        let running = watch
+            .clone()
+            .run(delay, Announcer::new(replicas.clone(), mailer));
         if can_check {
             tokio::spawn(stopping.clone().run_until_cancelled_owned(running));
         }
@@ -65,7 +67,9 @@ impl Watch {
     async fn check(&self) -> Arc<Findings> {
         let mut latest = self.0.latest.lock().await;
         match &*latest {
-            Some((at, findings)) if at.elapsed() < PROBLEM_CHECK_INTERVAL_MIN => Arc::clone(findings),
+            Some((at, findings)) if at.elapsed() < PROBLEM_CHECK_INTERVAL_MIN => {
+                Arc::clone(findings)
+            }
             _ => {
                 let findings = Arc::new(self.0.checker.run().await);
                 *latest = Some((Instant::now(), Arc::clone(&findings)));
@@ -91,7 +95,9 @@ impl Watch {
             };
             let is_failing = findings.problems.iter().any(fails);
             self.0.is_failing.store(is_failing, Ordering::Relaxed);
-            announcer.update(&findings, &lasting, |id| history.has_ended(id)).await;
+            announcer
+                .update(&findings, &lasting, |id| history.has_ended(id))
+                .await;
         }
     }
 }
@@ -112,17 +118,25 @@ impl History {
         for problem in &findings.problems {
             self.seen.entry(problem.id.clone()).or_insert((now, 0)).1 = self.complete_checks;
         }
-        self.seen.retain(|_, (_, last)| self.complete_checks < *last + CHECKS_TO_END);
+        self.seen
+            .retain(|_, (_, last)| self.complete_checks < *last + CHECKS_TO_END);
     }
 
-    fn lasting<'a>(&self, findings: &'a Findings, delay: Duration, now: Instant) -> Vec<&'a Problem> {
+    fn lasting<'a>(
+        &self,
+        findings: &'a Findings,
+        delay: Duration,
+        now: Instant,
+    ) -> Vec<&'a Problem> {
         let has_lasted = |problem: &&Problem| {
             let needed = match problem.level {
                 ProblemLevel::Outage => delay / 5,
                 ProblemLevel::Warning => delay,
                 ProblemLevel::Risk => delay * 12,
             };
-            self.seen.get(&problem.id).is_some_and(|(since, _)| now - *since >= needed)
+            self.seen
+                .get(&problem.id)
+                .is_some_and(|(since, _)| now - *since >= needed)
         };
         findings.problems.iter().filter(has_lasted).collect()
     }
@@ -144,12 +158,17 @@ mod tests {
             remedy: String::new(),
         };
         let problems = ids.iter().map(problem).collect();
-        Findings { problems, is_complete, is_reporter: true }
+        Findings {
+            problems,
+            is_complete,
+            is_reporter: true,
+        }
     }
 
     #[test]
     fn a_problem_lasts_through_a_gap_and_does_not_end_without_a_quorum() {
-        let (mut history, start, minute) = (History::default(), Instant::now(), Duration::from_mins(1));
+        let (mut history, start, minute) =
+            (History::default(), Instant::now(), Duration::from_mins(1));
         let (with, without) = (findings(&["disk"], true), findings(&[], true));
         assert!(!history.has_ended("disk"), "nothing is known after a start");
         history.add(&with, start);

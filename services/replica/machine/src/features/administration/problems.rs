@@ -34,7 +34,13 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
         require_text(&command.text)?;
-        let ReportProblem { owner, id, summary, has_ended, text } = command;
+        let ReportProblem {
+            owner,
+            id,
+            summary,
+            has_ended,
+            text,
+        } = command;
         let query = "SELECT 1 FROM accounts WHERE id = ?1 AND role = 1 AND active";
         let is_owner = self.connection.exists(query, [UserId(owner)])?;
         let mut jobs = job_lease::read(self.connection)?;
@@ -44,7 +50,11 @@ impl Context<'_> {
             && summary.len() <= PROBLEM_SUMMARY_BYTES_MAX;
         let mut problem = match known {
             Some(at) => jobs.problems.remove(at),
-            None if fits => OpenProblem { id, summary, owners: Vec::new() },
+            None if fits => OpenProblem {
+                id,
+                summary,
+                owners: Vec::new(),
+            },
             None => return Ok(Answer::done()),
         };
         match (has_ended, problem.owners.contains(&owner)) {

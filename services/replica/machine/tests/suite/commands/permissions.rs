@@ -480,7 +480,7 @@ fn denies_everything_to_deactivated_accounts() {
                             | Body::SendScheduled(_)
                             | Body::RenewLease(_)
                             | Body::RecordBackup(_)
-| Body::ReportProblem(_)
+                            | Body::ReportProblem(_)
                             | Body::RecordFailedSignIn(_)
                             | Body::RequestPasswordLink(_)
                             | Body::UsePasswordLink(_)

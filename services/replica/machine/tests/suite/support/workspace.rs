@@ -599,7 +599,10 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         }),
         Body::RecordTestMail(RecordTestMail {}),
         Body::RecordBackup(RecordBackup::default()),
-        Body::ReportProblem(ReportProblem { text: "a problem".to_owned(), ..Default::default() }),
+        Body::ReportProblem(ReportProblem {
+            text: "a problem".to_owned(),
+            ..Default::default()
+        }),
         Body::SetTeamLogo(SetTeamLogo::default()),
         Body::SetSignUpMode(SetSignUpMode {
             mode: SignUpMode::Open.into(),
