@@ -39,7 +39,7 @@ test("the chat starts even if the archiver cannot, and status reports it", async
 });
 
 test("a killed archiver restarts, and down archives the last message", async () => {
-  assert.match(await restart(ON), /archiving to.* up .* --archive-to \S+ --recipient age1/s);
+  assert.match(await restart(ON), /archiving to/);
   await archive.archived();
   await cluster.kill("archiver");
   await archive.archived(await owner.post(room, "after the kill"));
@@ -50,9 +50,10 @@ test("a killed archiver restarts, and down archives the last message", async () 
   assert.deepEqual((await restored.owner.texts(room)).slice(-2), ["after the kill", "the last message"]);
 });
 
-test("up warns when archiving is no longer set", async () => {
+test("archiving goes on without its variables, and ends with an empty one", async () => {
   await restart(ON);
-  assert.match(await restart({ CHATTERBOX_ARCHIVE_TO: "" }), /WARNING: archiving to .* is now off/);
+  assert.match(await restart({}), /archiving to/);
+  assert.match(await restart({ CHATTERBOX_ARCHIVE_TO: "" }), /Archiving to .* is now off/);
   assert.equal(await archiver(), undefined);
 });
 

@@ -70,7 +70,7 @@ test("joining never deletes accounts", async () => {
   assert.equal((await ben.me()).name, "Ben");
   await busy.run("down").output();
   assert.match(await busy.join(await first.invite()).error(), /has a cluster of its own/);
-  assert.match(await other.join(await first.invite()).error(), /already belongs to a cluster/);
+  assert.match(await first.join(await other.invite()).error(), /has a cluster of its own/);
 });
 
 test("a server joins with the token on standard input, and a second join changes nothing", async () => {
@@ -100,6 +100,9 @@ test("an empty local cluster is replaced, and its machine gets a new key", async
       [message],
     );
   });
+  await second.run("set", "sends_burst=8").output();
+  assert.match(await third.run("settings").output(), /sends_burst +8 +chatterbox set on second/);
+  await eventually(async () => assert.deepEqual((await third.status()).issues, []));
 });
 
 test("a token can be revoked on another server, and is stored nowhere", async () => {
@@ -133,9 +136,11 @@ test("one of two servers stays if they remove each other at the same moment", as
 
 test("servers that all changed their addresses find each other by a repeated join", async () => {
   const one = await LoopbackServer.first("one", { options: ["--replicas", "1"] });
-  const two = await one.add("two");
+  // It has been set up as a first server by mistake, but has no accounts.
+  const two = await LoopbackServer.first("two", { options: ["--replicas", "1"] });
+  await two.join(await one.invite()).output();
   await one.settled({ one: 2, two: 1 });
-  assert.match(await one.run("up", "--advertise", "255.255.255.255").error(), /cannot reach itself/);
+  assert.match(await two.join(await first.invite()).error(), /already belongs to a cluster/);
 
   // On loopback the old hosts still lead to the servers, but the old ports do not.
   await Promise.all([one, two].map((server) => server.run("down").output()));

@@ -5,7 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from
 import path from "node:path";
 
 import { eventually, until } from "../../support/waiting.mjs";
-import { connect, disconnect, setFirewall, TEST_ADDRESS } from "./network.mjs";
+import { connect, disconnect, readdress, setFirewall, TEST_ADDRESS } from "./network.mjs";
 import { sh, start } from "./shell.mjs";
 
 const PATH = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -196,6 +196,12 @@ export class Host {
       return existsSync(processes) && Number.parseInt(readFileSync(processes, "utf8"), 10);
     });
     await eventually(() => this.run("systemctl is-active basic.target"));
+  }
+
+  /** @param {string} address */
+  async moveTo(address) {
+    this.address = address;
+    await readdress(this.id, address);
   }
 
   /** Frees the host's IP address for another host. */

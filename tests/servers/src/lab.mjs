@@ -52,14 +52,16 @@ export class Lab {
   /**
    * Boots a new host, gives it the DNS record NAME.example.org, and installs the package of `CHATTERBOX`.
    * @param {string} name
-   * @param {{address?: string, install?: boolean}} [options] `address`: that of a host that is off
+   * @param {{address?: string, install?: boolean, diskMib?: number}} [options] `address`: that of a host that is off
    */
-  async addHost(name, { address = addressOf(FIRST_HOST + this.hosts.length), install = true } = {}) {
+  async addHost(name, { address = addressOf(FIRST_HOST + this.hosts.length), install = true, diskMib } = {}) {
     const host = new Host(this.directory, name, address);
     const previous = this.hostAt(address);
     this.hosts.push(host);
     await previous?.unplug();
     await host.create(this.clocks ? CLOCK_LIBRARY : undefined);
+    if (diskMib !== undefined)
+      await sh(`mount --mkdir -t tmpfs -o size=${diskMib}m tmpfs "$1"`, host.path("/var/lib/chatterbox"));
     host.write(ACME_CA, this.ca.endpointCertificate);
     await this.dns.set(`${name}.example.org`, [address]);
     await host.powerOn();

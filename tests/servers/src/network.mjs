@@ -49,6 +49,15 @@ export function connect(id, address) {
     ip -n ${id} route add default via ${TEST_ADDRESS}`);
 }
 
+/** Gives a host another IP address, as DHCP does. @type {(id: string, address: string) => Promise<string>} */
+export const readdress = (id, address) =>
+  sh(`
+    ip -n ${id} -4 address flush dev eth0
+    ip -n ${id} address add ${address}/24 dev eth0
+    ip -n ${id} route add default via ${TEST_ADDRESS}
+    ip neighbour flush all
+    ip -all netns exec ip neighbour flush all`);
+
 /** @type {(id: string) => Promise<string>} */
 export const disconnect = (id) => sh(`ip -n switch link delete ${id} && ip netns delete ${id}`);
 

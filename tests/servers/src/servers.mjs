@@ -24,16 +24,19 @@ export function joinCommandIn(output) {
 /** Creates a token on `host`, and returns the command that joins with it. @param {Host} host */
 export const joinCommand = async (host) => joinCommandIn(await host.run("chatterbox server token"));
 
-/** Installs the package on three hosts, and makes them one cluster with HTTPS and open sign-up. @param {Lab} lab */
-export async function startServers(lab) {
-  const hosts = [await lab.addHost("chat-1")];
+/**
+ * Installs the package on three hosts, and makes them one cluster with HTTPS and open sign-up.
+ * @type {(lab: Lab, options?: Parameters<Lab["addHost"]>[1]) => Promise<Host[]>}
+ */
+export async function startServers(lab, options) {
+  const hosts = [await lab.addHost("chat-1", options)];
   await lab.publish(hosts);
   const printed = await hosts[0].run(`chatterbox up --domain ${DOMAIN} ${lab.acme}`);
   const owner = await clientOf(lab).signUp("Owner", invitationIn(printed));
   await owner.ok("PATCH", "/settings", { sign_up: "open" });
   const join = joinCommandIn(printed);
   for (const name of ["chat-2", "chat-3"]) {
-    hosts.push(await lab.addHost(name));
+    hosts.push(await lab.addHost(name, options));
     await hosts.at(-1).run(join);
     await lab.publish(hosts);
   }

@@ -46,12 +46,12 @@ export class MailServer {
   /** The reply to a complete email. `next` returns the email whatever this is. */
   reply = "250 stored";
 
-  static async start() {
+  static async start(host = "127.0.0.1") {
     const server = new MailServer();
     server.server = createServer((socket) => server.#talk(socket));
-    server.server.listen(0, "127.0.0.1");
+    server.server.listen(0, host);
     await once(server.server, "listening");
-    server.url = `smtp://127.0.0.1:${server.server.address().port}`;
+    server.url = `smtp://${host}:${server.server.address().port}`;
     return server;
   }
 

@@ -29,7 +29,7 @@ fn issue(into: &Path, days: i64) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn reports_the_days_left_of_the_public_certificate_and_a_start_without_it() -> Result<()> {
+async fn reports_the_days_left_of_the_public_certificate_and_keeps_it_at_the_next_start() -> Result<()> {
     let directory = tempfile::tempdir()?;
     issue(directory.path(), 3)?;
     let setting = directory.path().display().to_string();
@@ -52,10 +52,8 @@ async fn reports_the_days_left_of_the_public_certificate_and_a_start_without_it(
     }
 
     local.run(&["down"]).await?;
+    issue(directory.path(), 30)?;
     let (output, ok) = local.run(&["up"]).await?;
-    ensure!(
-        ok && output.contains("WARNING: HTTPS is now off"),
-        "{output}"
-    );
+    ensure!(ok && output.contains("https://localhost:"), "{output}");
     Ok(())
 }

@@ -35,7 +35,7 @@ async fn survives_hangups_and_the_death_of_the_supervisor() -> Result<()> {
     for words in [
         "3 of 3 replicas",
         "no supervisor is running",
-        "to do: chatterbox up",
+        "to do: run `chatterbox up --data ",
     ] {
         ensure!(output.contains(words), "{words}: {output}");
     }

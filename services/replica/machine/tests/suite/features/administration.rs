@@ -310,3 +310,37 @@ fn publishes_only_the_current_logo() {
     team.send(OWNER, set(0)).unwrap();
     assert!(!team.has_file(second));
 }
+
+#[test]
+fn tells_an_owner_once_about_a_problem_and_once_about_its_end() {
+    let mut team = Team::new();
+    team.set_address(OWNER, "olga@example.org");
+    let mut is_posted = |owner: u64, has_ended: bool| {
+        let report = ReportProblem {
+            owner,
+            id: "disk-full:chat-1".to_owned(),
+            summary: "the disk of chat-1 is full".to_owned(),
+            has_ended,
+            text: "news".to_owned(),
+        };
+        let answer = team.answer(NO_ONE, Body::ReportProblem(report)).unwrap();
+        let open = team.reader().owners().unwrap().value.problems.len();
+        (matches!(answer, outcome::Result::MessagePosted(_)), open)
+    };
+    assert_eq!(is_posted(OWNER, true), (false, 0), "it has not begun");
+    assert_eq!(is_posted(ADMIN, false), (false, 0), "no owner");
+    assert_eq!(is_posted(OWNER, false), (true, 1));
+    assert_eq!(is_posted(OWNER, false), (false, 1));
+    assert_eq!(is_posted(OWNER, true), (true, 0));
+    let owners = team.reader().owners().unwrap().value.owners;
+    assert_eq!((owners.len(), &*owners[0].address), (1, "olga@example.org"));
+}
+
+#[test]
+fn keeps_the_settings_of_the_servers_from_gateways() {
+    let mut team = Team::new();
+    record(&mut team, Record::ServerSettings(b"secret".to_vec()));
+    assert_eq!(team.reader().server_settings().unwrap(), b"secret");
+    let jobs = team.reader().jobs(Caller::Gateway).unwrap().value.unwrap();
+    assert!(jobs.jobs.unwrap().server_settings.is_empty());
+}
