@@ -49,7 +49,7 @@ class Owner {
   async #email(matches, what) {
     const { items } = this.mail.emails;
     const index = () => items.findIndex(({ body }) => matches(body));
-    await until(`an email about ${what}`, () => index() >= 0, TIMEOUT_MS);
+    await until(`an email about ${what}`, () => index() >= 0);
     return items.splice(index(), 1)[0];
   }
 }

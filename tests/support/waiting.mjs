@@ -22,7 +22,7 @@ export async function eventually(check, patienceMs = PATIENCE_MS) {
  * Polls for a truthy result. The deadline only ends a hung test.
  * @type {<T>(what: string, find: () => T) => Promise<Awaited<T>>}
  */
-export async function until(what, find, patienceMs = PATIENCE_MS) {
+export async function until(what, find) {
   const deadline = Date.now() + 150_000;
   for (let pause = 2; Date.now() < deadline; pause = Math.min(2 * pause, 200)) {
     const found = await find();
