@@ -2722,6 +2722,25 @@ export interface components {
              */
             t: "presence";
         };
+        /** @description A problem of the cluster, as `chatterbox status` lists it. The texts are in English. */
+        Problem: {
+            /** @description Stays the same while the problem lasts, such as `server-down:chat-2`. */
+            id: string;
+            level: components["schemas"]["ProblemLevel"];
+            message: string;
+            /** @description What an operator should do. Commands are in backticks. */
+            remedy: string;
+        };
+        /**
+         * @description How urgent a problem is. `outage`: Users are affected now. `warning`: Something has failed, or is about to. `risk`: Nothing has failed, but one failure would lose data.
+         * @enum {string}
+         */
+        ProblemLevel: "outage" | "warning" | "risk";
+        /** @description Response to `GET /api/v1/problems`. */
+        ProblemsAnswer: {
+            /** @description The most urgent first. */
+            problems: components["schemas"]["Problem"][];
+        };
         /**
          * @description Why a request to an integration failed. `unreachable`: The integration did not receive the command. `timed_out`: The integration received the command and may still be working on it. `refused`: The integration returned a non-success status. `unreadable`: The response is too long or is not text. `not_in_room`: The bot is not in the room.
          * @enum {string}
@@ -4605,6 +4624,9 @@ export type PongServerFrame = components["schemas"]["PongServerFrame"];
 export type Posted = components["schemas"]["Posted"];
 export type Presence = components["schemas"]["Presence"];
 export type PresenceServerFrame = components["schemas"]["PresenceServerFrame"];
+export type Problem = components["schemas"]["Problem"];
+export type ProblemLevel = components["schemas"]["ProblemLevel"];
+export type ProblemsAnswer = components["schemas"]["ProblemsAnswer"];
 export type ProgramFailure = components["schemas"]["ProgramFailure"];
 export type ProviderCheck = components["schemas"]["ProviderCheck"];
 export type ProviderEntry = components["schemas"]["ProviderEntry"];

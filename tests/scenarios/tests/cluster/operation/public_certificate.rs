@@ -29,7 +29,8 @@ fn issue(into: &Path, days: i64) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn reports_the_days_left_of_the_public_certificate_and_keeps_it_at_the_next_start() -> Result<()> {
+async fn reports_the_days_left_of_the_public_certificate_and_keeps_it_at_the_next_start()
+-> Result<()> {
     let directory = tempfile::tempdir()?;
     issue(directory.path(), 3)?;
     let setting = directory.path().display().to_string();
