@@ -39,7 +39,7 @@ pub fn text(view: &View) -> String {
         let mut gap = "\n\n";
         for issue in issues {
             // The summary may contain it already.
-            if !view.summary.ends_with(&issue.message) {
+            if !text.ends_with(&issue.message) {
                 text.push_str(&format!("{gap}{}", issue.message));
                 gap = "\n";
             }

@@ -99,8 +99,13 @@ impl Announcer {
 
     async fn read(&mut self) -> bool {
         let query = self.replicas.reads.query(ListOwnersRequest {});
-        let Ok(Ok(found)) = timeout(PROBLEM_REQUEST_TIMEOUT, query).await else {
-            return false;
+        let found = match timeout(PROBLEM_REQUEST_TIMEOUT, query).await {
+            Ok(Ok(found)) => found,
+            failed => {
+                let error = failed.ok().and_then(Result::err).map(|error| error.to_string());
+                tracing::debug!(error, "cannot read the owners, will retry");
+                return false;
+            }
         };
         (self.owners, self.known) = (found.owners, found.problems);
         self.read_at = Some(Instant::now());

@@ -23,7 +23,7 @@ const OWNERS: &str = "
     FROM accounts INDEXED BY owners
     LEFT JOIN account_addresses ON account_addresses.user = id
     LEFT JOIN mail_addresses ON mail_addresses.user = id
-    WHERE role = 1 AND active";
+    WHERE role = 1 AND deactivated_slot = 0";
 
 impl Context<'_> {
     pub(crate) fn report_problem(
@@ -41,7 +41,7 @@ impl Context<'_> {
             has_ended,
             text,
         } = command;
-        let query = "SELECT 1 FROM accounts WHERE id = ?1 AND role = 1 AND active";
+        let query = "SELECT 1 FROM accounts WHERE id = ?1 AND role = 1 AND deactivated_slot = 0";
         let is_owner = self.connection.exists(query, [UserId(owner)])?;
         let mut jobs = job_lease::read(self.connection)?;
         let known = jobs.problems.iter().position(|one| one.id == id);
