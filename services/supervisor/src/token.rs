@@ -3,15 +3,16 @@
 
 use std::path::Path;
 use std::str::FromStr;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cluster_client::local::plan::{LOCAL_CLUSTER, certificates, trial_file};
 use cluster_client::local::server_file::Local;
-use cluster_client::local::state::State;
+use cluster_client::local::state::{Lock, State};
 use cluster_client::local::{ca, roster};
+use cluster_client::servers::probe;
 use cluster_client::terminal::shell_word;
 use proto::v1::JoinToken;
 use tls::Pin;
@@ -26,9 +27,27 @@ pub(crate) const LIFETIME: Duration = Duration::from_hours(1);
 /// The default port of `join`.
 pub(crate) const SERVER_PORT: u16 = 1060;
 
-/// Creates a token, and returns the command that uses it. The supervisor then listens for other servers.
-pub fn join_command(data: &Path, lifetime: Duration) -> anyhow::Result<String> {
-    setup::require_tls(&State::require(data)?.plan)?;
+/// The supervisor notices the first token within a second.
+const LISTEN_TIMEOUT: Duration = Duration::from_secs(15);
+
+/// Creates a token, and returns the command that uses it once the supervisor listens for other servers.
+pub async fn join_command(data: &Path, lifetime: Duration) -> anyhow::Result<String> {
+    let plan = State::require(data)?.plan;
+    setup::require_tls(&plan)?;
+    let command = create_command(data, lifetime)?;
+    let (local, port, started) = (Local::require(data)?, plan.server_port(), Instant::now());
+    let (address, authority) = (format!("127.0.0.1:{port}"), local.server().authority);
+    while Lock::is_held(data)? && probe(&address, &authority, &local.own).await.is_none() {
+        anyhow::ensure!(
+            started.elapsed() < LISTEN_TIMEOUT,
+            "this server does not listen on port {port}: `chatterbox logs supervisor` shows why"
+        );
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+    Ok(command)
+}
+
+fn create_command(data: &Path, lifetime: Duration) -> anyhow::Result<String> {
     anyhow::ensure!(
         !trial_file(data).exists(),
         "a trial is only for this computer: end it with `chatterbox up`, which keeps its data"

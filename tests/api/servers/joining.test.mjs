@@ -1,7 +1,7 @@
 // Who may join a cluster, and what a machine hears that may not.
 
 import assert from "node:assert/strict";
-import { readdir, readFile } from "node:fs/promises";
+import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 
@@ -71,6 +71,7 @@ test("joining never deletes accounts", async () => {
   await busy.run("down").output();
   assert.match(await busy.join(await first.invite()).error(), /has a cluster of its own/);
   assert.match(await first.join(await other.invite()).error(), /has a cluster of its own/);
+  await rm(path.join(first.data, "server/joining"), { recursive: true });
 });
 
 test("a server joins with the token on standard input, and a second join changes nothing", async () => {

@@ -63,7 +63,7 @@ pub(crate) async fn run(command: ServerCommand, output: &mut Output) -> anyhow::
     match command {
         ServerCommand::Token { ttl, data } => {
             State::require(&data.data)?.require_current_supervisor(&data.data)?;
-            output.line(&token::join_command(&data.data, ttl)?)?;
+            output.line(&token::join_command(&data.data, ttl).await?)?;
         }
         ServerCommand::Tokens(data) => output.line(&list_tokens(&Local::require(&data.data)?))?,
         ServerCommand::Revoke { id, data } => revoke(&data.data, &id, output).await?,

@@ -303,8 +303,7 @@ fn limits_access_tokens_to_their_scope() {
         let begins = |starts: &str| starts.split(' ').any(|start| path.starts_with(start));
         for (method, operation) in methods.as_object().unwrap() {
             let reads = method == "get" || method == "head";
-            let managed =
-                "/me/ /invitations /hooks /outgoing-hooks /bots /audit /storage /jobs /problems /huddles/";
+            let managed = "/me/ /invitations /hooks /outgoing-hooks /bots /audit /storage /jobs /problems /huddles/";
             let expected = match reads {
                 _ if begins("/admin/ /link-previews /sign-in/ /people/{id}/sign-in") => "all",
                 _ if begins("/export /unclaimed /retention /rooms/{id}/retention") => "all",

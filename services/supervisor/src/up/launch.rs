@@ -96,7 +96,7 @@ pub(super) async fn finish(
         && (server.domain.is_some() || server.advertise.is_some());
     output.line(
         &match invites || roster::is_shared(&Local::require(data)?.roster) {
-            true => welcome::shared(data, invites)?,
+            true => welcome::shared(data, invites).await?,
             false => welcome::local(
                 &State::require(data)?.plan,
                 &args.data.data,

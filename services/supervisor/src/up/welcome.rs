@@ -59,7 +59,7 @@ pub(super) fn local(plan: &Plan, data: &Path, elapsed: Duration) -> String {
 }
 
 /// `invites`: adds the command for further servers, with a new token, unless there are three already.
-pub(super) fn shared(data: &Path, invites: bool) -> anyhow::Result<String> {
+pub(super) async fn shared(data: &Path, invites: bool) -> anyhow::Result<String> {
     let (local, state) = (Local::require(data)?, State::require(data)?);
     let count = roster::members(&local.roster).len();
     let mut text = format!("Ready:  {}\n\n", state.url);
@@ -81,7 +81,7 @@ pub(super) fn shared(data: &Path, invites: bool) -> anyhow::Result<String> {
     if invites && count < 3 {
         text.push_str(&format!(
             "\n\nTo add a server, run this on it within an hour:\n\n  {}",
-            token::join_command(data, token::LIFETIME)?
+            token::join_command(data, token::LIFETIME).await?
         ));
     }
     Ok(text)

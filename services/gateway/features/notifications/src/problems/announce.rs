@@ -102,7 +102,10 @@ impl Announcer {
         let found = match timeout(PROBLEM_REQUEST_TIMEOUT, query).await {
             Ok(Ok(found)) => found,
             failed => {
-                let error = failed.ok().and_then(Result::err).map(|error| error.to_string());
+                let error = failed
+                    .ok()
+                    .and_then(Result::err)
+                    .map(|error| error.to_string());
                 tracing::debug!(error, "cannot read the owners, will retry");
                 return false;
             }
