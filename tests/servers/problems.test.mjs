@@ -134,8 +134,8 @@ labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
   await check(
     "a broken archive",
     async () => {
-      await first.run("chatterbox backup keygen --output /root/key");
-      const key = (await first.run("chatterbox backup keygen --confirm /root/key")).trim();
+      await first.run("chatterbox backup keygen --output /srv/key");
+      const key = (await first.run("chatterbox backup keygen --confirm /srv/key")).trim();
       await first.run("chmod 500 /var/backups/chatterbox-archive");
       await first.run(`chatterbox set archive_to=/var/backups/chatterbox-archive backup_recipients=${key}`);
     },
@@ -172,7 +172,7 @@ labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
   });
 
   await t.test("each command finds the package's data", async () => {
-    for (const command of ["verify", "user list", "backup /root/backup", "settings", "node list"])
+    for (const command of ["verify", "user list", "backup /srv/backup", "settings", "node list"])
       await second.run(`chatterbox ${command}`);
   });
 });

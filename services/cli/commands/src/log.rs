@@ -388,9 +388,9 @@ mod tests {
                         create_hook.1 create_outgoing_hook.1 create_outgoing_hook.4 create_room.1 \
                         create_session.3 create_token.2 delete_emoji.1 edit_message.3 \
                         open_direct_room.1 post_message.2 record_bot.5 record_transfer.2 \
-                        remind_of_message.2 remove_reaction.3 rename_room.2 schedule_message.2 \
-                        set_bot_permissions.2 set_language.1 set_sign_up_mode.2 set_topic.2 \
-                        start_session.2 write_stream.5";
+                        remind_of_message.2 remove_reaction.3 rename_room.2 report_problem.2 \
+                        schedule_message.2 set_bot_permissions.2 set_language.1 \
+                        set_sign_up_mode.2 set_topic.2 start_session.2 write_stream.5";
         assert_eq!(printed.join(" "), expected);
     }
 

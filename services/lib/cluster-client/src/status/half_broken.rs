@@ -126,7 +126,10 @@ fn of_storage(replica: &Replica) -> Vec<Issue> {
         add(
             "trouble",
             format!(": {trouble}"),
-            "if this persists, see docs/runbooks/bug.md",
+            match trouble.contains("docs/runbooks/") {
+                true => "if this persists, follow that runbook",
+                false => "if this persists, see docs/runbooks/bug.md",
+            },
         );
     }
     if replica.no_space {

@@ -220,6 +220,7 @@ gateway-1  ready            2  127.0.0.1:1050";
         view.replicas[0].no_space = true;
         view.replicas[2].why = Some("log.db is damaged".to_owned());
         view.replicas[2].remedy = Some("start on an empty directory".to_owned());
+        view.issues = super::super::half_broken::of_replicas(&view.replicas, &[1, 2, 3]);
         let shown = text(&view);
         for message in [
             "nearly full",

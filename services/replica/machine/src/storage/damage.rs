@@ -34,6 +34,12 @@ use crate::storage::{checksum, event_rows, fingerprints, open, schema, tables};
 /// The small tables that a replica reads before it can vote.
 const START_TABLES: [&str; 5] = ["applied", "clock", "nodes", "rules", "watched"];
 
+/// The tables that grow with the history. The others decide who may do what, and which `seq` comes next.
+const HISTORY_TABLES: &str =
+    "audit dedupe events file_chunks files hourly_counts imported_entries imported_runs
+    link_previews mentions message_calls message_states packed_events poll_votes polls reactions
+    recent_answers removed_messages thread_markers thread_replies user_events";
+
 /// Tables whose keys are event ids.
 const EVENT_TABLES: [&str; 2] = ["events", "user_events"];
 
@@ -227,6 +233,21 @@ pub(crate) fn failing_events(connection: &Connection) -> Result<FailingEvents, S
 pub(crate) fn check_structure(connection: &Connection, path: &Path) -> Result<(), Error> {
     schema::check(connection, path, "PRAGMA integrity_check(1)")?;
     fingerprints::require_true(connection, path)
+}
+
+/// Like [`check_structure`], but its duration does not grow with the history.
+pub(crate) fn check_without_history(connection: &Connection, path: &Path) -> Result<(), Error> {
+    let is_checked = |table: &tables::Table| {
+        !HISTORY_TABLES
+            .split_whitespace()
+            .any(|name| name == table.name)
+    };
+    let all = tables::all().map_err(|source| Error::sqlite("check", path, source))?;
+    for table in all.iter().filter(|table| is_checked(table)) {
+        let pragma = format!("PRAGMA integrity_check({})", table.name);
+        schema::check(connection, path, &pragma)?;
+    }
+    fingerprints::require_true_of(connection, path, is_checked)
 }
 
 pub(crate) fn require_events_intact(connection: &Connection) -> Result<(), StorageError> {

@@ -136,19 +136,31 @@ pub(crate) fn sum(connection: &Connection, table: &Table) -> rusqlite::Result<i6
 
 /// Checks each table that has a fingerprint. The caller must be in a transaction if the file is in use.
 pub(crate) fn require_true(connection: &Connection, path: &Path) -> Result<(), Error> {
-    let outdated = find_outdated(connection).map_err(|error| error.at("check", path))?;
+    require_true_of(connection, path, |_| true)
+}
+
+pub(crate) fn require_true_of(
+    connection: &Connection,
+    path: &Path,
+    is_checked: fn(&Table) -> bool,
+) -> Result<(), Error> {
+    let outdated =
+        find_outdated(connection, is_checked).map_err(|error| error.at("check", path))?;
     outdated.map_or(Ok(()), |table| {
         let found = format!("the table {table} does not match its fingerprint");
         Err(Error::wrong_rows(path, found))
     })
 }
 
-fn find_outdated(connection: &Connection) -> Result<Option<&'static str>, StorageError> {
+fn find_outdated(
+    connection: &Connection,
+    is_checked: fn(&Table) -> bool,
+) -> Result<Option<&'static str>, StorageError> {
     let applied = schema::read_applied(connection)?;
     if stored_applied(connection).is_some_and(|stored| stored != applied) {
         return Ok(Some("applied"));
     }
-    for table in tables::all()? {
+    for table in tables::all()?.iter().filter(|table| is_checked(table)) {
         if let Some(stored) = stored_sum(connection, table)
             && stored != sum(connection, table)?
         {

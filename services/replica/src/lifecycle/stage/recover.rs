@@ -136,13 +136,14 @@ pub(crate) fn set_state_aside(data: &Path, found: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Reads a small state completely, and keeps a copy if it is damaged. Replicas that stopped together then have
-/// copies of the same slot, however far each of them can still apply the log.
+/// Reads a small state completely, and a large one without its history. Keeps a copy if it is damaged. Replicas that
+/// stopped together then have copies of the same slot, however far each of them can still apply the log.
 fn find_damage(machine: &Machine, state: &Path) -> Option<(machine::Error, Option<Slot>)> {
-    if machine::occupied_bytes(state) > CHECKED_AT_START_BYTES_MAX {
-        return None;
-    }
-    let checked = machine.reader().and_then(|mut reader| reader.check_pages());
+    let check = match machine::occupied_bytes(state) > CHECKED_AT_START_BYTES_MAX {
+        true => machine::Reader::check_without_history,
+        false => machine::Reader::check_pages,
+    };
+    let checked = machine.reader().and_then(|mut reader| check(&mut reader));
     let found = checked.err().filter(machine::Error::is_replaceable)?;
     Some((found, machine::salvage::keep_copy(state).ok()))
 }

@@ -25,6 +25,7 @@ pub struct Watch(Arc<Shared>);
 #[derive(Debug)]
 struct Shared {
     checker: Checker,
+    replicas: Replicas,
     /// The latest check, and when it ended. It is locked while a check runs.
     latest: Mutex<Option<(Instant, Arc<Findings>)>>,
     is_failing: AtomicBool,
@@ -42,6 +43,7 @@ impl Watch {
         let can_check = program.is_some();
         let watch = Self(Arc::new(Shared {
             checker: Checker::new(program, options),
+            replicas: replicas.clone(),
             latest: Mutex::default(),
             is_failing: AtomicBool::new(false),
         }));
@@ -61,7 +63,9 @@ impl Watch {
 
     /// Whether there is an outage, or a warning that has lasted.
     pub(super) fn is_failing(&self) -> bool {
-        self.0.is_failing.load(Ordering::Relaxed)
+        // The gateway knows of an outage before the next check.
+        let view = self.0.replicas.cluster.view();
+        view.lasting_send_problem().is_some() || self.0.is_failing.load(Ordering::Relaxed)
     }
 
     async fn check(&self) -> Arc<Findings> {

@@ -75,6 +75,11 @@ impl Reader {
         })
     }
 
+    /// Checks the tables that do not grow with the history, such as accounts, rooms and members.
+    pub fn check_without_history(&mut self) -> Result<(), Error> {
+        self.check_one_version(damage::check_without_history)
+    }
+
     /// Checks only SQLite's own structure and the fingerprints, so a bug in our rules cannot make it fail.
     pub fn check_structure(&mut self) -> Result<(), Error> {
         self.check_one_version(damage::check_structure)

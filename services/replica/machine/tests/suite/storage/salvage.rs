@@ -238,9 +238,10 @@ fn proves_that_a_destroyed_page_or_part_of_it_had_no_rows() {
 /// The pages have valid checksums, as after a write that the disk has lost.
 #[test]
 fn does_not_copy_an_outdated_page() {
-    for change in [
-        "UPDATE rooms SET head = head - 1",
-        "DELETE FROM events WHERE seq = 20",
+    for (change, is_history) in [
+        ("UPDATE rooms SET head = head - 1", false),
+        ("DELETE FROM members", false),
+        ("DELETE FROM events WHERE seq = 20", true),
     ] {
         let outdated = changed(&STATES.latest, change);
         let directory = tempfile::tempdir().unwrap();
@@ -248,7 +249,9 @@ fn does_not_copy_an_outdated_page() {
         fs::write(&path, &outdated).unwrap();
         let error = snapshot::make(&path, directory.path()).unwrap_err();
         assert!(error.finding().contains("fingerprint"), "{error}");
-        assert!(Reader::open(&path).unwrap().check_pages().is_err());
+        let mut reader = Reader::open(&path).unwrap();
+        assert!(reader.check_pages().is_err());
+        assert_eq!(reader.check_without_history().is_ok(), is_history);
         assert!(merge(std::slice::from_ref(&outdated), Tolerance::SafeLosses).is_err());
         assert_whole(&[outdated, without_root(&STATES.latest, "accounts")]);
     }
