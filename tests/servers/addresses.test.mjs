@@ -34,7 +34,9 @@ labTest("addresses that change in a power cut heal without a command", {}, async
     const started = Date.now();
     await Promise.all(hosts.map((host) => host.powerOn()));
     await chat(lab, hosts, ann, what);
-    t.diagnostic(`${what}: users can send at every server ${Date.now() - started} ms after the power is back`);
+    t.diagnostic(
+      `${what}: users can send at every server ${Date.now() - started} ms after the power is back`,
+    );
     assert.ok(Date.now() - started < HEALED_MS);
     await settled(hosts);
   }
@@ -73,7 +75,9 @@ labTest("a clone does not take its original's place, and can join as a new serve
     return copy;
   }
   const isHeld = (copy) =>
-    until(`${copy.name} to be a copy`, async () => /is a copy of the server chat-2/.test((await copy.status()).words));
+    until(`${copy.name} to be a copy`, async () =>
+      /is a copy of the server chat-2/.test((await copy.status()).words),
+    );
 
   await original.powerOff();
   const exact = await clone("exact", ["/var/lib/chatterbox", "/etc/machine-id"]);

@@ -28,7 +28,10 @@ class Owner {
 
   /** Waits for an email about a problem, and returns its cause and the commands of its remedy. */
   async hearsOf(pattern) {
-    const { body } = await this.#email((text) => text.includes("has a problem") && pattern.test(text), pattern);
+    const { body } = await this.#email(
+      (text) => text.includes("has a problem") && pattern.test(text),
+      pattern,
+    );
     const [, cause, remedy] = /has a problem: (.*)\n\nWhat to do: (.*)/.exec(body);
     this.t.diagnostic(`${cause} => ${remedy}`);
     // The lab's commands run as root, and it has no sudo.
@@ -39,9 +42,14 @@ class Owner {
   async hearsEndOf({ cause }) {
     await this.#email((text) => text.includes(`has ended: ${cause}`), `the end of ${cause}`);
     await eventually(async () => {
-      const texts = await this.client.texts((await this.client.rooms()).find(({ kind }) => kind === "direct"));
+      const texts = await this.client.texts(
+        (await this.client.rooms()).find(({ kind }) => kind === "direct"),
+      );
       for (const words of ["has a problem", "has ended"])
-        assert.ok(texts.some((text) => text.includes(`${words}: ${cause}`)), texts.join("\n"));
+        assert.ok(
+          texts.some((text) => text.includes(`${words}: ${cause}`)),
+          texts.join("\n"),
+        );
     }, TIMEOUT_MS);
   }
 
@@ -55,7 +63,9 @@ class Owner {
 }
 
 const uptime = (host) =>
-  host.run(`curl --silent --insecure --output /dev/null --write-out '%{http_code}' --resolve ${DOMAIN}:443:127.0.0.1 https://${DOMAIN}/health/cluster`);
+  host.run(
+    `curl --silent --insecure --output /dev/null --write-out '%{http_code}' --resolve ${DOMAIN}:443:127.0.0.1 https://${DOMAIN}/health/cluster`,
+  );
 
 labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
   const hosts = await startServers(lab, { diskMib: 1024 });
@@ -101,7 +111,9 @@ labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
       await third.run(`systemctl stop chatterbox; cat /dev/zero >${DATA}/filler || true`);
       await third.powerOff();
       await third.powerOn();
-      await eventually(async () => assert.match((await third.attempt("chatterbox status")).output, /disk of chat-3 is full/));
+      await eventually(async () =>
+        assert.match((await third.attempt("chatterbox status")).output, /disk of chat-3 is full/),
+      );
     },
     /disk of chat-3 is full/,
     () => third.run(`rm ${DATA}/filler`),
@@ -123,12 +135,19 @@ labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
 
   await check(
     "a service that does not start",
-    () => third.run(`chmod 000 ${DATA}/r?; pkill -KILL -f 'chatterbox replica'`),
+    () => third.run(`chmod 000 ${DATA}/r?; pkill -KILL -f 'chatterbox [r]eplica'`),
     /the replica on chat-3 does not respond/,
     async ([logs]) => {
       assert.match(await third.run(logs), /[Pp]ermission denied/);
       await third.run(`chmod 700 ${DATA}/r?`);
     },
+  );
+
+  await check(
+    "metrics at an address that the server does not have",
+    () => first.run("chatterbox set gateway.metrics=192.0.2.99:1100 replica.metrics=192.0.2.99:1090"),
+    /chat-1 serves no metrics at 192\.0\.2\.99/,
+    ([set]) => first.run(set),
   );
 
   await check(
@@ -172,7 +191,17 @@ labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
   });
 
   await t.test("each command finds the package's data", async () => {
+    await second.run(`echo '${await first.run("cat /srv/key")}' >/srv/key`);
     for (const command of ["verify", "user list", "backup /srv/backup", "settings", "node list"])
       await second.run(`chatterbox ${command}`);
+  });
+
+  await t.test("a restored copy does not act in the name of its running original", async () => {
+    await second.run(
+      "chatterbox restore /srv/backup --identity /srv/key --data /srv/copy --port 2050 --base-port 2061",
+    );
+    const printed = await second.run("chatterbox up --data /srv/copy");
+    assert.match(printed, /Another server still answers at chat\.example\.org/);
+    assert.match(await second.run("chatterbox settings --data /srv/copy"), /domain +- .*smtp_url +- /s);
   });
 });

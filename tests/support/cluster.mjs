@@ -286,13 +286,14 @@ export class Cluster {
    * Starts a gateway outside the supervisor, which competes for the lease on jobs. Returns a function that kills it.
    * @returns {Promise<() => Promise<void>>}
    */
-  async addGateway() {
+  async addGateway(env = {}) {
     const gateway = spawn(this.program, ["gateway"], {
       env: {
         ...this.#environment(),
         CHATTERBOX_GATEWAY_LISTEN: `127.0.0.1:${this.port + 18}`,
         CHATTERBOX_GATEWAY_MEMBERSHIP: `http://${(await this.state()).membership}`,
         CHATTERBOX_GATEWAY_TLS: path.join(this.data, "tls", "gateway"),
+        ...env,
       },
       stdio: "ignore",
     });

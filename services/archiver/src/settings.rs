@@ -85,7 +85,7 @@ pub fn check_environment() -> anyhow::Result<()> {
         "CHATTERBOX_ARCHIVE_BASE_EVERY",
     ];
     window_options(names.map(|name| std::env::var(name).ok()))?;
-    open_store(&std::env::var("CHATTERBOX_ARCHIVE_TO")?).map(drop)
+    std::env::var("CHATTERBOX_ARCHIVE_TO").map_or(Ok(()), |to| open_store(&to).map(drop))
 }
 
 fn open_store(location: &str) -> anyhow::Result<Store> {

@@ -5,13 +5,23 @@ use std::path::Path;
 use archive::StateReader;
 use cluster_client::args::ClusterArgs;
 use cluster_client::backup::record;
+use cluster_client::http;
 use cluster_client::local::plan::REPLICAS_MAX;
 use cluster_client::local::roster;
 use cluster_client::local::server_file::Local;
-use cluster_client::local::settings::{ARCHIVE_TO, PUBLIC_TLS, Scope, scope};
+use cluster_client::local::settings::{ARCHIVE_TO, COPY_TO, PUBLIC_TLS, Scope, scope};
+use cluster_client::local::state::State;
+use cluster_client::terminal::Output;
 use prost::Message as _;
 use proto::v1::record_backup::Kind;
 use proto::v1::{SavedSettings, SharedSettings};
+
+/// The settings with which a copy would reach the users or the backups of its original.
+const OUTWARD: [&str; 3] = [
+    COPY_TO,
+    "CHATTERBOX_GATEWAY_MAIL_FROM",
+    "CHATTERBOX_GATEWAY_SMTP_URL",
+];
 
 /// Writes the settings to the log, unless this server has done so already.
 pub(crate) async fn save(data: &Path) -> anyhow::Result<()> {
@@ -47,10 +57,15 @@ pub(crate) async fn save(data: &Path) -> anyhow::Result<()> {
     })
 }
 
-/// Gives a new roster the settings that the replicas in `data` have, as after a restore. Returns whether there are any.
+/// Gives a new roster the settings that the replicas in `data` have, as after a restore.
 ///
-/// The archive stays off, because this may be a test copy of a cluster that is still writing to it.
-pub(crate) fn restore(data: &Path, local: &mut Local) -> bool {
+/// The archive stays off, because this may be a test copy of a cluster that is still writing to it. If the domain shows
+/// that it is one, so does everything else that would act in the name of the original.
+pub(crate) async fn restore(
+    data: &Path,
+    local: &mut Local,
+    output: &mut Output,
+) -> anyhow::Result<()> {
     let read = |slot: u16| {
         let state = data.join(format!("r{slot}")).join("state.db");
         let bytes = StateReader::open(state).ok()?.server_settings().ok()?;
@@ -61,12 +76,23 @@ pub(crate) fn restore(data: &Path, local: &mut Local) -> bool {
         values,
     }) = (1..=REPLICAS_MAX).find_map(read)
     else {
-        return false;
+        return Ok(());
     };
-    let voters = roster::settings(&local.roster).voters;
-    local.roster.settings = Some(SharedSettings { voters, ..shared });
+    output.line("Using the settings that the data contains: see `chatterbox settings`.")?;
+    let is_copy = is_served_elsewhere(&shared.domain, data).await;
+    if is_copy {
+        output.line(&format!(
+            "Another server still answers at {0}, so this cluster starts without the domain, email and copy_to. If \
+             it replaces that server, run `chatterbox set domain={0}` with those settings.",
+            shared.domain
+        ))?;
+    } else {
+        let voters = roster::settings(&local.roster).voters;
+        local.roster.settings = Some(SharedSettings { voters, ..shared });
+    }
     for setting in values {
         let applies = match scope(&setting.name) {
+            Some(Scope::Cluster) if OUTWARD.contains(&setting.name.as_str()) => !is_copy,
             Some(Scope::Cluster) => setting.name != ARCHIVE_TO,
             // The others name addresses and directories of the old machine.
             _ => {
@@ -78,5 +104,11 @@ pub(crate) fn restore(data: &Path, local: &mut Local) -> bool {
             local.set(&setting.name, &setting.value, "the restored data");
         }
     }
-    true
+    Ok(())
+}
+
+/// Whether the domain leads to a working cluster other than the one in `data`.
+async fn is_served_elsewhere(domain: &str, data: &Path) -> bool {
+    let runs_here = State::require(data).is_ok_and(|state| !state.running(data).is_empty());
+    !domain.is_empty() && !runs_here && http::is_ready(&format!("https://{domain}")).await
 }

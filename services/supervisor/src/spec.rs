@@ -8,7 +8,7 @@ use cluster_client::local::plan::{
     LOCAL_CLUSTER, Plan, PlannedProcess, REPLICAS_MAX, certificates, log_file,
 };
 use cluster_client::local::server_file::{Local, https_directory};
-use cluster_client::local::settings::{COPY_TO, Environment, OF_BACKUPS};
+use cluster_client::local::settings::{AWS_IDENTITY, COPY_TO, Environment, OF_BACKUPS, variables};
 use cluster_client::local::state::{Process, State};
 use cluster_client::local::{ca, roster};
 use proto::v1::roster_server;
@@ -37,6 +37,13 @@ impl Spec {
     pub(crate) fn command(&self) -> Command {
         let mut command = Command::new(&self.program);
         command.args(&self.args);
+        let is_stored = |name: &&str| self.env.get(*name).is_some_and(|value| !value.is_empty());
+        if AWS_IDENTITY.iter().any(is_stored) {
+            // An inherited token or endpoint does not belong to these credentials.
+            for name in variables().keys().filter(|name| name.starts_with("AWS_")) {
+                command.env_remove(name);
+            }
+        }
         for (name, value) in &self.env {
             match value.as_str() {
                 "" => command.env_remove(name),

@@ -40,7 +40,9 @@ test("a healthy cluster is silent, and only admins see the list", async () => {
 test("an owner is told once, also by gateways that restart meanwhile", async () => {
   const [follower] = await cluster.followers();
   await cluster.pause(follower);
-  const [began, ended] = ["has a problem", "has ended"].map((words) => new RegExp(`${words}: ${follower} at .* not respond`));
+  const [began, ended] = ["has a problem", "has ended"].map(
+    (words) => new RegExp(`${words}: ${follower} at .* not respond`),
+  );
   await until("an email", () => emailsAbout(began).length > 0);
   await untilUptime(503);
   assert.doesNotMatch(await (await uptime()).text(), /127\.0\.0\.1/);
@@ -55,7 +57,10 @@ test("an owner is told once, also by gateways that restart meanwhile", async () 
   await eventually(async () => {
     const texts = await messagesOf(owner);
     for (const pattern of [began, ended])
-      assert.deepEqual([texts.filter((text) => pattern.test(text)).length, emailsAbout(pattern).length], [1, 1]);
+      assert.deepEqual(
+        [texts.filter((text) => pattern.test(text)).length, emailsAbout(pattern).length],
+        [1, 1],
+      );
   });
   assert.deepEqual(await messagesOf(admin), []);
 });
@@ -70,4 +75,22 @@ test("without a quorum the email comes at once, and the message afterwards", asy
     assert.match((await messagesOf(owner)).join(), /has a problem: no quorum.*has ended: no quorum/s),
   );
   await untilUptime(200);
+});
+
+test("another gateway tells the owner if the first one does not", async (t) => {
+  t.after(
+    await cluster.addGateway({
+      CHATTERBOX_GATEWAY_NAME: "a",
+      CHATTERBOX_GATEWAY_PROBLEM_AFTER_SECONDS: "3600",
+    }),
+  );
+  await until("the gateway", async () =>
+    (await cluster.status()).gateways.some((one) => one.name === "a" && one.can_send),
+  );
+  const [follower] = await cluster.followers();
+  const told = () => emailsAbout(new RegExp(`has a problem: ${follower} at `)).length;
+  const before = told();
+  await cluster.pause(follower);
+  await until("an email", () => told() > before);
+  await cluster.resume(follower);
 });

@@ -18,7 +18,8 @@ const ann = await server.signUpOwner("Ann");
 
 const set = (...assignments) => server.run("set", ...assignments);
 const settings = (one = server) => one.run("settings").output();
-const pids = async () => Object.fromEntries((await server.state()).processes.map(({ name, pid }) => [name, pid]));
+const pids = async () =>
+  Object.fromEntries((await server.state()).processes.map(({ name, pid }) => [name, pid]));
 const sendsEmail = async (client) =>
   (await client.ok("POST", "/jobs/test-mail", { email: "ann@example.org" })).sent;
 
@@ -39,6 +40,9 @@ test("an invalid value changes nothing, and its error names the cause", async ()
     [["public_tls=/nowhere"], /public_tls.*tls\.crt/s],
     [["archive_to=/mnt/archive"], /backup keygen/],
     [["file_storage=s3://bucket/files"], /credentials/],
+    [["copy_to=s3:/typo"], /s3:\/\/BUCKET/],
+    [["archive_window=banana"], /banana/],
+    [["aws_acess_key_id=hunter2"], /did you mean `aws_access_key_id`/],
     [["domain=192.0.2.1"], /DNS name/],
   ]) {
     const error = await set(...assignments).error();
@@ -51,7 +55,10 @@ test("an invalid value changes nothing, and its error names the cause", async ()
 test("a change restarts only the service that has the setting, and no secret is shown", async () => {
   const before = await pids();
   const values = [`smtp_url=${mail.url}`, "mail_from=chat@example.org", `public_url=${server.url}`];
-  assert.match(await set(...values, "turn_secret=hunter2", "turn_urls=turn:localhost").output(), /Applied on/);
+  assert.match(
+    await set(...values, "turn_secret=hunter2", "turn_urls=turn:localhost").output(),
+    /Applied on/,
+  );
   assert.equal(await sendsEmail(ann), true);
   const now = await pids();
   assert.deepEqual(

@@ -125,7 +125,9 @@ fn needs_certificate(command: &Command) -> bool {
         | Command::Supervise(_)
         | Command::ReplayBatch { .. }
         | Command::Archive(
-            ArchiveCommand::List(_) | ArchiveCommand::Check(_) | ArchiveCommand::CheckSettings,
+            ArchiveCommand::List(_)
+            | ArchiveCommand::Check(_)
+            | ArchiveCommand::CheckSettings { .. },
         ) => false,
         Command::Backup(args) => args.command.is_none(),
         _ => true,

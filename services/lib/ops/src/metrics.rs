@@ -111,7 +111,20 @@ pub async fn serve_async<F: Future<Output = ()> + Send + 'static>(
     if listen.is_empty() {
         return Ok(());
     }
-    let listener = crate::net::bind(listen, setting).await?;
+    let listener = match crate::net::bind(listen, setting).await {
+        // The machine's address has changed, which must not take the chat down.
+        Err(crate::net::Error::Other { source, .. })
+            if source.kind() == std::io::ErrorKind::AddrNotAvailable =>
+        {
+            tracing::error!(
+                address = listen,
+                setting,
+                "not serving metrics, because this machine does not have that address"
+            );
+            return Ok(());
+        }
+        bound => bound?,
+    };
     tracing::info!(address = listen, "serving metrics");
     register_build_info(&mut registry);
     let shared = Arc::new((registry, refresh));

@@ -129,24 +129,24 @@ impl Servers for Rpc {
     }
 }
 
-/// The services of the other servers that accept no TCP connection from here.
+/// The services that accept no TCP connection from here. Its own ones tell a stopped service from a firewall.
 async fn closed_ports(shared: &Shared) -> Vec<String> {
     let Local { own, roster, .. } = shared.local();
     let others = roster::members(&roster)
         .into_iter()
         .filter(|one| one.id != own);
-    let mut addresses: Vec<String> = others.map(roster::address).collect();
+    let mut services: Vec<_> = others.map(|one| (one.clone(), one.port)).collect();
     for (server, mut ports) in shared.replica_ports(MEMBERSHIP_DOWN_AFTER) {
-        if server.id != own {
-            ports.push(roster::membership_port(&server));
-            addresses.extend(ports.iter().map(|port| format!("{}:{port}", server.host)));
-        }
+        ports.push(roster::membership_port(&server));
+        services.extend(ports.into_iter().map(|port| (server.clone(), port)));
     }
-    let closed = join_all(addresses.into_iter().map(if_closed)).await;
+    let check = |(server, port)| if_closed(shared, server, port);
+    let closed = join_all(services.into_iter().map(check)).await;
     closed.into_iter().flatten().collect()
 }
 
-async fn if_closed(address: String) -> Option<String> {
-    let connected = timeout(PORT_CHECK_TIMEOUT, TcpStream::connect(address.clone())).await;
-    (!matches!(connected, Ok(Ok(_)))).then_some(address)
+async fn if_closed(shared: &Shared, server: proto::v1::RosterServer, port: u32) -> Option<String> {
+    let address = format!("{}:{port}", shared.host_of(&server));
+    let connected = timeout(PORT_CHECK_TIMEOUT, TcpStream::connect(address)).await;
+    (!matches!(connected, Ok(Ok(_)))).then(|| format!("{}:{port}", server.host))
 }

@@ -6,12 +6,16 @@ use std::process::Stdio;
 
 use anyhow::{Context as _, ensure};
 use cluster_client::local::kind::Kind;
-use cluster_client::local::plan::Plan;
+use cluster_client::local::plan::{Plan, REPLICAS_MAX};
 use cluster_client::local::roster;
 use cluster_client::local::server_file::Local;
-use cluster_client::local::settings::{ARCHIVE_TO, Environment, RECIPIENTS, variables};
+use cluster_client::local::settings::{
+    ARCHIVE_TO, COPY_TO, Environment, FILE_STORAGE, RECIPIENTS, variables,
+};
 use futures_util::future::try_join_all;
+use tokio::process::Command;
 
+use crate::slots;
 use crate::spec::{Planner, Spec};
 
 /// One setting of a service.
@@ -35,6 +39,18 @@ pub(crate) async fn validate(data: &Path, plan: &Plan, local: &Local) -> anyhow:
     if let Some(directory) = local.look_up(Kind::Gateway, "public_tls") {
         tls::Public::check(Path::new(&directory)).context("the setting public_tls")?;
     }
+    let is_in_bucket = |slot| {
+        slots::directory(data, slot)
+            .join(archive::BUCKET_FILE)
+            .exists()
+    };
+    let is_turned_off = local.setting(FILE_STORAGE).is_some()
+        && local.look_up(Kind::Replica, "file_storage").is_none();
+    ensure!(
+        !is_turned_off || !(1..=REPLICAS_MAX).any(is_in_bucket),
+        "file_storage ({FILE_STORAGE}) cannot be empty, because the uploaded files are only in the bucket. To move \
+         them back to the disks, see docs/operate/s3.md"
+    );
     let archives = local.value(ARCHIVE_TO).is_some();
     if let Some(keys) = local.value(RECIPIENTS) {
         archive::encryption::Recipients::parse(keys)?;
@@ -63,6 +79,24 @@ pub(crate) async fn validate(data: &Path, plan: &Plan, local: &Local) -> anyhow:
     try_join_all(specs(data, plan, local, archives)?.into_iter().map(run))
         .await
         .map(drop)
+}
+
+/// Fails if a setting of the backups is invalid, or a bucket cannot be listed. A start must work offline, so only
+/// `set` checks this.
+pub(super) async fn storage(local: &Local) -> anyhow::Result<()> {
+    let archive = local.value(ARCHIVE_TO).filter(|to| to.starts_with("s3:"));
+    let files = local.look_up(Kind::Replica, "file_storage");
+    let buckets = [archive, local.value(COPY_TO), files.as_deref()];
+    let mut command = Command::new(std::env::current_exe()?);
+    command
+        .args(["archive", "check-settings", "--"])
+        .args(buckets.into_iter().flatten());
+    for name in variables().keys() {
+        command.env_remove(name);
+    }
+    let mut settings = local.environment();
+    settings.retain(|_, value| !value.is_empty());
+    output_of(command.envs(settings)).await.map(drop)
 }
 
 /// With their sources and the CA's certificate, they must fit into the roster and into the log's 64 KiB.
@@ -105,8 +139,11 @@ async fn run(mut spec: Spec) -> anyhow::Result<String> {
         .collect();
     env.append(&mut spec.env);
     spec.env = env;
-    let output = spec
-        .command()
+    output_of(&mut spec.command()).await
+}
+
+async fn output_of(command: &mut Command) -> anyhow::Result<String> {
+    let output = command
         .env_remove(crate::args::TRIAL_VARIABLE)
         .stdin(Stdio::null())
         .output()

@@ -7,6 +7,23 @@ use cluster_client::local::settings::{OF_BACKUPS, scope};
 /// The settings of automatic HTTPS, which have no variables.
 pub(super) const OF_HTTPS: [&str; 4] = ["domain", "acme_email", "acme_directory", "acme_ca"];
 
+/// The variables that the crate `bucket` reads.
+const OF_S3: &str = "AWS_ACCESS_KEY_ID AWS_CONFIG_FILE AWS_CONTAINER_AUTHORIZATION_TOKEN
+    AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE AWS_CONTAINER_CREDENTIALS_FULL_URI
+    AWS_CONTAINER_CREDENTIALS_RELATIVE_URI AWS_CONTAINER_SERVICE_ENDPOINT AWS_DEFAULT_REGION
+    AWS_EC2_METADATA_DISABLED AWS_EC2_METADATA_SERVICE_ENDPOINT AWS_ENDPOINT_URL AWS_ENDPOINT_URL_S3
+    AWS_ENDPOINT_URL_STS AWS_PROFILE AWS_REGION AWS_ROLE_ARN AWS_ROLE_SESSION_NAME
+    AWS_S3_ADDRESSING_STYLE AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN AWS_SHARED_CREDENTIALS_FILE
+    AWS_WEB_IDENTITY_TOKEN_FILE";
+
+/// Whether the value of a variable that belongs to no service may be shown.
+pub(super) fn is_public(variable: &str, value: &str) -> bool {
+    let is_known =
+        !variable.starts_with("AWS_") || OF_S3.split_whitespace().any(|one| one == variable);
+    let has_password = value.contains("://") && value.contains('@');
+    is_known && !has_password && !variable.contains("SECRET") && !variable.ends_with("_TOKEN")
+}
+
 /// The long name of a variable's setting.
 pub(super) fn long(variable: &str) -> String {
     let of_service = |kind: Kind| {
@@ -24,11 +41,8 @@ pub(super) fn long(variable: &str) -> String {
 /// The variable that an operator means. `known`: those of the services.
 pub(super) fn resolve(typed: &str, known: &[String]) -> anyhow::Result<String> {
     let name = typed.trim().to_lowercase().replace('-', "_");
-    let is_word = name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
     if OF_HTTPS.contains(&name.as_str()) {
         return Ok(name);
-    } else if name.starts_with("aws_") && is_word {
-        return Ok(name.to_uppercase());
     }
     let files = Kind::SERVICES.map(|kind| format!("{}CONFIG", kind.prefix()));
     let all: Vec<&str> = known
@@ -36,6 +50,7 @@ pub(super) fn resolve(typed: &str, known: &[String]) -> anyhow::Result<String> {
         .chain(&files)
         .map(String::as_str)
         .chain(OF_BACKUPS)
+        .chain(OF_S3.split_whitespace())
         .collect();
     let short = |variable: &str| {
         long(variable)
@@ -98,6 +113,7 @@ mod tests {
         for (name, expected) in [
             ("archive_to", "CHATTERBOX_ARCHIVE_TO"),
             ("aws_region", "AWS_REGION"),
+            ("aws_regoin", "did you mean `aws_region`"),
             ("metrics", "use gateway.metrics or replica.metrics"),
             ("listen", "the supervisor chooses"),
             ("smtp_uri", "did you mean `smtp_url`"),

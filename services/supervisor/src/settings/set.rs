@@ -5,13 +5,13 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, ensure};
 use cluster_client::args::ClusterArgs;
 use cluster_client::backup::record;
-use cluster_client::local::plan::{REPLICAS_MAX, trial_file};
+use cluster_client::local::plan::trial_file;
 use cluster_client::local::roster;
 use cluster_client::local::server_file::Local;
-use cluster_client::local::settings::{ARCHIVE_TO, FILE_STORAGE};
+use cluster_client::local::settings::{ARCHIVE_TO, FILE_STORAGE, OF_BACKUPS};
 use cluster_client::local::state::{Lock, State};
 use cluster_client::terminal::Output;
 use cluster_client::{remote, servers};
@@ -20,7 +20,7 @@ use proto::v1::{RosterServer, SyncRosterRequest};
 
 use super::{check, names, show};
 use crate::args::{self, ServerArgs, SetArgs};
-use crate::{archiving, saved, setup, slots};
+use crate::{archiving, saved, setup};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -31,7 +31,7 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
     if Local::load(&data)?.is_none() {
         // A restored cluster, before its first start.
         let mut local = setup::create(&data, &state.plan)?;
-        saved::restore(&data, &mut local);
+        saved::restore(&data, &mut local, output).await?;
         local.save(&data)?;
     }
     let before = Local::require(&data)?;
@@ -48,7 +48,7 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
         changes.push(parse(assignment, &known, output)?);
     }
     let mut after = before.clone();
-    apply(&mut after, &changes, &data)?;
+    apply(&mut after, &changes)?;
     if roster::is_shared(&after.roster) {
         setup::require_tls(&state.plan)?;
         ensure!(
@@ -59,7 +59,15 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
     check::validate(&data, &state.plan, &after)
         .await
         .context("nothing was changed")?;
-    Local::update(&data, |local| apply(local, &changes, &data))?;
+    let is_about_storage = |(name, _): &(String, String)| {
+        name.starts_with("AWS_") || name == FILE_STORAGE || OF_BACKUPS.contains(&name.as_str())
+    };
+    if changes.iter().any(is_about_storage) {
+        check::storage(&after)
+            .await
+            .context("nothing was changed")?;
+    }
+    Local::update(&data, |local| apply(local, &changes))?;
     let is_changed = |name: &str| {
         changes
             .iter()
@@ -117,7 +125,7 @@ fn parse(
     Ok((variable, value))
 }
 
-fn apply(local: &mut Local, changes: &[(String, String)], data: &Path) -> anyhow::Result<()> {
+fn apply(local: &mut Local, changes: &[(String, String)]) -> anyhow::Result<()> {
     let source = format!("chatterbox set on {}", local.server().name);
     let mut https = ServerArgs::default();
     for (name, value) in changes {
@@ -129,21 +137,10 @@ fn apply(local: &mut Local, changes: &[(String, String)], data: &Path) -> anyhow
                 https.acme_directory = Some(args::directory(value).with_context(invalid)?)
             }
             "acme_ca" => https.acme_ca = Some(value.into()),
-            FILE_STORAGE if value.is_empty() && has_files_in_bucket(data) => bail!(
-                "the uploaded files are only in the bucket. To move them back to the disks, see docs/operate/s3.md"
-            ),
             variable => local.set(variable, value, &source),
         }
     }
     setup::configure_https(local, &https, false)
-}
-
-fn has_files_in_bucket(data: &Path) -> bool {
-    (1..=REPLICAS_MAX).any(|slot| {
-        slots::directory(data, slot)
-            .join(archive::BUCKET_FILE)
-            .exists()
-    })
 }
 
 async fn wait_until_applied(

@@ -11,7 +11,7 @@ use cluster_client::local::state::State;
 use cluster_client::terminal::{Output, table};
 
 use super::check::effective;
-use super::names::{OF_HTTPS, long};
+use super::names::{OF_HTTPS, is_public, long};
 
 const HIDDEN: &str = "(hidden)";
 const DEFAULT: &str = "default";
@@ -51,10 +51,14 @@ pub(super) async fn text(data: &Path, is_shown: impl Fn(&str) -> bool) -> anyhow
         .into_iter()
         .chain(environment.keys().map(String::as_str).filter(is_extra))
     {
-        let is_secret = variable.contains("SECRET") || variable.ends_with("_TOKEN");
-        let value = local
-            .value(variable)
-            .map_or("", |value| if is_secret { HIDDEN } else { value });
+        let shown = |value| {
+            if is_public(variable, value) {
+                value
+            } else {
+                HIDDEN
+            }
+        };
+        let value = local.value(variable).map_or("", shown);
         let source = source(&local, variable).unwrap_or_else(|| DEFAULT.to_owned());
         rows.push([long(variable), value.to_owned(), source]);
     }

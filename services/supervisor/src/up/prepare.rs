@@ -17,6 +17,7 @@ use super::ports::check_ports;
 use crate::args::UpArgs;
 use crate::settings::check;
 use crate::{identity, saved, setup, trial};
+use cluster_client::local::plan::PACKAGE_DATA;
 
 /// `before` is the state of the last start.
 pub(super) async fn run(
@@ -36,11 +37,18 @@ pub(super) async fn run(
     let mut local = match &stored {
         Some(local) => local.clone(),
         None if args.is_test_copy => setup::create(data, &plan)?,
-        None => first_roster(data, &plan, before.as_ref(), output)?,
+        None => first_roster(data, &plan, before.as_ref(), output).await?,
     };
     let unchanged = local.environment();
     if !args.is_test_copy {
-        local.import(variables(args));
+        let mut given = variables(args);
+        // The package's variables come from its own file.
+        if data != Path::new(PACKAGE_DATA) && local.remove_foreign_credentials(&mut given) {
+            output.line(
+                "Using the stored S3 credentials, not the AWS_ variables of this shell: see `chatterbox settings`.",
+            )?;
+        }
+        local.import(given);
     }
     Box::pin(apply_options(&mut local, &plan, args)).await?;
     let plan = plan.following(&local);
@@ -107,16 +115,14 @@ fn load_roster(data: &Path, state: Option<&State>) -> anyhow::Result<Option<Loca
     }
 }
 
-fn first_roster(
+async fn first_roster(
     data: &Path,
     plan: &Plan,
     before: Option<&State>,
     output: &mut Output,
 ) -> anyhow::Result<Local> {
     let mut local = setup::create(data, plan)?;
-    if saved::restore(data, &mut local) {
-        output.line("Using the settings that the data contains: see `chatterbox settings`.")?;
-    }
+    saved::restore(data, &mut local, output).await?;
     if let Some(Archiving { to, recipients }) =
         before.and_then(|state| state.plan.archiving.clone())
     {

@@ -31,7 +31,10 @@ pub(crate) enum ArchiveCommand {
     Off(ClusterArgs),
     /// Checks the variables that `archive run` would get, for `up` and `set`.
     #[command(hide = true)]
-    CheckSettings,
+    CheckSettings {
+        /// Buckets that must be possible to list.
+        buckets: Vec<String>,
+    },
 }
 
 pub(crate) async fn run(command: ArchiveCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
@@ -52,7 +55,15 @@ pub(crate) async fn run(command: ArchiveCommand, output: &mut Output) -> anyhow:
             output.line("Archiving is recorded as off. A running archiver turns it on again.")?;
             Ok(ExitCode::SUCCESS)
         }
-        ArchiveCommand::CheckSettings => archiver::check_environment().map(|()| ExitCode::SUCCESS),
+        ArchiveCommand::CheckSettings { buckets } => {
+            archiver::check_environment()?;
+            for url in buckets {
+                let bucket = bucket::Bucket::open(&url)?;
+                // No object has this prefix, so the answer is short.
+                bucket.list("chatterbox-set").await?;
+            }
+            Ok(ExitCode::SUCCESS)
+        }
         ArchiveCommand::Run(args) => archiver::run(args).await,
     }
 }

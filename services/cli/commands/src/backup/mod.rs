@@ -185,7 +185,7 @@ async fn copy_state(
 fn warn_of_plain_text(previous: Option<&Path>, bucket: Option<&Bucket>) {
     let reason = match (bucket, previous.map(StoredBackup::open)) {
         (Some(bucket), _) => format!(
-            "so anyone who can read {} can read all messages",
+            "so anyone who can read {} can read all messages and the passwords in the settings",
             bucket.url()
         ),
         (None, Some(Ok(StoredBackup::Encrypted(_)))) => "unlike the previous one".to_owned(),

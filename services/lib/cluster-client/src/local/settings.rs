@@ -49,7 +49,7 @@ const MANAGED: [&str; 11] = [
     "TRIAL",
 ];
 /// Either names the source of the S3 credentials.
-const AWS_IDENTITY: [&str; 2] = ["AWS_ACCESS_KEY_ID", "AWS_PROFILE"];
+pub const AWS_IDENTITY: [&str; 2] = ["AWS_ACCESS_KEY_ID", "AWS_PROFILE"];
 const AWS_CREDENTIALS: [&str; 4] = [
     "AWS_ACCESS_KEY_ID",
     "AWS_PROFILE",
@@ -175,6 +175,25 @@ impl Local {
                 self.store(Scope::Cluster, &name, &value, 0, "an earlier version");
             }
         }
+    }
+
+    /// Removes the `AWS_` variables that are an operator's own: credentials are stored, and `given` names no bucket.
+    /// Returns whether they differ from the stored ones.
+    pub fn remove_foreign_credentials(&self, given: &mut Environment) -> bool {
+        let names_bucket = |(name, value): (&String, &String)| {
+            value.starts_with("s3://") || name == "CHATTERBOX_REPLICA_CONFIG"
+        };
+        if AWS_IDENTITY.iter().all(|name| self.value(name).is_none())
+            || given.iter().any(names_bucket)
+        {
+            return false;
+        }
+        let foreign: Environment = given
+            .extract_if(.., |name, _| name.starts_with("AWS_"))
+            .collect();
+        foreign
+            .iter()
+            .any(|(name, value)| self.value(name) != Some(value))
     }
 
     /// Stores the variables of a start that differ from those of the last start.
@@ -329,7 +348,13 @@ mod tests {
         assert_eq!(local.missing_from(&variables(&[])).len(), 4);
         let own = local.missing_from(&variables(&[(key, "2"), (secret, "s2")]));
         assert_eq!(own, variables(&[(ARCHIVE_TO, "s3://bucket/archive")]));
-        local.import(variables(&[(key, "2"), (secret, "s2")]));
+        let mut of_shell = variables(&[("AWS_PROFILE", "work"), (SMTP, "one")]);
+        assert!(local.remove_foreign_credentials(&mut of_shell));
+        assert_eq!(of_shell, variables(&[(SMTP, "one")]));
+        let bucket = (ARCHIVE_TO, "s3://bucket/archive");
+        let mut rotated = variables(&[bucket, (key, "2"), (secret, "s2")]);
+        assert!(!local.remove_foreign_credentials(&mut rotated));
+        local.import(rotated);
         assert_eq!(
             [key, secret, token].map(|name| local.value(name)),
             [Some("2"), Some("s2"), None]

@@ -175,17 +175,17 @@ fn of_storage(replica: &Replica) -> Vec<Issue> {
             format!(": {} missing", chunks(missing)),
             remedy,
         );
-    } else if replica
-        .status
-        .as_ref()
-        .is_some_and(|one| one.unavailable_chunks > one.lost_chunks)
+    } else if let Some(status) = &replica.status
+        && status.unavailable_chunks > status.lost_chunks
     {
-        let remedy = "if the number does not fall, check its log";
-        add(
-            "missing-files",
-            format!(": {} missing", chunks(missing)),
-            remedy,
-        );
+        let count = chunks(status.unavailable_chunks - status.lost_chunks);
+        let remedy = match status.shares_files {
+            true => {
+                "check the bucket and its credentials: the replica's log has the error (docs/operate/s3.md)"
+            }
+            false => "if the number does not fall, check its log",
+        };
+        add("missing-files", format!(": {count} unavailable"), remedy);
     }
     if replica.lost_chunks > 0 {
         let message = format!(": {} missing from all voters", chunks(replica.lost_chunks));

@@ -1,5 +1,8 @@
 //! The problems that only a server's own machine can see. Its supervisor reports them to the other servers.
 
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::net::{SocketAddr, UdpSocket};
 use std::path::Path;
 
 use tls::Role;
@@ -9,7 +12,7 @@ use super::issues::{self, Issue, expiring};
 use crate::local::kind::Kind;
 use crate::local::plan::certificates;
 use crate::local::server_file::Local;
-use crate::local::state::State;
+use crate::local::state::{Process, State};
 use crate::local::{ca, roster};
 use crate::terminal::bytes;
 
@@ -49,7 +52,31 @@ pub fn issues(data: &Path, state: &State, local: Option<&Local>) -> Vec<Issue> {
             format!("run `chatterbox logs archiver` on {name}"),
         ));
     }
+    issues.extend(of_metrics(state, &name));
     issues
+}
+
+/// Metrics at an address that the machine no longer has.
+fn of_metrics(state: &State, name: &str) -> Option<Issue> {
+    let lost = |process: &Process| {
+        let address: SocketAddr = process.metrics.as_deref()?.parse().ok()?;
+        let error = UdpSocket::bind((address.ip(), 0)).err()?;
+        (error.kind() == ErrorKind::AddrNotAvailable).then_some((process.kind.program(), address))
+    };
+    let lost: BTreeMap<&str, SocketAddr> = state.processes.iter().rev().filter_map(lost).collect();
+    let ip = lost.values().next()?.ip();
+    let assignments: Vec<String> = lost
+        .iter()
+        .map(|(service, address)| format!("{service}.metrics=127.0.0.1:{}", address.port()))
+        .collect();
+    Some(Issue::new(
+        format!("metrics:{name}"),
+        format!("{name} serves no metrics at {ip}, because it does not have that address"),
+        format!(
+            "run `chatterbox set {}` on {name}, or use its new address if Prometheus runs elsewhere",
+            assignments.join(" ")
+        ),
+    ))
 }
 
 pub(super) fn no_supervisor(name: &str) -> Issue {

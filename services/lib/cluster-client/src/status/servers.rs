@@ -171,6 +171,7 @@ impl Reports {
                 let own_ports = [other.port, roster::membership_port(other)];
                 let mut ports = report.replica_ports.iter().chain(&own_ports);
                 ports.any(|port| **address == format!("{}:{port}", other.host))
+                    && !report.closed_ports.contains(address)
             })
         };
         let closed = report.closed_ports.iter().filter(should_listen);

@@ -95,7 +95,7 @@ fn record(
     wait
 }
 
-pub(super) fn lifetime(roster: &Roster) -> Option<Duration> {
+fn lifetime(roster: &Roster) -> Option<Duration> {
     let valid = tls::validity(&roster::certificate(roster)?.chain)?;
     Some(Duration::from_millis(valid.end.saturating_sub(valid.start)))
 }

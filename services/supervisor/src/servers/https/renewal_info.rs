@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use cluster_client::local::{roster, settings};
@@ -12,26 +12,34 @@ use ops::clock::now_ms;
 use proto::v1::Roster;
 use tokio::time::sleep;
 
-use super::{order, renewal};
+use super::order;
 use crate::servers::limits::{RENEWAL_INFO_AGE_MAX, RENEWAL_INFO_AGE_MIN, SERVER_DOWN_AFTER};
 use crate::servers::shared::Shared;
 use crate::setup::request_certificate;
 
 pub(crate) async fn follow(shared: Arc<Shared>) {
+    // The certificate of the last check, and when to ask about it again.
+    let mut next = (None, Instant::now());
+    let mut failures = 0;
     loop {
         sleep(SERVER_DOWN_AFTER).await;
         let roster = shared.local().roster;
-        let Some(lifetime) = renewal::lifetime(&roster).filter(|_| shared.is_first()) else {
+        let valid = roster::certificate(&roster).and_then(|one| tls::validity(&one.chain));
+        // The RFC forbids questions about an expired certificate.
+        let Some(valid) = valid.filter(|valid| now_ms() < valid.end && shared.is_first()) else {
             continue;
         };
+        if next.0 == roster.certificate && Instant::now() < next.1 {
+            continue;
+        }
         let checked = Box::pin(check(&shared, &roster)).await;
-        let wait = checked.as_ref().copied().unwrap_or_default();
+        failures = if checked.is_ok() { 0 } else { failures + 1 };
+        let after_failure = RENEWAL_INFO_AGE_MIN * (1 << failures.min(5));
+        let wait = checked.as_ref().copied().unwrap_or(after_failure);
         shared.log_once("get the CA's renewal information", checked.map(drop));
-        sleep(
-            wait.clamp(RENEWAL_INFO_AGE_MIN, RENEWAL_INFO_AGE_MAX)
-                .min(lifetime / 30),
-        )
-        .await;
+        let lifetime = Duration::from_millis(valid.end.saturating_sub(valid.start));
+        let wait = wait.clamp(RENEWAL_INFO_AGE_MIN, RENEWAL_INFO_AGE_MAX);
+        next = (roster.certificate, Instant::now() + wait.min(lifetime / 30));
     }
 }
 

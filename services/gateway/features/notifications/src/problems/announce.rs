@@ -27,6 +27,7 @@ use gateway_shared::mailer::{Mail, Mailer};
 pub(super) struct Announcer {
     replicas: Replicas,
     mailer: Option<Mailer>,
+    gateway: String,
     /// As of `read_at`. They stay in use while no replica answers.
     owners: Vec<Owner>,
     read_at: Option<Instant>,
@@ -35,7 +36,12 @@ pub(super) struct Announcer {
     /// What is not sent yet, the oldest first.
     reports: VecDeque<(Cid, ReportProblem)>,
     emails: VecDeque<Email>,
+    /// The checks in a row that found something that an owner has not been told.
+    overdue_checks: usize,
 }
+
+/// How long a gateway waits for each one before it, which may be restarting again and again.
+const CHECKS_PER_RANK: usize = 5;
 
 struct Email {
     to: String,
@@ -45,15 +51,17 @@ struct Email {
 }
 
 impl Announcer {
-    pub(super) fn new(replicas: Replicas, mailer: Option<Mailer>) -> Self {
+    pub(super) fn new(replicas: Replicas, mailer: Option<Mailer>, gateway: String) -> Self {
         Self {
             replicas,
             mailer,
+            gateway,
             owners: Vec::new(),
             read_at: None,
             known: Vec::new(),
             reports: VecDeque::new(),
             emails: VecDeque::new(),
+            overdue_checks: 0,
         }
     }
 
@@ -89,7 +97,19 @@ impl Announcer {
         if is_stale && self.reports.is_empty() {
             self.read().await;
         }
-        if findings.is_reporter {
+        let is_untold = |problem: &&Problem| {
+            let open = self.known.iter().find(|one| one.id == problem.id);
+            let is_told = |owner: &Owner| open.is_some_and(|one| one.owners.contains(&owner.user));
+            !self.owners.iter().all(is_told)
+        };
+        let has_news =
+            lasting.iter().any(is_untold) || self.known.iter().any(|one| has_ended(&one.id));
+        // Without a quorum, the log does not show what another gateway has sent.
+        self.overdue_checks = match has_news && findings.is_complete {
+            true => self.overdue_checks + 1,
+            false => 0,
+        };
+        if self.overdue_checks >= findings.rank * CHECKS_PER_RANK {
             self.begin(lasting);
             self.end(has_ended);
         }
@@ -174,7 +194,8 @@ impl Announcer {
             self.emails.push_back(Email {
                 to: owner.address.clone(),
                 subject: subject.replace(char::is_control, " "),
-                body: format!("{text}\n{}\n", mailer.link("")),
+                // In a partition, the owner gets the view of each side.
+                body: format!("{text}\n{} ({})\n", mailer.link(""), self.gateway),
                 identity: cid.to_string(),
             });
         }

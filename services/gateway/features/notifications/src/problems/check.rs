@@ -30,8 +30,8 @@ pub(super) struct Findings {
     pub(super) problems: Vec<Problem>,
     /// Without a quorum, a problem may be missing only because nothing can report it.
     pub(super) is_complete: bool,
-    /// Whether this gateway is the one that tells the owners. In a partition, each side has one.
-    pub(super) is_reporter: bool,
+    /// How many gateways come before this one in telling the owners. In a partition, each side has a first.
+    pub(super) rank: usize,
 }
 
 #[derive(Deserialize)]
@@ -105,8 +105,7 @@ impl Checker {
                     ),
                     remedy: "run `chatterbox status` on its server".to_owned(),
                 }],
-                is_complete: false,
-                is_reporter: true,
+                ..Findings::default()
             },
         }
     }
@@ -130,12 +129,14 @@ impl Checker {
         let risks = risks.map(|one| problem(one, ProblemLevel::Risk));
         let mut problems: Vec<Problem> = issues.chain(risks).collect();
         problems.sort_by_key(|one| one.level != ProblemLevel::Outage);
-        let alive = status.gateways.iter().filter(|one| one.can_send.is_some());
-        let first = alive.min_by_key(|one| (one.can_send != Some(true), &one.name));
+        let mut alive = status.gateways;
+        alive.retain(|one| one.can_send.is_some());
+        alive.sort_by_key(|one| (one.can_send != Some(true), one.name.clone()));
+        let before = alive.iter().take_while(|one| one.name != self.gateway);
         Findings {
             problems,
             is_complete: status.quorum,
-            is_reporter: first.is_none_or(|one| one.name == self.gateway),
+            rank: before.count(),
         }
     }
 }

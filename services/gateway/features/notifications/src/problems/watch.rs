@@ -48,9 +48,8 @@ impl Watch {
             is_failing: AtomicBool::new(false),
         }));
         let delay = Duration::from_secs(options.problem_after_seconds.into());
-        let running = watch
-            .clone()
-            .run(delay, Announcer::new(replicas.clone(), mailer));
+        let announcer = Announcer::new(replicas.clone(), mailer, options.name.clone());
+        let running = watch.clone().run(delay, announcer);
         if can_check {
             tokio::spawn(stopping.clone().run_until_cancelled_owned(running));
         }
@@ -165,7 +164,7 @@ mod tests {
         Findings {
             problems,
             is_complete,
-            is_reporter: true,
+            rank: 0,
         }
     }
 
