@@ -23,7 +23,6 @@ pub(super) struct Check {
     has_announced_order: bool,
     /// Since when a port has been closed although no server was restarting its services.
     closed_since: Option<Instant>,
-    has_passed: bool,
 }
 
 impl Check {
@@ -33,7 +32,6 @@ impl Check {
             deadline,
             has_announced_order: false,
             closed_since: None,
-            has_passed: false,
         }
     }
 
@@ -45,16 +43,17 @@ impl Check {
         state: &State,
         output: &mut Output,
     ) -> anyhow::Result<bool> {
-        if self.has_passed || !roster::is_shared(&local.roster) {
+        if !roster::is_shared(&local.roster) {
             return Ok(true);
         }
         remote::use_operator_certificate(data)?;
-        self.has_passed = self.has_certificate(local, state, output)?
+        // A server that has just joined learns the ports of the others late, so one success proves nothing.
+        let is_ready = self.has_certificate(local, state, output)?
             && self.has_open_ports(local, state).await?;
-        if !self.has_passed {
+        if !is_ready {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
-        Ok(self.has_passed)
+        Ok(is_ready)
     }
 
     fn has_certificate(
@@ -98,6 +97,7 @@ impl Check {
             );
         }
         let Some(problem) = closed_port(&local.server(), &reports) else {
+            self.closed_since = None;
             return Ok(true);
         };
         // The first server's replicas listen only on loopback until each has restarted.
@@ -148,8 +148,11 @@ fn closed_port(own: &RosterServer, reports: &[(RosterServer, ServerReport)]) -> 
     reports.iter().find_map(|(server, report)| {
         let matters = |address: &&String| {
             let host = servers::host_of(address);
-            let responds = reports.iter().any(|(other, _)| other.host == host);
-            host == own.host || (server.id == own.id && responds)
+            // A port that is closed on its own server belongs to a service that does not run.
+            let listens = |(other, its): &(RosterServer, ServerReport)| {
+                other.host == host && !its.closed_ports.contains(address)
+            };
+            (host == own.host || server.id == own.id) && reports.iter().any(listens)
         };
         let address = report.closed_ports.iter().find(matters)?;
         Some(format!("{} cannot connect to {address}", server.name))

@@ -1,6 +1,5 @@
 //! The problems that only a server's own machine can see. Its supervisor reports them to the other servers.
 
-use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::net::{SocketAddr, UdpSocket};
 use std::path::Path;
@@ -12,7 +11,7 @@ use super::issues::{self, Issue, expiring};
 use crate::local::kind::Kind;
 use crate::local::plan::certificates;
 use crate::local::server_file::Local;
-use crate::local::state::{Process, State};
+use crate::local::state::State;
 use crate::local::{ca, roster};
 use crate::terminal::bytes;
 
@@ -52,19 +51,19 @@ pub fn issues(data: &Path, state: &State, local: Option<&Local>) -> Vec<Issue> {
             format!("run `chatterbox logs archiver` on {name}"),
         ));
     }
-    issues.extend(of_metrics(state, &name));
+    issues.extend(local.and_then(|local| of_metrics(local, &name)));
     issues
 }
 
 /// Metrics at an address that the machine no longer has.
-fn of_metrics(state: &State, name: &str) -> Option<Issue> {
-    let lost = |process: &Process| {
-        let address: SocketAddr = process.metrics.as_deref()?.parse().ok()?;
+fn of_metrics(local: &Local, name: &str) -> Option<Issue> {
+    let lost = |kind: Kind| {
+        let address: SocketAddr = local.look_up(kind, "metrics")?.parse().ok()?;
         let error = UdpSocket::bind((address.ip(), 0)).err()?;
-        (error.kind() == ErrorKind::AddrNotAvailable).then_some((process.kind.program(), address))
+        (error.kind() == ErrorKind::AddrNotAvailable).then_some((kind.program(), address))
     };
-    let lost: BTreeMap<&str, SocketAddr> = state.processes.iter().rev().filter_map(lost).collect();
-    let ip = lost.values().next()?.ip();
+    let lost: Vec<(&str, SocketAddr)> = Kind::SERVICES.into_iter().filter_map(lost).collect();
+    let ip = lost.first()?.1.ip();
     let assignments: Vec<String> = lost
         .iter()
         .map(|(service, address)| format!("{service}.metrics=127.0.0.1:{}", address.port()))
