@@ -200,6 +200,7 @@ labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
     await second.run(
       "chatterbox restore /srv/backup --identity /srv/key --data /srv/copy --port 2050 --base-port 2061",
     );
+    await first.powerOff({ silent: true });
     const printed = await second.run("chatterbox up --data /srv/copy");
     assert.match(printed, /Another server still answers at chat\.example\.org/);
     assert.match(await second.run("chatterbox settings --data /srv/copy"), /domain +- .*smtp_url +- /s);

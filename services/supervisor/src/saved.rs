@@ -12,9 +12,11 @@ use cluster_client::local::server_file::Local;
 use cluster_client::local::settings::{ARCHIVE_TO, COPY_TO, PUBLIC_TLS, Scope, scope};
 use cluster_client::local::state::State;
 use cluster_client::terminal::Output;
+use futures_util::future::join_all;
 use prost::Message as _;
 use proto::v1::record_backup::Kind;
 use proto::v1::{SavedSettings, SharedSettings};
+use tokio::net::lookup_host;
 
 /// The settings with which a copy would reach the users or the backups of its original.
 const OUTWARD: [&str; 3] = [
@@ -110,5 +112,14 @@ pub(crate) async fn restore(
 /// Whether the domain leads to a working cluster other than the one in `data`.
 async fn is_served_elsewhere(domain: &str, data: &Path) -> bool {
     let runs_here = State::require(data).is_ok_and(|state| !state.running(data).is_empty());
-    !domain.is_empty() && !runs_here && http::is_ready(&format!("https://{domain}")).await
+    if domain.is_empty() || runs_here {
+        return false;
+    }
+    // One of its servers may be off, and a proxy in front of them needs the name.
+    let addresses = lookup_host((domain, 443)).await.into_iter().flatten();
+    let hosts = addresses
+        .map(|one| one.to_string())
+        .chain([domain.to_owned()]);
+    let is_ready = async |host| http::is_ready(&format!("https://{host}")).await;
+    join_all(hosts.map(is_ready)).await.contains(&true)
 }

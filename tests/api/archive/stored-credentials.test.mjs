@@ -25,6 +25,7 @@ test("`set` rejects a secret that the bucket rejects", async () => {
     await server.run("set", "aws_secret_access_key=wrong").error(),
     /nothing was changed.*SignatureDoesNotMatch/s,
   );
+  assert.match(await server.run("set", `copy_to=${bucket.url("a//b")}`).error(), /empty folder name/);
   await assertStoresAFile("one");
 });
 

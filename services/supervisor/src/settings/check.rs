@@ -34,6 +34,9 @@ impl Effective {
     }
 }
 
+pub(super) const FILES_IN_BUCKET: &str = "file_storage (CHATTERBOX_REPLICA_FILE_STORAGE) cannot be empty, because the \
+    uploaded files are only in the bucket. To move them back to the disks, see docs/operate/s3.md";
+
 /// Fails if a service would not start with these settings.
 pub(crate) async fn validate(data: &Path, plan: &Plan, local: &Local) -> anyhow::Result<()> {
     if let Some(directory) = local.look_up(Kind::Gateway, "public_tls") {
@@ -48,8 +51,7 @@ pub(crate) async fn validate(data: &Path, plan: &Plan, local: &Local) -> anyhow:
         && local.look_up(Kind::Replica, "file_storage").is_none();
     ensure!(
         !is_turned_off || !(1..=REPLICAS_MAX).any(is_in_bucket),
-        "file_storage ({FILE_STORAGE}) cannot be empty, because the uploaded files are only in the bucket. To move \
-         them back to the disks, see docs/operate/s3.md"
+        FILES_IN_BUCKET
     );
     let archives = local.value(ARCHIVE_TO).is_some();
     if let Some(keys) = local.value(RECIPIENTS) {
@@ -81,16 +83,26 @@ pub(crate) async fn validate(data: &Path, plan: &Plan, local: &Local) -> anyhow:
         .map(drop)
 }
 
-/// Fails if a setting of the backups is invalid, or a bucket cannot be listed. A start must work offline, so only
-/// `set` checks this.
-pub(super) async fn storage(local: &Local) -> anyhow::Result<()> {
+/// Fails if a setting of the backups is invalid, or a bucket that the `changed` variables affect cannot be listed.
+/// A start must work offline, so only `set` checks this.
+pub(super) async fn storage(local: &Local, changed: &[&str]) -> anyhow::Result<()> {
     let archive = local.value(ARCHIVE_TO).filter(|to| to.starts_with("s3:"));
     let files = local.look_up(Kind::Replica, "file_storage");
-    let buckets = [archive, local.value(COPY_TO), files.as_deref()];
+    let buckets = [
+        (ARCHIVE_TO, archive),
+        (COPY_TO, local.value(COPY_TO)),
+        (FILE_STORAGE, files.as_deref()),
+    ];
+    let affected = |(name, url)| {
+        let is_affected = changed
+            .iter()
+            .any(|one| *one == name || one.starts_with("AWS_"));
+        Option::filter(url, |_| is_affected)
+    };
     let mut command = Command::new(std::env::current_exe()?);
     command
         .args(["archive", "check-settings", "--"])
-        .args(buckets.into_iter().flatten());
+        .args(buckets.into_iter().filter_map(affected));
     for name in variables().keys() {
         command.env_remove(name);
     }

@@ -59,14 +59,24 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
     check::validate(&data, &state.plan, &after)
         .await
         .context("nothing was changed")?;
-    let is_about_storage = |(name, _): &(String, String)| {
-        name.starts_with("AWS_") || name == FILE_STORAGE || OF_BACKUPS.contains(&name.as_str())
+    let changed: Vec<&str> = changes.iter().map(|(name, _)| name.as_str()).collect();
+    let is_about_storage = |name: &&str| {
+        name.starts_with("AWS_") || *name == FILE_STORAGE || OF_BACKUPS.contains(name)
     };
-    if changes.iter().any(is_about_storage) {
-        check::storage(&after)
+    if changed.iter().any(is_about_storage) {
+        check::storage(&after, &changed)
             .await
             .context("nothing was changed")?;
     }
+    // The replicas of this server may not use the bucket, while those of the others do.
+    let has_bucket = |local: &Local| {
+        let mut shared = local.roster.values.iter();
+        shared.any(|one| one.name == FILE_STORAGE && !one.value.is_empty())
+    };
+    ensure!(
+        !roster::has_grown(&before.roster) || !has_bucket(&before) || has_bucket(&after),
+        check::FILES_IN_BUCKET
+    );
     Local::update(&data, |local| apply(local, &changes))?;
     let is_changed = |name: &str| {
         changes

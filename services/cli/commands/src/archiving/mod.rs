@@ -59,8 +59,10 @@ pub(crate) async fn run(command: ArchiveCommand, output: &mut Output) -> anyhow:
             archiver::check_environment()?;
             for url in buckets {
                 let bucket = bucket::Bucket::open(&url)?;
+                bucket.require_listable()?;
                 // No object has this prefix, so the answer is short.
-                bucket.list("chatterbox-set").await?;
+                let listed = bucket.list("chatterbox-set").await;
+                anyhow::Context::with_context(listed, || format!("cannot list {url}"))?;
             }
             Ok(ExitCode::SUCCESS)
         }

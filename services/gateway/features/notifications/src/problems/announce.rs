@@ -104,8 +104,8 @@ impl Announcer {
         };
         let has_news =
             lasting.iter().any(is_untold) || self.known.iter().any(|one| has_ended(&one.id));
-        // Without a quorum, the log does not show what another gateway has sent.
-        self.overdue_checks = match has_news && findings.is_complete {
+        // Without a quorum, the log does not show what another gateway has sent. A second email is better than none.
+        self.overdue_checks = match has_news {
             true => self.overdue_checks + 1,
             false => 0,
         };
