@@ -27,7 +27,9 @@ class Load {
     await eventually(async () => assert.ok((await fetch(`${urls[0]}/health/ready`)).ok));
     t.after(() => Promise.all(load.writers.map((writer) => writer.stop())));
     for (let number = 1; number <= WRITERS; number++)
-      load.writers.push(new Writer(await new Client(urls[number % urls.length], { retries: true }).signUp(`Writer${number}`)));
+      load.writers.push(
+        new Writer(await new Client(urls[number % urls.length], { retries: true }).signUp(`Writer${number}`)),
+      );
     await load.pauseDuring("nothing", async () => {});
     return load;
   }
@@ -121,8 +123,12 @@ labTest(
     // The second server has the variables in its own file, and the third only the copy from its join.
     const variables = `SMTP_URL=${oldMail.url} MAIL_FROM=chat@example.org PUBLIC_URL=https://chat.example.org`;
     for (const host of hosts.slice(0, 2))
-      await host.run(`printf 'CHATTERBOX_GATEWAY_%s\\n' ${variables} >>/etc/default/chatterbox; systemctl restart chatterbox`);
-    const join = joinCommandIn(await hosts[0].run(`chatterbox up --advertise ${hosts[0].address} --host 0.0.0.0`));
+      await host.run(
+        `printf 'CHATTERBOX_GATEWAY_%s\\n' ${variables} >>/etc/default/chatterbox; systemctl restart chatterbox`,
+      );
+    const join = joinCommandIn(
+      await hosts[0].run(`chatterbox up --advertise ${hosts[0].address} --host 0.0.0.0`),
+    );
     for (const host of hosts.slice(1)) await host.run(`${join} --host 0.0.0.0`);
     await settled(hosts);
     const load = await Load.start(t, ...hosts);
