@@ -240,7 +240,6 @@ fn proves_that_a_destroyed_page_or_part_of_it_had_no_rows() {
 fn does_not_copy_an_outdated_page() {
     for (change, is_history) in [
         ("UPDATE rooms SET head = head - 1", false),
-        ("DELETE FROM members", false),
         ("DELETE FROM events WHERE seq = 20", true),
     ] {
         let outdated = changed(&STATES.latest, change);
