@@ -185,7 +185,7 @@ fn of_storage(replica: &Replica) -> Vec<Issue> {
             }
             false => "if the number does not fall, check its log",
         };
-        add("missing-files", format!(": {count} unavailable"), remedy);
+        add("missing-files", format!(": {count} missing"), remedy);
     }
     if replica.lost_chunks > 0 {
         let message = format!(": {} missing from all voters", chunks(replica.lost_chunks));
