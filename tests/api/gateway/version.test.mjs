@@ -25,8 +25,9 @@ const run = (argv0, ...args) => execFileSync(CHATTERBOX, args, { argv0, encoding
 
 test("--version adds the commit under every name, and -V keeps the released format", () => {
   assert.match(commit, /^[0-9a-f]{7,12}$/);
+  const build = CHATTERBOX.endsWith("/debug/chatterbox") ? ", quick build" : "";
   for (const name of ["chatterbox", "chatterctl", ...SERVICES]) {
-    assert.equal(run(name, "--version"), `${name} ${version} (commit ${commit})\n`);
+    assert.equal(run(name, "--version"), `${name} ${version} (commit ${commit})${build}\n`);
     assert.equal(run(name, "-V"), `${name} ${version}\n`);
   }
   for (const name of SERVICES) assert.equal(run("chatterbox", name, "--version"), run(name, "--version"));
