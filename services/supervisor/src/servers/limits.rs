@@ -39,5 +39,6 @@ pub(crate) const ACME_ACCOUNT_AGE_MIN: Duration = Duration::from_hours(1);
 pub(crate) const ACME_RETRY_MINUTES: [u64; 7] = [1, 5, 15, 45, 60, 180, 360];
 /// How long the CA's renewal information may be used. Let's Encrypt asks for two checks a day.
 pub(crate) const RENEWAL_INFO_AGE_MAX: Duration = Duration::from_hours(12);
-/// The same at least, whatever the CA says. After failures, it doubles up to about five hours. A short-lived certificate gets less.
+/// The shortest time between two requests for it, except for a short-lived certificate. After failures, it doubles
+/// up to about five hours.
 pub(crate) const RENEWAL_INFO_AGE_MIN: Duration = Duration::from_mins(10);

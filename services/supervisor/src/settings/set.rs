@@ -162,7 +162,8 @@ async fn wait_until_applied(
     loop {
         let (state, local) = (State::require(data)?, Local::require(data)?);
         let digest = roster::settings_digest(&local.roster);
-        // `None`: the server is down, or has an older version.
+        // `None`: the server is down.
+        // COMPAT(1.1): its reports have no digest, which also gives `None`. Delete that condition.
         let is_done = async |server: &RosterServer| {
             if server.id == local.own {
                 return Some(state.follows(&local));

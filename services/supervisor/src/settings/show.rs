@@ -94,7 +94,7 @@ pub(super) async fn text(data: &Path, is_shown: impl Fn(&str) -> bool) -> anyhow
     Ok(table(&["NAME", "VALUE", "SOURCE"], &rows, &[]))
 }
 
-/// Of a stored value that is not empty.
+/// Where a stored value comes from. `None` if it is missing or empty.
 fn source(local: &Local, variable: &str) -> Option<String> {
     let setting = local
         .setting(variable)

@@ -26,7 +26,7 @@ pub(super) async fn repeat(
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let state = State::require(data)?;
-    // Only an older version runs without a roster.
+    // COMPAT(1.1): its local cluster runs without a roster. Use `Local::require`.
     let local = Local::load(data).ok().flatten().unwrap_or_default();
     let changes_server = purpose == Purpose::Join || args.replicas.is_some() || args.host.is_some();
     let changes_archive = prepare::archive_options(args)

@@ -100,7 +100,7 @@ impl Local {
     /// The stored setting that applies to this server.
     pub fn setting(&self, name: &str) -> Option<&Setting> {
         let both = [&self.roster.values, &self.machine.values];
-        // Of two equal versions, this picks the last.
+        // If the versions are equal, this server's own value wins.
         both.into_iter()
             .filter_map(|values| find(values, name))
             .max_by_key(|one| one.version)
