@@ -124,7 +124,7 @@ test("a new cluster that imports it has the same chat, and exports the same agai
   const next = await Team.start({ t, owner: null });
   for (const flags of [[], ["--check"]]) {
     const report = await next
-      .run("import", "mattermost", first.file, "--json", "--keep-roles", ...flags)
+      .run("import", "mattermost", first.file, "--json", "--keep-roles", "--allow-missing", ...flags)
       .report();
     assert.deepEqual([countsOf(report), report.skipped], [countsOf(first.report), 0]);
   }

@@ -109,7 +109,7 @@ test("finds an attachment with or without `data` in its path, and reports one th
   source.post(source.channel("papers", [pam]), pam, "", { attachments });
   const report = await team
     .run("import", "mattermost", await source.writeJsonl(team.path("papers")), "--json")
-    .report();
+    .report(1);
   assert.deepEqual([report.files, reasonsOf(report)], [3, ["file_not_included"]]);
   assert.deepEqual(pick((await readHistory(owner, "papers"))[0], "files", "missing_files"), {
     files: [

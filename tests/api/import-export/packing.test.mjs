@@ -125,7 +125,7 @@ for (const [name, copy] of Object.entries(COPIES)) {
   test(name, async () => {
     for (const [format, source] of Object.entries(ORIGINALS)) {
       const place = await copy([...source.entries()]);
-      const check = await team.run("import", format, place, "--check", "--json").report();
+      const check = await team.run("import", format, place, "--check", "--json", "--allow-missing").report();
       assert.deepEqual(withoutLines(check), withoutLines(checks[format]));
     }
   });
@@ -140,7 +140,7 @@ test("a copy from macOS or Windows has the files of the original", async (t) => 
     COPIES["byte order marks and CRLF"],
   ]) {
     const fresh = await Team.start({ t });
-    await fresh.run("import", "slack", await copy([...slack.entries()])).output();
+    await fresh.run("import", "slack", await copy([...slack.entries()]), "--allow-missing").output();
     seen.push(await readEverything(fresh.owner));
     assert.deepEqual(seen.at(-1), seen[0]);
   }

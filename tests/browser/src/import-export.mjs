@@ -20,7 +20,15 @@ export const SIZES = { phone: [360, 740], desktop: [1280, 800] };
  */
 export async function importSlack(cluster, source, ...options) {
   const file = await source.writeZip(path.join(cluster.data, "slack.zip"));
-  await promisify(execFile)(CHATTERBOX, ["import", "slack", file, "--data", cluster.data, ...options]);
+  await promisify(execFile)(CHATTERBOX, [
+    "import",
+    "slack",
+    file,
+    "--allow-missing",
+    "--data",
+    cluster.data,
+    ...options,
+  ]);
 }
 
 /** Returns the file that `act` makes the browser save. @type {(person: Person, act: () => Promise<void>) => Promise<{name: string, bytes: Buffer}>} */

@@ -28,9 +28,9 @@ export async function startImport(team, source, ...flags) {
   return team.run("import", format, await source.writeZip(team.path()), ...flags);
 }
 
-/** The report of an import that succeeds. @type {(team: Team, source: Source, ...flags: string[]) => Promise<Json>} */
+/** The report of an import that succeeds, perhaps without some files. @type {(team: Team, source: Source, ...flags: string[]) => Promise<Json>} */
 export async function runImport(team, source, ...flags) {
-  return (await startImport(team, source, "--json", ...flags)).report();
+  return (await startImport(team, source, "--json", "--allow-missing", ...flags)).report();
 }
 
 /** Imports, and makes sure that the check passes. @type {(team: Team, source: Source, ...flags: string[]) => Promise<Json>} */

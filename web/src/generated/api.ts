@@ -1737,7 +1737,7 @@ export interface components {
             matched: components["schemas"]["ImportMatched"][];
             /** @description The number of messages, including replies. */
             messages: number;
-            /** @description The number of entries that verification found to be missing or different. */
+            /** @description The number of entries and files that are missing or different. It is 0 if the import is complete. */
             missing: number;
             people: number;
             reactions: number;

@@ -92,7 +92,7 @@ pub struct ImportReport {
     pub updated_texts: u64,
     /// The number of files imported with a name but no content.
     pub files_without_content: u64,
-    /// The number of entries that verification found to be missing or different.
+    /// The number of entries and files that are missing or different. It is 0 if the import is complete.
     pub missing: u64,
     /// What this import added, or would add in the case of a dry run.
     pub added: TransferCounts,

@@ -69,6 +69,8 @@ pub struct Options {
     pub is_latest: bool,
     /// `None`: no link is followed.
     pub fetcher: Option<Fetcher>,
+    /// Files, messages and topics that cannot be imported in full do not count as missing.
+    pub allows_missing: bool,
     pub file_bytes_max: u64,
     /// The limit for all files of the team; 0: none.
     pub total_bytes_max: u64,
@@ -230,7 +232,7 @@ pub fn run(
         run.history(room)?;
     }
     run.correct_texts()?;
-    let report = counted(run.report, &contents, options.mode)?;
+    let report = counted(run.report, &contents, options)?;
     Ok(Finished { report, contents })
 }
 
@@ -311,7 +313,7 @@ impl Run<'_> {
 fn counted(
     mut report: ImportReport,
     contents: &Contents,
-    mode: Mode,
+    options: &Options,
 ) -> Result<ImportReport, Error> {
     use FindingReason::*;
     report.findings_total = access_findings(&report).count() as u64;
@@ -321,8 +323,11 @@ fn counted(
             Event | NotAMessage | UnknownRoom | Malformed | Limit | PictureUnusable | Omitted
         );
         // These two may be messages that people wrote, so a check must not pass with them.
-        let is_lost = matches!(finding.reason, UnknownRoom | Malformed) && mode == Mode::Check;
-        let is_missing = is_lost || matches!(finding.reason, Missing | Differs);
+        let is_unread = matches!(finding.reason, UnknownRoom | Malformed);
+        let is_lost = is_unread || finding.lost_messages > 0 || finding.reason == Shortened;
+        let is_missing = matches!(finding.reason, Missing | Differs)
+            || is_unread && options.mode == Mode::Check
+            || is_lost && !options.allows_missing;
         report.findings_total += 1;
         report.harmless += u64::from(finding.is_harmless());
         report.lost_messages += finding.lost_messages;

@@ -118,6 +118,8 @@ pub(crate) enum Content {
         size: u64,
         media_type: String,
     },
+    /// In another service, such as Google Drive. The message gets a link to it.
+    External,
     /// The number of a `missing_file::Reason`.
     Absent(i32),
 }

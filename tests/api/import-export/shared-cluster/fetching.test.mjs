@@ -1,4 +1,4 @@
-// Files that an export only links to are fetched on request, through the guard for outgoing requests.
+// Files that an export only links to are fetched through the guard for outgoing requests.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -16,7 +16,7 @@ import {
 import { FileServer } from "../../../support/servers/file-server.mjs";
 import { team } from "./team.mjs";
 
-const FETCH = ["--fetch-files", "--allow-network", "127.0.0.1/32"];
+const FETCH = ["--allow-network", "127.0.0.1/32"];
 const TOKEN = "?t=token-of-the-export";
 const PAPER = pdf("paper");
 const { owner } = team;
@@ -38,7 +38,7 @@ async function prepare(t, name) {
 const filesOf = async (room) =>
   (await readHistory(owner, room)).map((one) => one.files?.[0][1] ?? one.missing_files[0].reason);
 
-test("fetches only on request, by the link for downloads, and only once", async (t) => {
+test("fetches unless that is turned off, by the link for downloads, and only once", async (t) => {
   const { slack, server, link } = await prepare(t, "fetched");
   const url_private = server.redirect("view", `${server.url}/sign-in`);
   link("paper.pdf", PAPER.length, server.serve("download", PAPER, "application/pdf"), {
@@ -46,11 +46,15 @@ test("fetches only on request, by the link for downloads, and only once", async 
     mode: undefined,
   });
   await runImport(team, slack, "--dry-run", ...FETCH);
-  await importAndCheck(team, slack);
+  const skipped = await startImport(team, slack, "--no-fetch-files", ...FETCH);
+  assert.match(await skipped.output(1), /: paper\.pdf\n.*The import is incomplete/s);
+  assert.match(await (await startImport(team, slack, "--check")).output(1), /content of paper\.pdf/);
+  await importAndCheck(team, slack, "--no-fetch-files");
   assert.deepEqual([server.connections, await filesOf("fetched")], [0, ["not_included"]]);
   const report = await importAndCheck(team, slack, ...FETCH);
   assert.deepEqual([report.added, report.files_without_content], [{ ...NOTHING, files: 1 }, 0]);
-  await runImport(team, slack, ...FETCH);
+  assert.match(await (await startImport(team, slack, "--check")).output(), /nothing is missing/);
+  await (await startImport(team, slack, "--fetch-files", ...FETCH)).output();
   assert.deepEqual([server.requests, await filesOf("fetched")], [[`/download${TOKEN}`], [sha256(PAPER)]]);
 });
 
@@ -99,7 +103,7 @@ test("stores no sign-in page, no wrong size and no part of a file, and tries the
 
   const command = await startImport(team, slack, "--json", ...FETCH);
   assert.deepEqual(
-    reasonsOf(await command.report()),
+    reasonsOf(await command.report(1)),
     urls.map(() => "fetch_failed"),
   );
   assert.deepEqual(await filesOf("refused"), [...urls.map(() => "not_included"), sha256(page)]);
@@ -115,8 +119,13 @@ test("asks for no file above the limit, and for none that is stored outside Slac
   const { slack, server, link } = await prepare(t, "unasked");
   link("film.bin", 2 << 20, server.serve("film", noise("film", 2 << 20)));
   link("sheet.txt", 5, server.serve("sheet", "sheet"), { mode: "external", is_external: true });
-  await runImport(team, slack, "--file-mib", "1", ...FETCH);
-  assert.deepEqual([server.connections, await filesOf("unasked")], [0, ["too_large", "not_included"]]);
+  link("deleted.txt", 5, server.serve("deleted", "gone"), { mode: "tombstone" });
+  const report = await (await startImport(team, slack, "--json", "--file-mib", "1", ...FETCH)).report(1);
+  assert.equal(report.missing, 1, "only the large file is lost when Slack is shut down");
+  assert.deepEqual(
+    [server.connections, await filesOf("unasked")],
+    [0, ["too_large", "not_included", "deleted"]],
+  );
 });
 
 test("goes on after it was killed in the middle of a file", async (t) => {
@@ -153,7 +162,7 @@ test("connects to no address of its own network unless that is allowed, and read
   slack.user("Spy", { profile: { image_192: secure } });
   slack.extra.set("emoji.json", JSON.stringify({ spy: secure }));
   for (const flags of [[], ["--allow-network", "127.0.1.0/24"]]) {
-    const report = await runImport(team, slack, "--fetch-files", ...flags);
+    const report = await runImport(team, slack, ...flags);
     assert.deepEqual([report.files_without_content, server.connections], [urls.length, 0]);
   }
   await runImport(team, slack, ...FETCH);

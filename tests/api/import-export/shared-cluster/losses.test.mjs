@@ -106,6 +106,14 @@ test("the summary starts with lost messages and files, and has one line for join
   assert.doesNotMatch(output, /channel_join|pinned_item/);
 });
 
+test("an import that loses a message or the end of a topic fails", async () => {
+  const slack = new SlackExport("incomplete");
+  const author = slack.user("Inka");
+  slack.channel("incomplete", [author], { topic: `${"long ".repeat(60)}end` });
+  slack.post({ name: "FC:F2:plan" }, author, "A comment on a canvas");
+  assert.match(await (await startImport(team, slack)).output(1), /long end\n.*is incomplete.*above: 2\./s);
+});
+
 test("counts the replies of a Mattermost post without a channel as lost messages", async () => {
   const source = new MattermostExport("lost");
   const author = source.user("lotte");

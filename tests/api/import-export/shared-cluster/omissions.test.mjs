@@ -173,6 +173,6 @@ test("reports an emoji.json that has no effect", async () => {
     ['{"crane": "https://emoji.example/crane.png"}', /only links to: 1\b/],
   ]) {
     slack.extra.set("emoji.json", content);
-    assert.match(omissions(await runImport(team, slack, "--dry-run")).join(), expected);
+    assert.match(omissions(await runImport(team, slack, "--dry-run", "--no-fetch-files")).join(), expected);
   }
 });

@@ -45,7 +45,12 @@ pub(super) async fn add(
         "gossip",
         json!({"user": "U1", "text": "Goes with its time", "reactions": [{"name": "eyes", "users": ["U1"]}]}),
     )?;
-    run_cli(cluster, programs, &["import", "slack"], export.folder()).await?;
+    let import: &[&str] = match programs {
+        // COMPAT(1.1): always pass the option, which version 1.1 lacks.
+        Some(_) => &["import", "slack"],
+        None => &["import", "slack", "--allow-missing"],
+    };
+    run_cli(cluster, programs, import, export.folder()).await?;
 
     let base = &cluster.gateway_urls[0];
     let mut client = Client::with(base, owner.clone());

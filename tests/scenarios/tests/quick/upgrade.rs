@@ -124,7 +124,7 @@ async fn restore(backup: &Path) -> Result<TempDir> {
     let new = TempDir::new()?;
     let data = new.path().join("replica1");
     let voter = format!("{}=127.0.0.1:{}", data.display(), ports::free());
-    let args = ["restore", &backup.to_string_lossy(), "--voter", &voter];
+    let args = ["restore", &backup.to_string_lossy(), "--keep-access", "--voter", &voter];
     let (said, done) = chatterctl(&args).await?;
     ensure!(done, "{args:?}: {said}");
     Ok(new)
@@ -151,7 +151,12 @@ async fn uses_everything(cluster: &mut Cluster, seen: &Seen) -> Result<Option<Ou
     sign_in::works(&base, seen).await?;
     let export = cluster.directory().join(upgrade::EXPORT);
     if export.exists() {
-        let import = ["import", "slack", &export.to_string_lossy()];
+        let import = [
+            "import",
+            "slack",
+            "--allow-missing",
+            &export.to_string_lossy(),
+        ];
         let (report, is_done) = cluster.ctl_json(&import).await?;
         let added = report["added"].as_object().context("what was added")?;
         ensure!(

@@ -24,7 +24,7 @@ const FIRST_CHOICES: Choices = {
   file: undefined,
   mapping: undefined,
   keepsRoles: false,
-  fetchesFiles: false,
+  fetchesFiles: true,
   publicTeams: "",
   isLatest: false,
   source: "",

@@ -42,7 +42,7 @@ export function Report({ mode, fileName, report }: ReportProps): VNode {
           {lostMessages > 0 && text.lostMessages(lostMessages)} {lostFiles > 0 && text.lostFiles(lostFiles)}
         </p>
       )}
-      {mode === "check" && (
+      {(mode === "check" || (mode === "import" && missing > 0)) && (
         <p class={missing > 0 ? "warning" : "import-export-good"} data-testid="import-verdict">
           {missing > 0 ? text.incomplete(missing) : text.complete}
         </p>

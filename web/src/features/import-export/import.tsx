@@ -39,7 +39,12 @@ export function Import(): VNode {
     hasStarted.value = true;
     const state = await startImport(request);
     // The user may have closed the window long ago.
-    if (state?.kind === "finished") tell(importExportWords.peek().report.ended[request.mode]);
+    if (state?.kind === "finished") {
+      const { ended, incomplete } = importExportWords.peek().report;
+      const { missing } = state.report;
+      if (missing > 0 && request.mode !== "dry_run") tell(incomplete(missing), "failed");
+      else tell(ended[request.mode]);
+    }
     if (state?.kind === "failed" && result.current === null) tell(failureOf(state.error), "failed");
   };
   return (

@@ -25,8 +25,8 @@ pub(crate) struct ImportArgs {
     /// Preview the import: list access changes and what would be added, renamed or skipped.
     #[arg(long, conflicts_with = "check")]
     pub(crate) dry_run: bool,
-    /// Compare the export with the cluster without changing anything. Exits with 1 if an entry is
-    /// missing or differs.
+    /// Compare the export with the cluster without changing anything. Exits with 1 if an entry or
+    /// a file is missing or differs.
     #[arg(long)]
     pub(crate) check: bool,
     /// Print JSON.
@@ -44,9 +44,15 @@ pub(crate) struct ImportArgs {
     /// Treat the export as the newest one, even if it seems older than an earlier import.
     #[arg(long)]
     pub(crate) latest: bool,
-    /// Download the files and images that the export only links to.
+    /// Download the files and images that the export only links to. This is the default.
+    #[arg(long, conflicts_with = "no_fetch_files")]
+    fetch_files: bool,
+    /// Download nothing. Linked files are then missing.
     #[arg(long)]
-    pub(crate) fetch_files: bool,
+    pub(crate) no_fetch_files: bool,
+    /// Exit with 0 even if files, messages or the end of a topic cannot be imported.
+    #[arg(long)]
+    pub(crate) allow_missing: bool,
     /// Allow downloads from this private network, such as 10.1.2.0/24. May be repeated.
     #[arg(long, value_name = "CIDR", value_parser = network)]
     pub(crate) allow_network: Vec<String>,

@@ -32,17 +32,24 @@ pub(crate) fn run(args: &ExportArgs, output: &mut Output) -> anyhow::Result<Exit
         folder.unwrap_or_else(|| Path::new(".")),
     );
     let file = file.with_context(|| format!("cannot write {name}"))?;
-    let text = block_in_place(|| write(args, &file))?;
+    let (text, lost) = block_in_place(|| write(args, &file))?;
     file.as_file()
         .sync_all()
         .with_context(|| format!("cannot write {name}"))?;
     file.persist_noclobber(&args.file)
         .with_context(|| format!("cannot write {name}"))?;
     output.line(&text)?;
+    ensure!(
+        lost.is_empty(),
+        "{name} is incomplete, because no replica has the content of these files. Run `chatterbox \
+         verify --deep`:\n{}",
+        lost.join("\n")
+    );
     Ok(ExitCode::SUCCESS)
 }
 
-fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<String> {
+/// Returns the summary, and the files whose content is lost.
+fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<(String, Vec<String>)> {
     let (cluster, name) = (Operator::connect(&args.cluster)?, args.file.display());
     let mut out = BufWriter::new(file.as_file());
     if let Some(wanted) = &args.room {
@@ -51,7 +58,7 @@ fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<String> {
         export::room_for_operator(&cluster, &outline, room, &args.language, &mut out)?;
         out.flush()
             .with_context(|| format!("cannot write {name}"))?;
-        return Ok(format!("Exported the room {wanted} to {name}."));
+        return Ok((format!("Exported the room {wanted} to {name}."), Vec::new()));
     }
     let exported = Team::begin(&cluster, args.private)?.write(&cluster, &mut out)?;
     let hint = if args.private {
@@ -63,14 +70,15 @@ fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<String> {
         0 => String::new(),
         count => format!("\nFiles without content, of which only the name was exported: {count}."),
     };
-    Ok(match args.json {
+    let text = match args.json {
         true => serde_json::to_string(&exported)?,
         false => format!(
             "{name} contains {}.{missing}{hint}\nManifest SHA-256 (also recorded in the audit log): {}",
             counts(exported.counts),
             exported.manifest_sha256
         ),
-    })
+    };
+    Ok((text, exported.lost_files))
 }
 
 fn find_room<'o>(

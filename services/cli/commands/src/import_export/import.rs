@@ -40,9 +40,10 @@ fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Res
         });
         read.with_context(|| format!("cannot read the mapping file {}", path.display()))?;
     }
-    let fetcher = args
-        .fetch_files
-        .then(|| Fetcher::new(outgoing::Outgoing::new(&args.allow_network, args.proxy)));
+    // With a fetcher, a check reports a linked file as an entry that the next import would add.
+    let fetches = !(args.no_fetch_files || args.check && args.allow_missing);
+    let fetcher =
+        fetches.then(|| Fetcher::new(outgoing::Outgoing::new(&args.allow_network, args.proxy)));
     let options = Options {
         format,
         mode: match (args.check, args.dry_run) {
@@ -56,6 +57,7 @@ fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Res
         public_teams: args.public_team,
         is_latest: args.latest,
         fetcher: fetcher.transpose()?,
+        allows_missing: args.allow_missing,
         file_bytes_max: args.file_mib << 20,
         total_bytes_max: 0,
         scratch: args.scratch.unwrap_or_else(std::env::temp_dir),
@@ -71,7 +73,7 @@ fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Res
         },
     )?;
     drop(bar);
-    let status = if finished.report.missing > 0 {
+    let status = if finished.report.missing > 0 && options.mode != Mode::DryRun {
         ExitCode::FAILURE
     } else {
         ExitCode::SUCCESS

@@ -36,10 +36,8 @@ pub(super) fn text(
     }
     finished.each_finding(|finding| {
         // Only those who ask what is left out want to read every link.
-        let is_usual = matches!(
-            finding.reason,
-            FindingReason::FileNotIncluded | FindingReason::DeletedHere
-        );
+        let is_usual = finding.reason == FindingReason::DeletedHere
+            || finding.reason == FindingReason::FileNotIncluded && options.allows_missing;
         match finding.reason == FindingReason::Access
             || finding.is_harmless()
             || is_usual && options.mode == Mode::Import
@@ -94,14 +92,8 @@ fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
         ));
     }
     if report.files_without_content > 0 {
-        let can_fetch = options.fetcher.is_none() && options.format == transfer::Format::Slack;
-        let hint = if can_fetch {
-            " Use --fetch-files to download the files that the export links to."
-        } else {
-            ""
-        };
         lines.push(format!(
-            "Files without content: {}.{hint}",
+            "Files without content: {}.",
             report.files_without_content
         ));
     }
@@ -147,12 +139,16 @@ fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
             "Nothing was changed. An import would add {}.",
             counts(report.added)
         ),
+        Mode::Check if report.missing == 0 && options.allows_missing => {
+            "The check has passed, apart from what --allow-missing accepts.".to_owned()
+        }
         Mode::Check if report.missing == 0 => {
             "The check has passed: nothing is missing.".to_owned()
         }
         Mode::Check => format!(
             "The check has failed. Entries that are missing or differ: {}. Import again to add \
-         missing entries and update texts. For skipped entries, fix the export first.",
+         missing entries and files, and to update texts. For skipped entries, fix the export first. \
+         To accept what cannot be imported, add --allow-missing.",
             report.missing
         ),
     });
@@ -161,6 +157,13 @@ fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
             "Run `chatterbox import links` to print password reset links for the new users."
                 .to_owned(),
         );
+    }
+    if options.mode == Mode::Import && report.missing > 0 {
+        lines.push(format!(
+            "The import is incomplete. Files and entries that are missing, listed above: {}. Import \
+             again to retry the downloads, or add --allow-missing to accept the loss.",
+            report.missing
+        ));
     }
     lines
 }

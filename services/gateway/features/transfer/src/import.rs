@@ -81,9 +81,8 @@ struct ImportParams {
     /// Treats the export as the newest one, even if it seems older than an earlier import.
     #[serde(default)]
     latest: bool,
-    /// Downloads the files that the export only links to.
-    #[serde(default)]
-    fetch_files: bool,
+    /// Downloads the files that the export only links to, unless it is `false`.
+    fetch_files: Option<bool>,
     /// A name that distinguishes exports from different servers.
     #[serde(default)]
     source: String,
@@ -138,8 +137,7 @@ async fn receive(
     let export = store(body, params.map_bytes, bytes_max, &mut options).await?;
     let (pieces, response) = streamed(MEDIA_TYPE);
     tokio::task::spawn_blocking(move || {
-        let fetcher = params
-            .fetch_files
+        let fetcher = (params.fetch_files != Some(false))
             .then(|| Fetcher::new(outgoing::guard(&transfers.config)));
         let report = fetcher
             .transpose()
@@ -185,6 +183,7 @@ impl Transfers {
             public_teams: params.public_teams.split(',').map(str::to_owned).collect(),
             is_latest: params.latest,
             fetcher: None,
+            allows_missing: false,
             file_bytes_max: u64::from(self.config.file_mib) << 20,
             total_bytes_max: u64::from(self.config.files_mib) << 20,
             scratch: scratch.map_or_else(std::env::temp_dir, PathBuf::from),

@@ -29,6 +29,8 @@ pub struct Exported {
     pub counts: TransferCounts,
     /// How many of `counts.files` have a name but no content.
     pub missing_files: u64,
+    /// The paths in the archive of the files whose content the cluster has lost.
+    pub lost_files: Vec<String>,
     pub manifest_sha256: String,
 }
 
@@ -113,6 +115,7 @@ impl Team {
             Packer::new(cluster, &self.outline, out).pack(self.kind, |packer| {
                 // A ZIP has one entry after the other, and the lines name the files.
                 self.paths = self.write_files(cluster, packer)?;
+                summary.lost_files = std::mem::take(&mut packer.lost);
                 packer.text("import.jsonl", |out| {
                     self.write_lines(cluster, out, &mut summary)
                 })

@@ -40,6 +40,8 @@ pub(super) struct Packer<'a> {
     /// In lower case, as on the disks of macOS and Windows.
     paths: HashSet<String>,
     options: SimpleFileOptions,
+    /// The paths of the files that still exist, but whose content no replica has.
+    pub(super) lost: Vec<String>,
 }
 
 impl<'a> Packer<'a> {
@@ -72,6 +74,7 @@ impl<'a> Packer<'a> {
                 files: Vec::new(),
             },
             paths: HashSet::new(),
+            lost: Vec::new(),
             options: SimpleFileOptions::default()
                 .last_modified_time(modified)
                 .unix_permissions(0o600),
@@ -138,6 +141,9 @@ impl<'a> Packer<'a> {
         let is_whole = self.entry(&path, options, |out| {
             messages::copy(cluster, file, &found, out)
         })?;
+        if !is_whole && messages::content(cluster, file)?.is_some() {
+            self.lost.push(path.clone());
+        }
         Ok(is_whole.then_some(path))
     }
 

@@ -20,7 +20,7 @@ use super::{Mode, Run, parts};
 use crate::limits::STEP_BYTES_MAX;
 use crate::source::keys::Key;
 use crate::source::spool::Cursor;
-use crate::source::{Attachment, RoomIndex};
+use crate::source::{Attachment, Content, RoomIndex};
 use crate::{Error, cluster};
 
 /// The entries of the next step.
@@ -255,6 +255,12 @@ impl Run<'_> {
         if let Err(lack) = &stored {
             let (reason, detail) = lack.finding(&file.name);
             self.contents.note(Some(room), place, reason, &detail)?;
+            // Shutting down the source loses neither a deleted file nor one that it only links to.
+            let is_in_source =
+                reason != FindingReason::FileDeleted && !matches!(file.content, Content::External);
+            let missing = u64::from(is_in_source && !self.options.allows_missing);
+            self.report.missing += missing;
+            self.report.by_room[room].missing += missing;
         }
         Ok(stored.map_err(|lack| lack.reason()))
     }

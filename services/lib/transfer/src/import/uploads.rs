@@ -49,6 +49,7 @@ impl Run<'_> {
             Content::Absent(reason) => {
                 return Some(Lack::Stated(Reason::try_from(*reason).unwrap_or_default()));
             }
+            Content::External => return Some(Lack::Stated(Reason::NotIncluded)),
             Content::Linked { .. } if self.options.fetcher.is_none() => {
                 return Some(Lack::Stated(Reason::NotIncluded));
             }

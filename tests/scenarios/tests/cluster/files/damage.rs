@@ -214,7 +214,7 @@ async fn loses_only_the_files_without_an_intact_copy() -> Result<()> {
         .to_string();
     let (output, is_done) = team.cluster.ctl(&["export", &export]).await?;
     ensure!(
-        is_done && output.contains("the name was exported: 2"),
+        !is_done && output.contains("the name was exported: 2"),
         "{output}"
     );
 
@@ -243,8 +243,7 @@ async fn loses_only_the_files_without_an_intact_copy() -> Result<()> {
     team.cluster.stop()?;
     let survivor = team.cluster.replicas[standby].data.display().to_string();
     let data = team.cluster.directory().join("new").display().to_string();
-    let accepted = "I accept that messages of scenario may be lost";
-    let rescue = ["rescue", &survivor, "--data", &data, "--i-accept", accepted];
+    let rescue = ["restore", &survivor, "--data", &data, "--yes"];
     let (output, is_made) = chatterctl(&rescue).await?;
     ensure!(
         is_made && output.matches("MISSING: ").count() == 1,

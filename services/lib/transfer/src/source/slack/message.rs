@@ -277,9 +277,8 @@ impl Reader<'_> {
             (_, "hidden_by_limit", _) | (.., "access_denied") => {
                 Content::Absent(Reason::Withheld.into())
             }
-            (_, mode, _) if mode == "external" || url.is_empty() => {
-                Content::Absent(Reason::NotIncluded.into())
-            }
+            (_, "external", _) => Content::External,
+            _ if url.is_empty() => Content::Absent(Reason::NotIncluded.into()),
             _ => Content::Linked {
                 url: url.to_owned(),
                 size: json::number(&file["size"]).unwrap_or_default(),
