@@ -54,7 +54,7 @@ reasons! {
     VIEW_NOT_FOUND = "view_not_found";
 
     BEHIND = "behind", "behind", "no replica has caught up to `min_slot`";
-    CID_REUSED = "cid_reused", "bad_request", "the `cid` was already used for another kind of request";
+    CID_REUSED = "cid_reused", "bad_request", "the `cid` was already used for a different message or another kind of request";
     EXPIRING_TOKEN = "expiring_token", "forbidden", "an access token with an expiry date cannot do this";
     EXPORT_IN_PROGRESS = "export_in_progress", "overloaded", "another export is being downloaded";
     FILE_LOST = "file_lost", "not_found", "disk damage has destroyed every copy of the file, or of a part of it";

@@ -108,3 +108,24 @@ test("does the same over HTTP as over a WebSocket, and takes a retry over either
   assert.deepEqual(new Set(expected.errors), new Set(["not_member"]));
   assert.deepEqual(await workingDay(overHttp, overSocket), expected);
 });
+
+test("a different message under a used cid is an error, and a retry succeeds after any change", async () => {
+  const ann = await team.signUp();
+  const [{ id: room }, other] = [
+    await ann.create(team.newName("one")),
+    await ann.create(team.newName("two")),
+  ];
+  const files = [await ann.upload("a.txt", Buffer.from("a"))];
+  const frame = { t: "send", cid: newCid(), room, body: "First", files };
+  const { seq } = await overHttp(ann, frame);
+  for (const change of [{ body: "Second" }, { room: other.id }, { reply_to: seq }, { files: [] }])
+    assert.equal((await overHttp(ann, { ...frame, ...change })).reason, "cid_reused", JSON.stringify(change));
+  const upload = async (name) => ({ ...frame, files: [await ann.upload(name, Buffer.from("a"))] });
+  assert.equal((await overHttp(ann, await upload("b.txt"))).reason, "cid_reused");
+  assert.equal((await overHttp(ann, await upload("a.txt"))).seq, seq);
+  for (const change of [{ t: "edit", body: "Edited" }, { t: "delete" }]) {
+    await ann.request({ room, seq, ...change });
+    const again = await overHttp(ann, frame);
+    assert.deepEqual([again.seq, again.dup], [seq, true]);
+  }
+});

@@ -153,8 +153,9 @@ pub const REMINDER_CLOCK_PAUSE: Duration = Duration::from_secs(1);
 pub const HOOK_BODY_BYTES_MAX: usize = 1024 * 1024;
 /// As Slack allows.
 pub const HOOK_ATTACHMENTS_MAX: usize = 100;
-/// Messages of one request: an endless text is cut.
-pub const HOOK_MESSAGES_MAX: usize = 5;
+/// The messages into which a long text is split. Any plain text of [`HOOK_BODY_BYTES_MAX`] fits, because
+/// senders such as Alertmanager do not retry a rejected request.
+pub const HOOK_MESSAGES_MAX: usize = 150;
 /// How long the request of a program waits, when it sends too fast or there is no quorum.
 pub const HOOK_WAIT_MAX: Duration = Duration::from_secs(8);
 /// For the response to a program: this wait, a read before it and a command after it.

@@ -276,13 +276,20 @@ impl Context<'_> {
             None => dedupe::find_answer(self.connection, &mut self.statements, &cid, author)?,
         };
         let policy = Policy::of(&body, self.rules);
-        if first.as_ref().is_some_and(|first| first.is_deleted)
+        if first.as_ref().is_some_and(dedupe::FirstAnswer::is_deleted)
             && self.rules.has(Rule::WIPED_RETRIES)
         {
             self.note_discarded_text()?;
         }
         let mut outcome = match first {
-            Some(first) => command_outcome(&cid, author, first.slot, true, first.result),
+            Some(first) => {
+                let slot = first.slot;
+                let result = match &body {
+                    command::Body::PostMessage(post) => self.answer_again(author, post, first)?,
+                    _ => first.result,
+                };
+                command_outcome(&cid, author, slot, true, result)
+            }
             None => {
                 let body = (skipped == 0).then_some(body);
                 let result = self.execute_new(index, author, &cid, body, &policy, expected)?;

@@ -191,8 +191,8 @@ test("a long text becomes several messages, of which the first is the answer", a
   assert.equal(column(messages, "body").join("\n"), text);
   await bot.fails("msg_too_long", "chat.update", { channel, ts, text });
 
-  assert.equal((await bot.post(room, text.repeat(3))).warning, "message_truncated");
-  assert.equal((await owner.messages(room)).at(-1).body, "[…]");
+  await bot.post(room, text.repeat(3));
+  assert.equal(column((await owner.messages(room)).slice(3), "body").join("\n"), text.repeat(3));
 });
 
 test("a bot's markup becomes Markdown", async () => {

@@ -23,7 +23,6 @@ use gateway_shared::limits::{HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX};
 
 /// The body of a message that has no text yet, or only controls.
 pub(super) const NO_TEXT: &str = "…";
-const CUT: &str = "[…]";
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Draft {
@@ -141,26 +140,17 @@ impl Draft {
         draft.ok_or_else(|| Failure::new("msg_too_long", remedy()))
     }
 
-    /// One more message tells the readers if the rest is left out.
-    fn bodies(&self) -> Vec<String> {
-        let mut bodies = split(&self.body, HOOK_MESSAGES_MAX + 1);
-        if let Some(surplus) = bodies.get_mut(HOOK_MESSAGES_MAX) {
-            CUT.clone_into(surplus);
-        }
-        bodies
-    }
-
-    pub(super) fn is_cut(&self) -> bool {
-        self.bodies().len() > HOOK_MESSAGES_MAX
-    }
-
     /// Posts it, as several messages if it is long, and returns the first. That one gets the files of `like`.
     pub(super) async fn post(
         self,
         author: &Actor,
         like: PostMessage,
     ) -> Result<MessagePosted, Failure> {
-        let mut bodies = self.bodies().into_iter();
+        let mut bodies = split(&self.body, HOOK_MESSAGES_MAX + 1).into_iter();
+        if bodies.len() > HOOK_MESSAGES_MAX {
+            let remedy = format!("a text is split into at most {HOOK_MESSAGES_MAX} messages");
+            return Err(Failure::new("msg_too_long", remedy));
+        }
         let first = PostMessage {
             body: bodies.next().unwrap_or_default(),
             blocks: if bodies.len() == 0 {
@@ -310,15 +300,6 @@ mod tests {
             draft(json!({"blocks": [button("v")]})).unwrap().body,
             NO_TEXT
         );
-    }
-
-    #[test]
-    fn shows_where_a_text_is_cut() {
-        let of = |messages| draft(json!({"text": "word\n".repeat(messages * 3000)})).unwrap();
-        assert!(!of(HOOK_MESSAGES_MAX).is_cut());
-        let long = of(HOOK_MESSAGES_MAX + 2);
-        assert!(long.is_cut());
-        assert_eq!(long.bodies()[HOOK_MESSAGES_MAX..], [CUT]);
     }
 
     #[test]

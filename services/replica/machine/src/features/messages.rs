@@ -7,4 +7,5 @@ mod first_message;
 pub(crate) mod history;
 pub(crate) mod message_states;
 pub(crate) mod queries;
+mod retries;
 pub(crate) mod streams;

@@ -163,6 +163,10 @@ impl Rule {
     pub(crate) const AUDITED_COPIES: Self = Self(15);
     /// A batch has its own time, which can go back (time.rs).
     pub(crate) const BATCH_TIME: Self = Self(15);
+    /// A different message under a used cid is an error instead of a retry.
+    pub(crate) const CID_CONFLICTS: Self = Self(15);
+    /// The archive's settings store its monthly base backups and the clusters that a restore has replaced.
+    pub(crate) const ARCHIVE_RETENTION: Self = Self(15);
 }
 
 /// All rules up to a batch version.

@@ -7,7 +7,8 @@
 //! user's own second attempt. So a rejected cid stays rejected, and the user can safely send the same text
 //! under a new cid. Clients reuse a cid only while they have no answer.
 //!
-//! Only the cid counts, not the content: a cid that is reused for another command returns the first answer.
+//! A different message under a message's cid is an error (features/messages/retries.rs). Any other command
+//! that reuses a cid gets the first answer.
 //!
 //! By default, answers are kept forever; a message's answer takes about 32 bytes. For two groups of commands
 //! this would only fill the disk ([`Retention`]):
@@ -19,8 +20,8 @@
 
 use paxos::ids::Slot;
 use proto::v1::{
-    AccountCreated, Done, FileCreated, GroupCreated, InvitationCreated, MessagePosted, RoomChanged,
-    RoomEvent, outcome, room_event,
+    AccountCreated, Done, FileCreated, GroupCreated, InvitationCreated, MessageEvent,
+    MessagePosted, RoomChanged, RoomEvent, outcome, room_event,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
 
@@ -62,8 +63,14 @@ pub(crate) enum Retention {
 pub(crate) struct FirstAnswer {
     pub(crate) slot: Slot,
     pub(crate) result: outcome::Result,
-    /// The command posted a message that has since been deleted.
-    pub(crate) is_deleted: bool,
+    /// The message that the command posted. Edits do not change it, but a deletion erases its content.
+    pub(crate) message: Option<MessageEvent>,
+}
+
+impl FirstAnswer {
+    pub(crate) fn is_deleted(&self) -> bool {
+        self.message.as_ref().is_some_and(|message| message.deleted)
+    }
 }
 
 /// The first answer to a command, if there is one.
@@ -126,7 +133,7 @@ pub(crate) fn find_answer<'a>(
     Ok(Some(FirstAnswer {
         slot: Slot(from_sql(place)),
         result,
-        is_deleted: false,
+        message: None,
     }))
 }
 
@@ -309,7 +316,7 @@ fn message_posted(
     };
     Ok(FirstAnswer {
         slot: id.slot(),
-        is_deleted: message.deleted,
+        message: Some(message.clone()),
         result: outcome::Result::MessagePosted(MessagePosted {
             room: posted.room,
             seq: posted.seq,

@@ -57,6 +57,14 @@ test("posts what integrations send and rejects mistakes as Slack does", async (t
   );
 });
 
+test("posts all of a very long text", async () => {
+  const { admin, room } = await adminWithRoom();
+  const { url } = await createHook(team, admin, room);
+  const text = Array.from({ length: 40_000 }, (_, line) => `Alert number ${line}`).join("\n");
+  assert.equal(await postJson(url, { text }), "200 ok");
+  assert.ok((await bodies(admin, room)).join("\n") === text);
+});
+
 test("reads bodies as Windows shells and cut strings send them", async () => {
   const { admin, room } = await adminWithRoom();
   const { url } = await createHook(team, admin, room);

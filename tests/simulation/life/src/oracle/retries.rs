@@ -12,7 +12,7 @@ use crate::violation::{Checked, require};
 /// The latest execution of each author and cid. The machine forgets the answers to some kinds of
 /// commands, and executes a late retry of those again.
 #[derive(Default, Debug)]
-pub(crate) struct Answers(BTreeMap<(u64, Vec<u8>), Outcome>);
+pub(crate) struct Answers(BTreeMap<(u64, Vec<u8>), (Outcome, Option<Body>)>);
 
 impl Answers {
     pub(crate) fn check(&mut self, command: &Command, outcome: &Outcome) -> Checked {
@@ -23,9 +23,11 @@ impl Answers {
         }
         let outcome = &outcome;
         let key = (outcome.author, outcome.cid.clone());
-        if let Some(first) = self.0.get(&key) {
+        if let Some((first, body)) = self.0.get(&key) {
+            let is_conflict = *body != command.body
+                && matches!(&outcome.result, Some(Answer::Refusal(error)) if error.reason == "cid_reused");
             let holds = if outcome.duplicate {
-                first.slot == outcome.slot && is_same(first, outcome)
+                first.slot == outcome.slot && (is_conflict || is_same(first, outcome))
             } else {
                 !matches!(first.result, Some(Answer::MessagePosted(_)))
             };
@@ -35,7 +37,7 @@ impl Answers {
         }
         self.follow_rename(command, outcome);
         if !outcome.duplicate {
-            self.0.insert(key, outcome.clone());
+            self.0.insert(key, (outcome.clone(), command.body.clone()));
         }
         Ok(())
     }
@@ -53,7 +55,7 @@ impl Answers {
             }
             _ => return,
         };
-        for earlier in self.0.values_mut().filter(|one| one.slot == outcome.slot) {
+        for (earlier, _) in self.0.values_mut().filter(|one| one.0.slot == outcome.slot) {
             if let Some(Answer::AccountCreated(account)) = &mut earlier.result
                 && account.user == user
             {

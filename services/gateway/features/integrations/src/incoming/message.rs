@@ -50,10 +50,14 @@ pub(crate) fn read(payload: &Value, dialect: Dialect) -> Result<Message, &'stati
     if shown.trim().is_empty() {
         return Err("no_text");
     }
+    let texts = split(&with_hosts(&shown), HOOK_MESSAGES_MAX + 1);
+    if texts.len() > HOOK_MESSAGES_MAX {
+        return Err("msg_too_long");
+    }
     Ok(Message {
         name: text(payload, "username"),
         emoji: shown_emoji(&text(payload, "icon_emoji")),
-        texts: split(&with_hosts(&shown), HOOK_MESSAGES_MAX),
+        texts,
     })
 }
 
@@ -203,11 +207,8 @@ mod tests {
                 .iter()
                 .all(|text| text.starts_with("```\n") && text.ends_with("\n```"))
         );
-        let endless = json!({"text": "x".repeat(10 * MESSAGE_BYTES_MAX)});
-        assert_eq!(
-            read(&endless, Dialect::Markdown).expect("cut").texts.len(),
-            HOOK_MESSAGES_MAX
-        );
+        let endless = json!({"text": "x".repeat((HOOK_MESSAGES_MAX + 1) * MESSAGE_BYTES_MAX)});
+        assert_eq!(read(&endless, Dialect::Markdown), Err("msg_too_long"));
         for empty in [
             json!({}),
             json!({"text": null}),

@@ -24,7 +24,9 @@ fn check_payload(payload: &Value) {
     for dialect in DIALECTS {
         match read(payload, dialect) {
             Ok(message) => check_message(&message),
-            Err(word) => assert!(["no_text", "too_many_attachments"].contains(&word)),
+            Err(word) => {
+                assert!(["no_text", "too_many_attachments", "msg_too_long"].contains(&word))
+            }
         }
     }
 }
@@ -299,9 +301,7 @@ mod tests {
             check_message(&message);
             // Code is closed at the end of a part, and opened again in the next one.
             let letters = |text: &str| text.replace([' ', '\n', '`'], "");
-            let (all, kept) = (letters(&text), letters(&message.texts.concat()));
-            let is_cut = message.texts.len() == HOOK_MESSAGES_MAX && all.starts_with(&kept);
-            assert!(kept == all || is_cut);
+            assert!(letters(&message.texts.concat()) == letters(&text));
         }
     }
 }

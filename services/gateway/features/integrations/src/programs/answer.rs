@@ -91,7 +91,9 @@ pub(crate) fn from_payload(payload: &Value) -> Result<Option<Answer>, &'static s
         match collected {
             Some(first) => {
                 first.message.texts.extend(answer.message.texts);
-                first.message.texts.truncate(HOOK_MESSAGES_MAX);
+                if first.message.texts.len() > HOOK_MESSAGES_MAX {
+                    return Err("msg_too_long");
+                }
             }
             None => *collected = Some(answer),
         }

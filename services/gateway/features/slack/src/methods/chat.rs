@@ -10,7 +10,7 @@ use crate::ephemeral::{Place, require_may_post};
 use crate::failure::{Failure, NO_CHANNEL};
 use crate::ids;
 use crate::ids::{Channel, Ts};
-use crate::{objects, warnings};
+use crate::objects;
 use gateway_core::convert;
 use gateway_shared::api::validate;
 use gateway_shared::bots::shown_emoji;
@@ -68,18 +68,9 @@ pub(crate) async fn post(call: &Call) -> Answer {
         shown_emoji: shown_emoji(&arguments.text("icon_emoji")),
         ..PostMessage::default()
     };
-    let is_cut = draft.is_cut();
     let posted = draft.post(actor, like).await?;
     let ts = Ts::new(posted.timestamp_ms, posted.seq).to_string();
-    let mut answer = call.written(channel, posted.seq, ts).await;
-    if is_cut {
-        warnings::add(
-            &mut answer,
-            "message_truncated",
-            "The text is too long, so its end was not posted.",
-        );
-    }
-    Ok(answer)
+    Ok(call.written(channel, posted.seq, ts).await)
 }
 
 pub(super) async fn update(call: &Call) -> Answer {

@@ -251,7 +251,12 @@ proptest! {
 
         let mut first = BTreeMap::new();
         for outcome in twice.applied.iter().flat_map(|entry| &entry.outcomes) {
-            if outcome.cid.len() != 16 {
+            // `answers_like_the_model` covers different messages under one cid.
+            let is_conflict = matches!(
+                &outcome.result,
+                Some(outcome::Result::Refusal(refusal)) if refusal.reason == "cid_reused"
+            );
+            if outcome.cid.len() != 16 || is_conflict {
                 continue;
             }
             let key = (outcome.author, outcome.cid.clone());

@@ -203,9 +203,15 @@ fn posts_a_message_once() {
     let (_, effects) = f.one_applied(reply(2, 1, 1, "ja", 4));
     assert_eq!(effects, [room(1, 5, 3, (1, "Ann"), message(2, 2, "ja", 4))]);
 
-    // The retry has another text, and its author has left: only the cid counts.
+    // A different text is rejected. A retry still succeeds, although its author has left.
     f.one(leave(3, 2, 1));
-    let (again, effects) = f.one_applied(post(1, 2, 1, "anders"));
+    let (other, effects) = f.one_applied(post(1, 2, 1, "anders"));
+    assert_eq!(effects, []);
+    let Some(proto::v1::outcome::Result::Refusal(refusal)) = other.result else {
+        panic!("a different message was accepted: {other:?}");
+    };
+    assert_eq!(refusal.reason, "cid_reused");
+    let (again, effects) = f.one_applied(post(1, 2, 1, text));
     assert_eq!(effects, []);
     assert!(again.duplicate);
     assert_eq!((again.slot, again.result), (first.slot, first.result));

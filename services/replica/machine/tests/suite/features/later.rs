@@ -19,7 +19,8 @@ use proto::v1::{
 
 use crate::support::workspace::set_role;
 use crate::support::{
-    Fixture, cid, command, create_room, delete, edit, join, leave, post, revoke, sign_up, token,
+    Fixture, cid, command, create_room, delete, edit, join, leave, post, reply, revoke, sign_up,
+    token,
 };
 
 const ANN: u64 = 1;
@@ -327,7 +328,9 @@ fn posts_a_scheduled_message_once_as_its_author_and_not_early() {
     assert_eq!(lab.fixture.one_applied(command(2, 0, send.clone())).1, []);
     assert_eq!(lab.run(0, send), []);
     assert_eq!(lab.fixture.one_applied(schedule).1, []);
-    let (again, effects) = lab.fixture.one_applied(post(2, BEN, LAB, "another"));
+    let (again, effects) = lab
+        .fixture
+        .one_applied(reply(2, BEN, LAB, &sent.body, reply_to));
     assert_eq!((again.result, effects), (first.result, Vec::new()));
     assert_eq!(lab.later(BEN).scheduled, []);
 }

@@ -64,6 +64,16 @@ impl Model {
         if duplicate || !is_marker {
             self.answers.insert(key, answer.clone());
         }
+        if let (Some(Body::PostMessage(again)), Ok(Answer::MessagePosted(posted))) =
+            (&command.body, &answer)
+        {
+            let first = &self.posts(posted.room)[&posted.seq];
+            let is_same = first.deleted
+                || first.texts.first() == Some(&again.body) && first.reply_to == again.reply_to;
+            if !is_same || posted.room != again.room {
+                return (Err(RefusalCode::BadRequest), duplicate);
+            }
+        }
         (answer, duplicate)
     }
 
