@@ -52,6 +52,7 @@ spec:
               "CHATTERBOX_ARCHIVE_WINDOW" $archive.window
               "CHATTERBOX_ARCHIVE_SHORTEN_WINDOW" $archive.shortenWindow
               "CHATTERBOX_ARCHIVE_BASE_EVERY" $archive.baseEvery
+              "CHATTERBOX_ARCHIVE_KEEP_MONTHLY" (toString $archive.keepMonthly | replace "<nil>" "")
               "CHATTERBOX_BACKUP_RECIPIENTS" (join "," $own.recipients)
               "CHATTERBOX_TLS" (and $hasTls "/tls/operator")
               "CHATTERBOX_LOG_FORMAT" .Values.log.format

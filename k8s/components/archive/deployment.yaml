@@ -70,7 +70,6 @@ spec:
           env:
             - {name: AWS_REGION, value: "us-east-1"}
             - {name: CHATTERBOX_ARCHIVE_TO, value: "s3://chat-backups/archive"}
-            - {name: CHATTERBOX_ARCHIVE_WINDOW, value: "14d"}
             - {name: CHATTERBOX_BACKUP_RECIPIENTS, value: "age1xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"}
             - {name: CHATTERBOX_LOG_FORMAT, value: "json"}
             - {name: CHATTERBOX_TLS, value: "/tls/operator"}

@@ -22,6 +22,7 @@ use crate::inventory::ChunkId;
 use crate::layout::names::{BaseName, Checksum, ChunkKind, ChunkName, checksum, group_of_file};
 use crate::replicas::{Cluster, POLL_INTERVAL};
 use crate::settings::Settings;
+use crate::window::Schedule;
 use crate::writer::Writer;
 use crate::{chunks, prune, resume};
 
@@ -35,7 +36,7 @@ pub(crate) struct Job {
     /// No lower than the cluster's commit index at `made_ms`.
     pub(crate) at_least: u64,
     pub(crate) made_ms: u64,
-    pub(crate) window_ms: u64,
+    pub(crate) schedule: Schedule,
     /// See [`resume::Resumed::trusted_to`].
     pub(crate) trusted_to: u64,
 }
@@ -53,7 +54,7 @@ impl Job {
         // This comes first so that no replica copies its state for an unreachable store.
         let groups = self.writer.timeline.file_groups().await?;
         // The archive may have been emptied.
-        resume::state_window(&self.writer, self.window_ms).await?;
+        resume::state_window(&self.writer, self.schedule).await?;
         let mut state = self.download().await?;
         if state.files.origin_ms()? == 0 {
             // A new cluster is about to report its first election.
@@ -189,7 +190,7 @@ impl Job {
         let mut stored = self.writer.timeline.chunks(group).await?;
         // The state knows nothing about later objects.
         stored.retain(|name| name.slot <= slot);
-        let (_, stored) = prune::split_unused(stored, slot);
+        prune::retain_used(&mut stored, slot);
         let mut unused: BTreeSet<u64> = stored.iter().map(|name| name.file).collect();
         let present: BTreeSet<(u64, u64)> = stored
             .iter()

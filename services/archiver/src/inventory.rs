@@ -83,6 +83,10 @@ impl Inventory {
         }
     }
 
+    pub(crate) fn chunks(&self) -> BTreeSet<ChunkId> {
+        self.expected().chunks.keys().copied().collect()
+    }
+
     /// From now on, pruning may delete the older chunks that the new base backup does not need.
     pub(crate) fn start_base(&self, base: BaseName, needed: Vec<ChunkId>) {
         let mut expected = self.expected();

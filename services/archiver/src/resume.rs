@@ -31,6 +31,8 @@ const REPLICA_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) struct Resumed {
     pub(crate) writer: Writer,
     pub(crate) schedule: Schedule,
+    /// The ids of the clusters that this one has replaced.
+    pub(crate) replaced: Vec<String>,
     /// The newest base backup, if the cluster's log continues it.
     pub(crate) base: Option<BaseName>,
     pub(crate) log: Follower,
@@ -73,9 +75,14 @@ pub(crate) async fn run(
     };
     prune::interrupted_writes(&timeline).await?;
     let mut bases = timeline.bases().await?;
-    let stated_ms = timeline.windows().await?.last().map(|name| name.window_ms);
-    let remembered_ms = stated_ms.max(earlier.map(|earlier| earlier.window_ms));
-    let schedule = settings.window.schedule(remembered_ms, &bases);
+    let stated = timeline.windows().await?.into_iter();
+    let longest = stated
+        .map(|name| (name.window_ms, name.monthly))
+        .chain(earlier.map(|earlier| (earlier.window_ms, earlier.monthly)))
+        .filter(|(window_ms, _)| *window_ms > 0)
+        .reduce(|one, other| (one.0.max(other.0), one.1.max(other.1)));
+    let schedule = settings.window.schedule(longest, &bases);
+    let replaced = earlier.map_or_else(Vec::new, |earlier| earlier.replaced_clusters.clone());
 
     let last_segment = timeline
         .last_segment()
@@ -144,10 +151,11 @@ pub(crate) async fn run(
         health: health.clone(),
         inventory: Inventory::default(),
     };
-    state_window(&writer, schedule.window_ms).await?;
+    state_window(&writer, schedule).await?;
     Ok(Resumed {
         writer,
         schedule,
+        replaced,
         base,
         log,
         trusted_to: match ancestry {
@@ -222,16 +230,19 @@ async fn follow(
 }
 
 /// Makes sure that the timeline states this window and no other.
-pub(crate) async fn state_window(writer: &Writer, window_ms: u64) -> anyhow::Result<()> {
+pub(crate) async fn state_window(writer: &Writer, schedule: Schedule) -> anyhow::Result<()> {
+    let (window_ms, monthly) = (schedule.window_ms, schedule.monthly);
+    let is_other = |name: &WindowName| (name.window_ms, name.monthly) != (window_ms, monthly);
     let mut stated = writer.timeline.windows().await?;
-    if stated.iter().all(|name| name.window_ms != window_ms) {
+    if stated.iter().all(is_other) {
         let name = |checksum| WindowName {
             window_ms,
+            monthly,
             checksum,
         };
         writer.put(Bytes::new(), name).await?;
     }
-    stated.retain(|name| name.window_ms != window_ms);
+    stated.retain(is_other);
     // Archiving must go on if the credentials cannot delete. The longest stated window counts.
     if let Err(error) = prune::delete(&writer.timeline, stated).await {
         tracing::warn!("cannot delete the timeline's earlier window: {error:#}");

@@ -86,6 +86,7 @@ async fn resume_with_retries(settings: &Settings, cluster: &Cluster, health: &He
 enum Finished {
     Base(anyhow::Result<(BaseName, Vec<ChunkId>)>),
     Files(anyhow::Result<()>),
+    Retention(anyhow::Result<()>),
     /// With the result of [`prune::run`].
     Prune(anyhow::Result<u64>),
 }
@@ -93,6 +94,8 @@ enum Finished {
 struct Session {
     settings: Arc<Settings>,
     schedule: Schedule,
+    /// See [`Resumed::replaced`].
+    replaced: Vec<String>,
     cluster: Cluster,
     writer: Writer,
     log: Follower,
@@ -102,6 +105,8 @@ struct Session {
     trusted_to: u64,
     /// The files of an existing base backup are checked once the log has caught up to this slot.
     check_files_at: Option<u64>,
+    /// The needed chunks were just determined, so their Object Lock retention can be extended.
+    is_retention_due: bool,
     restorable: Position,
     overtaken_since: Option<Instant>,
     /// An archived slot that the cluster has not reached, and since when.
@@ -116,6 +121,7 @@ struct Session {
     writes: Retry,
     bases: Retry,
     files: Retry,
+    retentions: Retry,
     prunes: Retry,
 }
 
@@ -124,6 +130,7 @@ impl Session {
         let Resumed {
             writer,
             schedule,
+            replaced,
             base,
             log,
             trusted_to,
@@ -138,6 +145,8 @@ impl Session {
             location: timeline.store.location(),
             recipients: writer.recipients.to_string(),
             window_ms: schedule.window_ms,
+            monthly: schedule.monthly,
+            replaced_clusters: replaced.clone(),
         };
         let mut helpers = JoinSet::new();
         helpers.spawn(inventory::keep_checking(writer.clone()));
@@ -150,11 +159,13 @@ impl Session {
         Self {
             settings: Arc::clone(settings),
             schedule,
+            replaced,
             cluster: cluster.clone(),
             log,
             base,
             trusted_to,
             check_files_at: base.map(|_| cluster.decided().unwrap_or(0)),
+            is_retention_due: false,
             restorable: Position::default(),
             overtaken_since: None,
             ahead: None,
@@ -166,6 +177,7 @@ impl Session {
             writes: Retry::new("archive the log", WRITE_PAUSE_MAX, health),
             bases: Retry::new("make a base backup", JOB_PAUSE_MAX, health),
             files: Retry::new("check the archived files", JOB_PAUSE_MAX, health),
+            retentions: Retry::new("extend the Object Lock retention", JOB_PAUSE_MAX, health),
             prunes: Retry::new("prune the archive", JOB_PAUSE_MAX, None),
             writer,
         }
@@ -320,8 +332,9 @@ impl Session {
         };
         if self.log_has_base() && now_ms >= self.prune_at_ms && self.prunes.is_due() {
             let (timeline, schedule) = (self.writer.timeline.clone(), self.schedule);
+            let replaced = self.replaced.clone();
             self.job.spawn(async move {
-                Finished::Prune(prune::run(&timeline, now_ms, schedule).await)
+                Finished::Prune(prune::run(&timeline, now_ms, schedule, &replaced).await)
             });
         } else if (!self.log_has_base() || self.base.is_some_and(is_old)) && self.bases.is_due() {
             // A segment that spanned this slot would keep earlier texts for as long as the new base.
@@ -337,6 +350,10 @@ impl Session {
             let job = self.base_job(leader.status.decided, made_ms);
             self.job
                 .spawn(async move { Finished::Files(job.check_files().await) });
+        } else if self.is_retention_due && self.retentions.is_due() {
+            let extension = self.writer.clone().extend_retention();
+            self.job
+                .spawn(async move { Finished::Retention(extension.await) });
         }
     }
 
@@ -347,13 +364,13 @@ impl Session {
             writer: self.writer.clone(),
             at_least,
             made_ms,
-            window_ms: self.schedule.window_ms,
+            schedule: self.schedule,
             trusted_to: self.trusted_to,
         }
     }
 
     fn files_are_checked(&mut self) {
-        self.check_files_at = None;
+        (self.check_files_at, self.is_retention_due) = (None, true);
         self.files.note(Ok(()));
     }
 
@@ -368,6 +385,9 @@ impl Session {
             }
             Some(Ok(Finished::Files(Ok(())))) => self.files_are_checked(),
             Some(Ok(Finished::Files(failure))) => _ = self.files.note(failure),
+            Some(Ok(Finished::Retention(result))) => {
+                self.is_retention_due = self.retentions.note(result).is_none();
+            }
             Some(Ok(Finished::Prune(result))) => {
                 self.prune_at_ms = self.prunes.note(result).unwrap_or(0)
             }

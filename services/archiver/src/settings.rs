@@ -36,6 +36,10 @@ pub struct RunArgs {
     /// Time between base backups [default: 1d, or half the window if that is shorter].
     #[arg(long, env = "CHATTERBOX_ARCHIVE_BASE_EVERY", value_name = "DURATION")]
     base_every: Option<String>,
+    /// How many monthly base backups to keep beyond the window [default: the previous number; for a new
+    /// archive, 3, or 0 with --window].
+    #[arg(long, env = "CHATTERBOX_ARCHIVE_KEEP_MONTHLY", value_name = "N")]
+    keep_monthly: Option<String>,
     /// Directory in which a base backup is verified and encrypted. It needs space for twice the
     /// database [default: TMPDIR, or /var/tmp].
     #[arg(long, value_name = "DIR")]
@@ -58,7 +62,12 @@ impl Settings {
             "an archive is always encrypted: create a key with `chatterbox backup keygen`, and pass \
              its public key with --recipient",
         )?;
-        let window = window_options([args.window, args.shorten_window, args.base_every])?;
+        let window = window_options([
+            args.window,
+            args.shorten_window,
+            args.base_every,
+            args.keep_monthly,
+        ])?;
         for address in args.cluster.membership.iter().chain(&args.cluster.replica) {
             remote::endpoint(address)?;
         }
@@ -83,6 +92,7 @@ pub fn check_environment() -> anyhow::Result<()> {
         "CHATTERBOX_ARCHIVE_WINDOW",
         "CHATTERBOX_ARCHIVE_SHORTEN_WINDOW",
         "CHATTERBOX_ARCHIVE_BASE_EVERY",
+        "CHATTERBOX_ARCHIVE_KEEP_MONTHLY",
     ];
     window_options(names.map(|name| std::env::var(name).ok()))?;
     std::env::var("CHATTERBOX_ARCHIVE_TO").map_or(Ok(()), |to| open_store(&to).map(drop))
@@ -97,9 +107,12 @@ fn open_store(location: &str) -> anyhow::Result<Store> {
 }
 
 fn window_options(
-    [window, shorten_to, base_every]: [Option<String>; 3],
+    [window, shorten_to, base_every, monthly]: [Option<String>; 4],
 ) -> anyhow::Result<window::Options> {
     let base_option = "--base-every (CHATTERBOX_ARCHIVE_BASE_EVERY)";
+    let monthly = monthly
+        .filter(|text| !text.is_empty())
+        .map(|text| text.parse());
     let options = window::Options {
         window: window_ms(window.as_deref(), "--window (CHATTERBOX_ARCHIVE_WINDOW)")?,
         shorten_to: window_ms(
@@ -107,6 +120,9 @@ fn window_options(
             "--shorten-window (CHATTERBOX_ARCHIVE_SHORTEN_WINDOW)",
         )?,
         base_every: milliseconds(base_every.as_deref(), base_option)?,
+        monthly: monthly.transpose().context(
+            "--keep-monthly (CHATTERBOX_ARCHIVE_KEEP_MONTHLY) must be a number, such as 3",
+        )?,
     };
     let window_ms = options.shorten_to.or(options.window);
     ensure!(

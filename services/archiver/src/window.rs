@@ -1,7 +1,8 @@
 //! Decides how long the archive keeps history.
 //!
 //! Must hold: the window becomes shorter only through `--shorten-window`. Pruning cannot be undone, so a
-//! forgotten variable or a typing error must not cause it.
+//! forgotten variable or a typing error must not cause it. Monthly base backups keep deleted text for longer,
+//! so they are the default only for a new archive whose operator has not chosen a window.
 
 use std::time::Duration;
 
@@ -9,24 +10,41 @@ use crate::layout::names::BaseName;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 pub(crate) const DEFAULT_MS: u64 = 14 * DAY_MS;
+const DEFAULT_MONTHLY: u32 = 3;
 
-/// The archiver's options, in milliseconds.
+/// The archiver's options. Times are in milliseconds.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Options {
     pub(crate) window: Option<u64>,
     pub(crate) shorten_to: Option<u64>,
     pub(crate) base_every: Option<u64>,
+    pub(crate) monthly: Option<u32>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Schedule {
     pub(crate) window_ms: u64,
     pub(crate) base_every_ms: u64,
+    /// How many monthly base backups stay beyond the window.
+    pub(crate) monthly: u32,
 }
 
 impl Options {
-    /// `remembered_ms`: the window that the cluster or the timeline states.
-    pub(crate) fn schedule(self, remembered_ms: Option<u64>, bases: &[BaseName]) -> Schedule {
+    /// `remembered`: the window and the monthly base backups that the cluster or the timeline states.
+    pub(crate) fn schedule(self, remembered: Option<(u64, u32)>, bases: &[BaseName]) -> Schedule {
+        let (remembered_ms, monthly) = remembered.unzip();
+        let is_default = self.window.is_none() && bases.is_empty();
+        let monthly = self.monthly.unwrap_or(match monthly {
+            _ if self.shorten_to.is_some() => 0,
+            None if is_default => DEFAULT_MONTHLY,
+            monthly => monthly.unwrap_or(0),
+        });
+        if self.window.is_some() && self.monthly.is_none() && monthly > 0 {
+            tracing::warn!(
+                "{monthly} monthly base backups stay beyond the window, with their deleted messages. To \
+                 change that, use --keep-monthly or CHATTERBOX_ARCHIVE_KEEP_MONTHLY"
+            );
+        }
         let window_ms = self.shorten_to.or_else(|| self.window.max(remembered_ms));
         let window_ms = window_ms.unwrap_or_else(|| unstated_ms(bases));
         if self.shorten_to.is_none()
@@ -43,6 +61,7 @@ impl Options {
         Schedule {
             window_ms,
             base_every_ms: base_every_ms.unwrap_or_else(|| DAY_MS.min(window_ms / 2)),
+            monthly,
         }
     }
 }
@@ -78,10 +97,33 @@ mod tests {
             let options = Options {
                 window: ms(window),
                 shorten_to: ms(shorten_to),
+                ..Options::default()
+            };
+            let schedule = options.schedule(ms(remembered).zip(Some(0)), &[]);
+            assert_eq!(schedule.window_ms, expected * DAY_MS);
+        }
+    }
+
+    #[test]
+    fn monthly_base_backups_never_lengthen_a_chosen_or_existing_retention() {
+        let week = Some(7 * DAY_MS);
+        for (window, shorten_to, monthly, remembered, expected) in [
+            (None, None, None, None, 3),
+            (week, None, None, None, 0),
+            (None, None, None, Some(0), 0),
+            (week, None, Some(12), Some(0), 12),
+            (week, None, None, Some(12), 12),
+            (None, week, None, Some(12), 0),
+            (None, None, Some(0), Some(12), 0),
+        ] {
+            let options = Options {
+                window,
+                shorten_to,
+                monthly,
                 base_every: None,
             };
-            let schedule = options.schedule(ms(remembered), &[]);
-            assert_eq!(schedule.window_ms, expected * DAY_MS);
+            let schedule = options.schedule(Some(DEFAULT_MS).zip(remembered), &[]);
+            assert_eq!(schedule.monthly, expected);
         }
     }
 
@@ -96,6 +138,6 @@ mod tests {
             checksum: 0,
         });
         let schedule = Options::default().schedule(None, &bases);
-        assert_eq!(schedule.window_ms, 90 * DAY_MS);
+        assert_eq!((schedule.window_ms, schedule.monthly), (90 * DAY_MS, 0));
     }
 }

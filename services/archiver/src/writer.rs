@@ -10,8 +10,8 @@ use tokio::time::timeout;
 
 use crate::health::Health;
 use crate::inventory::Inventory;
-use crate::layout::names::{Checksum, Name, checksum};
-use crate::layout::store::RootId;
+use crate::layout::names::{Checksum, ChunkName, FILES, Name, checksum};
+use crate::layout::store::{RootId, Store};
 use crate::layout::timeline::Timeline;
 
 /// The timeout of each attempt. The first one replaces a dead connection soon, and the last one
@@ -37,6 +37,23 @@ impl Writer {
             store.root_id().await? == self.root,
             "{store} is no longer the same directory: check that its disk is mounted"
         );
+        Ok(())
+    }
+
+    /// Makes a bucket's default retention cover the older chunks that the newest point needs.
+    pub(crate) async fn extend_retention(self) -> anyhow::Result<()> {
+        let Store::Bucket(bucket) = &self.timeline.store else {
+            return Ok(());
+        };
+        let needed = self.inventory.chunks();
+        let is_needed = |path: &str| {
+            let name = path.rsplit('/').next().and_then(ChunkName::parse);
+            Ok(name.is_some_and(|name| needed.contains(&(name.file, name.start))))
+        };
+        let folder = bucket.subfolder(&self.timeline.to_string());
+        if let Some(warning) = folder.extend_retention(FILES, is_needed).await? {
+            tracing::warn!("{warning}");
+        }
         Ok(())
     }
 

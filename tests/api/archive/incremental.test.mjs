@@ -59,7 +59,7 @@ class Series {
 
   start(keep = 1) {
     const places = ["--data", team.cluster.data, "--into", this.into, "--copy-to", bucket.url(this.folder)];
-    const encryption = this.key ? ["--recipient", this.key.recipient] : [];
+    const encryption = this.key ? ["--recipient", this.key.recipient] : ["--copy-unencrypted"];
     return run("backup", ...places, "--keep", String(keep), ...encryption);
   }
 
@@ -268,7 +268,7 @@ test("a running backup fails if another one has claimed its name", async () => {
 
 test("a copy that is being replaced no longer counts as finished", async () => {
   const folder = randomUUID();
-  const places = ["--data", team.cluster.data, "--copy-to", bucket.url(folder)];
+  const places = ["--data", team.cluster.data, "--copy-to", bucket.url(folder), "--copy-unencrypted"];
   const backUp = () => run("backup", path.join(team.path("named"), "nightly"), ...places);
   const isFinished = async () => (await bucket.keys(folder)).includes(`${folder}/nightly/backup.json`);
   await backUp().output();
@@ -285,8 +285,10 @@ test("a backup waits while another deletes chunks, and then uploads what it need
   await series.backUp();
   const locks = ["one", "other"].map((name) => `${series.store}/locks/${name}`);
   for (const lock of locks) await bucket.write(lock, Buffer.from("1"));
+  const urls = [];
+  bucket.intercept = ({ url }) => urls.push(decodeURIComponent(url)) && false;
   const command = series.start();
-  const isPolled = (lock) => bucket.requests.filter((request) => request.endsWith(lock)).length > 1;
+  const isPolled = (lock) => urls.filter((url) => url.includes(lock)).length > 1;
   await until("the wait", () => locks.every(isPolled));
   assert.equal((await bucket.keys(`${series.store}/locks`)).length, 2, "it waits for both locks at once");
   await bucket.remove(`${series.store}/chunks`);

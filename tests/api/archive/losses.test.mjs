@@ -79,3 +79,17 @@ test("an unmounted disk is an outage, even for a restarted archiver", async (t) 
   await archive.team.run("archive", "off").output();
   await archive.archived(await owner.post(room, "on a new disk"));
 });
+
+test("a check and an export fail while the cluster has lost a file", async (t) => {
+  const own = await Team.start({ t, replicas: 1 });
+  const [lacking, room] = [new Archive(own), await own.owner.create("plans")];
+  const file = await own.owner.upload("plan.txt", Buffer.from("content"));
+  await own.owner.post(room, "", { files: [file] });
+  await rm(path.join(own.cluster.data, "r1/files", file), { recursive: true });
+  lacking.start();
+  await lacking.archived();
+  const check = lacking.run("archive", "check", lacking.location);
+  await check.error();
+  assert.match((await check.ended).stderr, new RegExp(`lost file ${file} `));
+  assert.match(await own.run("export", own.path()).error(), /incomplete.*plan\.txt/s);
+});

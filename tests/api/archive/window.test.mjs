@@ -58,6 +58,31 @@ for (const [place, options] of Object.entries({ directory: {}, bucket: { bucket 
   });
 }
 
+test("a monthly base backup and its file outlast the window, until they are turned off", async (t) => {
+  const team = await Team.start({ t });
+  const [archive, { owner }] = [new Archive(team), team];
+  const room = await owner.create("plans");
+  const file = await owner.upload("secret-name", Buffer.from("secret-content"));
+  const { seq } = await owner.post(room, "secret-text", { files: [file] });
+  archive.start("--window", "2s", "--keep-monthly", "2");
+  await archive.healthy();
+  await owner.request({ t: "delete", room: room.id, seq });
+  const [, time] = await eventually(async () => {
+    const listed = await archive.run("archive", "list", archive.location).output();
+    return (
+      listed.match(/Restorable: slot \d+ \((.*)\), a monthly base backup\n +Restorable/) ?? assert.fail()
+    );
+  });
+  await archive.stop();
+  const restored = await archive.restore("--to-time", time, "--keep-access");
+  assert.deepEqual(await restored.owner.texts(room), ["secret-text"]);
+  assert.equal(`${await restored.owner.bytes(`/files/${file}`)}`, "secret-content");
+  await archive.run("archive", "check", archive.location).output();
+
+  archive.start("--keep-monthly", "0");
+  await eventually(async () => assert.deepEqual(await markers(archive), []));
+});
+
 test("a new key gets its own copy of everything, and the old timeline expires", async (t) => {
   const team = await Team.start({ t });
   const archive = new Archive(team, { bucket });
@@ -77,32 +102,21 @@ test("a new cluster at the same address spares the old timeline, and a restored 
   const team = await Team.start({ t });
   const [archive, { cluster }] = [new Archive(team), team];
   const size = ["--replicas", "1", "--port", String(cluster.port)];
-  const destroy = async () => {
-    await cluster.ctl("down");
-    for (const name of ["r1", "membership", "logs", "cluster.json"])
-      await rm(path.join(cluster.data, name), { recursive: true });
-  };
   archive.start(...WINDOW);
   await archive.archived();
+  await archive.archived(await team.owner.post(await team.owner.create("plans"), "hello"));
   const [original] = await timelines(archive);
 
-  await destroy();
+  await cluster.ctl("down");
+  for (const name of ["r1", "membership", "logs", "cluster.json"])
+    await rm(path.join(cluster.data, name), { recursive: true });
   await cluster.ctl("up", ...size);
   await archive.archived();
   const firstBase = (await archive.names()).find((name) => !name.startsWith(original));
   await eventually(async () => assert.ok(!(await archive.names()).includes(firstBase)));
 
-  await destroy();
-  await cluster.ctl(
-    "restore",
-    archive.location,
-    "--identity",
-    archive.key.identity,
-    "--timeline",
-    original,
-    ...size,
-  );
-  await cluster.ctl("up");
+  const source = [archive.location, "--identity", archive.key.identity, "--timeline", original];
+  await cluster.ctl("restore", ...source, "--yes");
   await eventually(async () => assert.ok(!(await timelines(archive)).includes(original)));
   await archive.stop();
   assert.equal((await timelines(archive)).length, 2);
@@ -124,9 +138,12 @@ test("a forgotten or shorter setting keeps the window, also after a restore", as
   assert.match((await archive.stop()).stderr, /the window stays at .* --shorten-window/);
   assert.equal((await bases())[0], first);
 
-  // A test copy that shares the location, first with the remembered window and then with a short one.
+  // A test copy that shares the location, even if the original is down for longer than its window.
   const { cluster: copy } = await archive.restore();
   assert.equal(await window(copy), 90);
+  archive.start("--shorten-window", "2s");
+  await eventually(async () => assert.ok(!(await bases()).includes(first)));
+  await archive.stop();
   const [original, { cluster_id: id }] = [await archive.names(), await copy.status()];
   const run = ["archive", "run", "--to", archive.location, "--recipient", archive.key.recipient];
   const archiver = archive.run(...run, "--data", copy.data, "--work", team.path(), "--shorten-window", "2s");

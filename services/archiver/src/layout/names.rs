@@ -1,5 +1,5 @@
 //! The names of an archive's objects. They contain all that listing, pruning and integrity checks
-//! need, so those work without a key. The format is described in docs/operate/archive.md.
+//! need, so those work without a key. The format is described in docs/operate/backup-reference.md#the-archiver.
 //!
 //! Must hold: no name depends on the plain content of a message or a file.
 
@@ -201,23 +201,34 @@ impl Name for ChunkName {
     }
 }
 
-/// An empty object that states the timeline's window, for the archivers of clusters restored from it.
+/// An empty object that states how long the timeline keeps history, also for the archivers of clusters
+/// restored from it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct WindowName {
     pub(crate) window_ms: u64,
+    /// The monthly base backups beyond the window. The name omits 0.
+    pub(crate) monthly: u32,
     pub(crate) checksum: Checksum,
 }
 
 impl Name for WindowName {
     fn path(&self) -> String {
-        format!("{WINDOW}/{}-{:032x}.age", self.window_ms, self.checksum)
+        let monthly = match self.monthly {
+            0 => String::new(),
+            count => format!("-{count}"),
+        };
+        format!(
+            "{WINDOW}/{}{monthly}-{:032x}.age",
+            self.window_ms, self.checksum
+        )
     }
 
     fn parse(name: &str) -> Option<Self> {
         let (fields, checksum) = split_checksum(name)?;
-        let [window_ms] = numbers(fields)?;
+        let (window_ms, monthly) = fields.split_once('-').unwrap_or((fields, "0"));
         Some(Self {
-            window_ms,
+            window_ms: window_ms.parse().ok()?,
+            monthly: monthly.parse().ok()?,
             checksum,
         })
     }

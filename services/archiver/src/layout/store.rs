@@ -128,11 +128,11 @@ impl Store {
             .with_context(|| format!("cannot read {self}/{name}"))
     }
 
-    /// Deletes an object if it exists.
-    pub async fn delete(&self, name: &str) -> anyhow::Result<()> {
+    /// Deletes an object if it exists. Returns `false` if a bucket lock still protects it.
+    pub async fn delete(&self, name: &str) -> anyhow::Result<bool> {
         match self {
-            Self::Bucket(bucket) => bucket.delete(name).await.map_err(Into::into),
-            Self::Directory(root) => on_disk(root, name, remove).await,
+            Self::Bucket(bucket) => bucket.delete_unless_locked(name).await.map_err(Into::into),
+            Self::Directory(root) => on_disk(root, name, remove).await.map(|()| true),
         }
         .with_context(|| format!("cannot delete {self}/{name}"))
     }

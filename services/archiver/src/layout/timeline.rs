@@ -55,6 +55,10 @@ impl Timeline {
         self.names(WINDOW).await
     }
 
+    pub async fn keeps_monthly_bases(&self) -> anyhow::Result<bool> {
+        Ok(self.windows().await?.iter().any(|name| name.monthly > 0))
+    }
+
     /// The last segment of the unbroken log after `slot`.
     pub async fn end_of_log_after(&self, slot: u64) -> anyhow::Result<Option<SegmentName>> {
         let (mut segments, mut end) = (self.segments_after(slot).await?, None);

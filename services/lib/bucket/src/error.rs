@@ -114,6 +114,12 @@ impl Error {
             if *status == StatusCode::FORBIDDEN)
     }
 
+    /// Whether a bucket lock of Cloudflare R2 forbids deleting or overwriting the object for now.
+    #[must_use]
+    pub fn is_locked(&self) -> bool {
+        self.has_code("ObjectLockedByBucketPolicy")
+    }
+
     /// Whether the storage denies access to one object, for example because it is in cold storage or
     /// its KMS key is disabled. Other objects may still be readable.
     #[must_use]

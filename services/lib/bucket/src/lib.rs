@@ -11,6 +11,7 @@ mod limits;
 mod listing;
 mod profile;
 mod request;
+mod retention;
 mod settings;
 #[cfg(test)]
 mod tests;
@@ -28,6 +29,7 @@ pub use crate::error::Error;
 use crate::keys::Keys;
 pub use crate::listing::{Listing, Object};
 use crate::request::Proof;
+pub use crate::retention::RETENTION_RECORD;
 use crate::settings::{Settings, Values};
 
 /// A folder of a bucket, `s3://BUCKET/FOLDER`. The names of its objects do not contain the folder.
@@ -120,8 +122,15 @@ impl Bucket {
     /// # Errors
     /// When the storage refuses, or does not answer for some time.
     pub async fn put(&self, name: &str, content: Bytes) -> Result<(), Error> {
-        let request = self.request(Method::Put, name).content(content).await?;
-        self.call(&request).await.map(drop)
+        let request = self.request(Method::Put, name);
+        match self.call(&request.content(content.clone()).await?).await {
+            // An earlier attempt, whose answer was lost, may have written the object.
+            Err(error) if error.is_locked() => match self.find(name).await {
+                Ok(Some(stored)) if stored == content => Ok(()),
+                _ => Err(error),
+            },
+            result => result.map(drop),
+        }
     }
 
     /// The content of a small object; `None` if it is missing.
@@ -145,6 +154,17 @@ impl Bucket {
     pub async fn delete(&self, name: &str) -> Result<(), Error> {
         // Unlike Amazon, Google answers 404 if there is none.
         self.call_if_present(Method::Delete, name).await.map(drop)
+    }
+
+    /// As [`Self::delete`], but returns `false` if a bucket lock still protects the object.
+    ///
+    /// # Errors
+    /// As [`Self::put`].
+    pub async fn delete_unless_locked(&self, name: &str) -> Result<bool, Error> {
+        match self.delete(name).await {
+            Err(error) if error.is_locked() => Ok(false),
+            result => result.map(|()| true),
+        }
     }
 
     async fn call_if_present(&self, method: Method, name: &str) -> Result<Option<Bytes>, Error> {

@@ -33,3 +33,9 @@ pub(crate) const KEY_RENEWAL_SECONDS: i64 = 300;
 pub(crate) const KEY_REREAD_SECONDS: i64 = 300;
 /// Time between two renewals, so that a source that fails does not delay every request.
 pub(crate) const KEY_RENEWAL_PAUSE_SECONDS: i64 = 30;
+
+/// How far a retention is extended beyond the bucket's default, at most. The objects need no further
+/// request until that time has passed, but a deleted file stays that much longer.
+pub(crate) const RETENTION_STEP_DAYS_MAX: i64 = 30;
+/// Concurrent requests that extend a retention.
+pub(crate) const RETENTION_PARALLEL: usize = 16;

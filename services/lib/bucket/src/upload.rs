@@ -90,7 +90,7 @@ impl Bucket {
                 return Ok(());
             };
             // An earlier attempt, whose answer was lost, may have completed the upload.
-            if is_retry && error.has_code("NoSuchUpload") {
+            if is_retry && (error.has_code("NoSuchUpload") || error.is_locked()) {
                 let head = self.call(&self.request(Method::Head, name)).await;
                 let length = length.to_string();
                 if head.is_ok_and(|head| head.header("content-length") == Some(length.as_str())) {

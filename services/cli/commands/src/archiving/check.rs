@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{bail, ensure};
 use archive::encryption::Identities;
+use archiver::layout::names::{ChunkKind, ChunkName};
 use archiver::layout::objects::BadObject;
 use archiver::layout::timeline::Timeline;
 use clap::Args;
@@ -141,6 +142,19 @@ async fn require_same_history(cluster: &ClusterArgs, newest: &History) -> anyhow
     Ok(())
 }
 
+/// Whether a file lacks a chunk, and has not been deleted since. `names`: all objects of the file.
+fn is_lost(names: &[ChunkName]) -> bool {
+    let is_settled = |lost: &ChunkName| {
+        names.iter().any(|other| match other.kind {
+            ChunkKind::Data => other.start == lost.start,
+            ChunkKind::Deleted | ChunkKind::Unused => other.slot >= lost.slot,
+            ChunkKind::Lost => false,
+        })
+    };
+    let mut lost = names.iter().filter(|name| name.kind == ChunkKind::Lost);
+    !lost.all(is_settled)
+}
+
 #[derive(Default)]
 struct Tally {
     intact: u64,
@@ -209,7 +223,16 @@ impl Tally {
 
     async fn check_files(&mut self, timeline: &Timeline) -> anyhow::Result<()> {
         for group in timeline.file_groups().await? {
-            let mut reads = stream::iter(timeline.chunks(group).await?)
+            let names = timeline.chunks(group).await?;
+            for file in names.chunk_by(|one, next| one.file == next.file) {
+                if is_lost(file) {
+                    self.report(&format!(
+                        "the cluster lost file {} before it could be archived",
+                        file[0].file
+                    ));
+                }
+            }
+            let mut reads = stream::iter(names)
                 .map(|name| async move { timeline.fetch(&name).await })
                 .buffered(PREFETCH);
             while let Some(read) = reads.next().await {

@@ -69,7 +69,13 @@ pub(super) async fn print_spans(history: &History, output: &mut Output) -> anyho
         history.bases.len()
     ))?;
     let mut is_complete = false;
+    let monthly = history.monthly().await?;
     for Span { first, last } in history.spans().await? {
+        if monthly.contains(&first) {
+            output.line(&format!("  Restorable: {first}, a monthly base backup"))?;
+            is_complete = first.slot >= history.newest.slot;
+            continue;
+        }
         output.line(&format!("  Restorable: {first} to {last}"))?;
         is_complete = last.slot >= history.newest.slot;
         if !is_complete {

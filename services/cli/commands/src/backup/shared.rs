@@ -3,7 +3,8 @@
 //! ```text
 //! NAME/shared-files.txt                the chunks that one copy needs
 //! shared-files/CLUSTER/chunks/ID-SUM   a chunk of the file ID, with the SHA-256 of the stored bytes
-//! shared-files/CLUSTER/locks/RANDOM    exists while unused chunks are being deleted
+//! shared-files/CLUSTER/locks/ID.*      exists while unused chunks are being deleted
+//! shared-files/CLUSTER/retention.txt   how far Object Lock protects the chunks
 //! ```
 //!
 //! An encrypted chunk is named after its ciphertext. So its name reveals no content, and chunks for
@@ -24,13 +25,15 @@ use data_encoding::HEXLOWER;
 use uuid::Uuid;
 
 pub(super) use self::sweep::sweep;
-pub(super) use self::upload::{Previous, read_chunk, report_corrupt, upload};
+pub(super) use self::upload::{Previous, extend_retention, read_chunk, report_corrupt, upload};
 
 pub(super) const FOLDER: &str = "shared-files";
+const CHUNKS: &str = "chunks";
 /// The object of a copy that lists its chunks.
 pub(super) const LIST: &str = "shared-files.txt";
 
 pub(super) struct Store {
+    root: Bucket,
     pub(super) chunks: Bucket,
     locks: Bucket,
 }
@@ -38,9 +41,11 @@ pub(super) struct Store {
 impl Store {
     /// `folder`: contains the copies.
     pub(super) fn new(folder: &Bucket, cluster: Uuid) -> Self {
+        let root = folder.subfolder(&format!("{FOLDER}/{cluster}"));
         Self {
-            chunks: folder.subfolder(&format!("{FOLDER}/{cluster}/chunks")),
-            locks: folder.subfolder(&format!("{FOLDER}/{cluster}/locks")),
+            chunks: root.subfolder(CHUNKS),
+            locks: root.subfolder("locks"),
+            root,
         }
     }
 

@@ -97,15 +97,15 @@ async fn delete_others(chunks: &Bucket, mut needed: Reader) -> anyhow::Result<u6
             );
             last.clone_from(&object.name);
             if !needed.contains(&object.name)? {
-                freed += object.size.unwrap_or(0);
-                unused.push(object.name);
+                unused.push(object);
             }
         }
-        let deleted = stream::iter(unused).map(|name| async move { chunks.delete(&name).await });
-        deleted
-            .buffer_unordered(PARALLEL)
-            .try_collect::<()>()
-            .await?;
+        let deleted = stream::iter(unused).map(|object| async move {
+            let is_deleted = chunks.delete_unless_locked(&object.name).await?;
+            anyhow::Ok(object.size.filter(|_| is_deleted).unwrap_or(0))
+        });
+        let sizes: Vec<u64> = deleted.buffer_unordered(PARALLEL).try_collect().await?;
+        freed += sizes.iter().sum::<u64>();
     }
     Ok(freed)
 }

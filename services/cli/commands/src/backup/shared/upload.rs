@@ -13,9 +13,9 @@ use cluster_client::terminal::Output;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use tokio::task::{block_in_place, spawn_blocking};
 
-use super::list::Writer;
+use super::list::{Reader, Writer};
 use super::lock::await_release;
-use super::{LIST, Store, object_name};
+use super::{CHUNKS, LIST, Store, object_name};
 use crate::backup::copies::PARALLEL;
 use crate::backup::fetch::fetch_verified;
 use crate::backup::rotation::{BUCKET_PERIOD, Share};
@@ -104,6 +104,22 @@ pub(in crate::backup) async fn upload(
         ))?;
     }
     report_corrupt(corrupt).map(|()| uploaded)
+}
+
+/// Makes a bucket's default retention cover the older chunks of a backup too.
+pub(in crate::backup) async fn extend_retention(
+    store: &Store,
+    backup: &StoredBackup,
+    work: &Path,
+) -> anyhow::Result<()> {
+    let mut needed = Reader::new(block_in_place(|| write_list(backup, work))?)?;
+    let extended = store
+        .root
+        .extend_retention(CHUNKS, |name| needed.contains(name));
+    if let Some(warning) = extended.await? {
+        Output::stderr_line(&format!("warning: {warning}"));
+    }
+    Ok(())
 }
 
 /// Fails if [`read_chunk`] has found a corrupt chunk.

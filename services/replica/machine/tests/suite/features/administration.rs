@@ -273,6 +273,8 @@ fn remembers_the_archive_settings_and_starts_over_at_a_new_location() {
         location: location.to_owned(),
         recipients: "age1".to_owned(),
         window_ms: 90 * DAY_MS,
+        monthly: 3,
+        replaced_clusters: vec!["old".to_owned()],
     };
     let status = |team: &Team| team.reader().backup_status(0, None).unwrap().0;
     let archived = newest_entry(&team);
