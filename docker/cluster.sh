@@ -254,7 +254,7 @@ refuse_lost_volumes() {
     print "$volumes" | grep -q -x -e "${PROJECT}_membership" -e "${PROJECT}_started" || return 0
     print "$volumes" | grep -q -x -e "${PROJECT}_replica-[0-9]*" -e "${PROJECT}_standby" ||
         fail "the Compose project $PROJECT had a cluster, but the volumes of all its replicas are missing.
-  To restore a backup, see docs/operate/restore.md#restore-with-docker-compose
+  To restore a backup, see docs/operate/restore.md#docker-compose
   To start an empty cluster, first run: make down && docker volume rm --force ${PROJECT}_started ${PROJECT}_membership"
 }
 
@@ -318,10 +318,20 @@ how_to_sign_up() {
     fi
 }
 
+# A new image may migrate the data, which the old one can then restore only from a backup.
+back_up_before_upgrade() {
+    old=$(running membership)
+    [ -n "$old" ] && [ "$trial" != 1 ] || return 0
+    [ "$(docker inspect --format '{{.Image}}' "$old")" != "$(docker image inspect --format '{{.Id}}' "$IMAGE")" ] || return 0
+    compose run --rm --no-deps -T backup /usr/local/bin/chatterbox backup --into /data/backups </dev/null ||
+        print "WARNING: there is no backup from before this upgrade."
+}
+
 up_compose() {
     [ -z "$PUBLISH" ] || [ "$PORT" = 1050 ] || [ "$PORT" = "${PUBLISH##*:}" ] ||
         print "PORT=$PORT has no effect, because CHATTERBOX_PUBLISH is $PUBLISH."
     remember_variables
+    back_up_before_upgrade
     print "Starting the containers …"
     compose up -d --no-build --remove-orphans || fail \
         "compose failed. If the port is taken: make up PORT=1060"

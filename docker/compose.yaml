@@ -16,7 +16,7 @@
 #   COMPOSE_PROFILES            a comma-separated list:
 #                               two-gateways: a second gateway on its own port
 #                               standby: a fourth replica, which replaces a dead voter
-#                               archive: continuous archiving (docs/operate/archive-setup.md)
+#                               archive: continuous archiving (docs/operate/backup.md)
 #                               turn: a TURN server for huddles (docs/operate/turn.md)
 #                               observe: Prometheus with metrics and alerts at 127.0.0.1:9090,
 #                               Grafana with metrics, alerts and traces at 127.0.0.1:3000
@@ -27,8 +27,8 @@
 #                               is set, docker/cluster.sh adds the profile archive
 #   CHATTERBOX_BACKUP_RECIPIENTS
 #                               public keys that encrypt the archive and backups
-#   CHATTERBOX_ARCHIVE_WINDOW, CHATTERBOX_ARCHIVE_BASE_EVERY, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
-#   AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL, AWS_S3_ADDRESSING_STYLE
+#   CHATTERBOX_ARCHIVE_WINDOW, CHATTERBOX_ARCHIVE_KEEP_MONTHLY, CHATTERBOX_ARCHIVE_BASE_EVERY, AWS_ACCESS_KEY_ID,
+#   AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL, AWS_S3_ADDRESSING_STYLE
 #                               passed to the archiver
 #   CHATTERBOX_DEMO             true: owners and admins may inject faults from the cluster panel
 #   CHATTERBOX_GATEWAY_PUBLIC_URL, CHATTERBOX_GATEWAY_OUTGOING_NETWORKS,
@@ -178,6 +178,17 @@ services:
       TMPDIR: /data
     volumes: ["operator:/data", "tls-operator:/tls/own:ro"]
 
+  # Makes a backup every day, in the volume `backups`.
+  backup:
+    <<: *service
+    command: [/usr/local/bin/chatterbox, backup, --daily, --wait=120, --into=/data/backups]
+    environment:
+      <<: *environment
+      CHATTERBOX_GATEWAY_MEMBERSHIP: http://membership:1051
+      CHATTERBOX_BACKUP_RECIPIENTS:
+      TMPDIR: /data
+    volumes: ["backups:/data", "tls-operator:/tls/own:ro"]
+
   # Copies every change to the archive: `--profile archive`.
   archiver:
     <<: *service
@@ -191,6 +202,7 @@ services:
       CHATTERBOX_ARCHIVE_WINDOW:
       CHATTERBOX_ARCHIVE_SHORTEN_WINDOW:
       CHATTERBOX_ARCHIVE_BASE_EVERY:
+      CHATTERBOX_ARCHIVE_KEEP_MONTHLY:
       CHATTERBOX_BACKUP_RECIPIENTS:
       AWS_ACCESS_KEY_ID:
       AWS_SECRET_ACCESS_KEY:
@@ -359,6 +371,7 @@ volumes:
   tls-membership:
   tls-operator:
   operator:
+  backups:
   archiver:
   # Stays empty. It tells docker/cluster.sh that this project had a cluster, if the volumes below are lost.
   started:

@@ -69,7 +69,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: The cluster has no leader, so users cannot send messages
-              runbook: docs/runbooks/quorum-lost.md
+              runbook: docs/operate/restore.md#the-cluster-has-no-quorum
   - name: healthy, then a stalled disk, then its replacement, then a broken link; five minutes each
     interval: 1m
     input_series:
@@ -135,7 +135,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: The cluster has no leader, so users cannot send messages
-              runbook: docs/runbooks/quorum-lost.md
+              runbook: docs/operate/restore.md#the-cluster-has-no-quorum
       - {eval_time: 50s, alertname: ChatterboxCannotSend, exp_alerts: []}
       - eval_time: 9m
         alertname: ChatterboxCannotSend
@@ -318,7 +318,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: Archiving is 7m 0s behind, so a restore would lose recent messages
-              runbook: docs/runbooks/archive-behind.md
+              runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
       - {eval_time: 21m, alertname: ChatterboxArchiveBehind, exp_alerts: []}
   - name: the archive of an idle team breaks and is repaired, while a replica is cut off from the archiver
     interval: 1m
@@ -336,7 +336,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox status shows the cause
-              runbook: docs/runbooks/archive-behind.md
+              runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
       - {eval_time: 16m, alertname: ChatterboxArchiveBroken, exp_alerts: []}
   - name: a rollback
     interval: 1m
@@ -350,4 +350,4 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: The cluster's disks were rolled back, and the changes that this undid exist only in the archive
-              runbook: docs/runbooks/archive-behind.md
+              runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken

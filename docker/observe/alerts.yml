@@ -11,7 +11,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The cluster has no leader, so users cannot send messages
-          runbook: docs/runbooks/quorum-lost.md
+          runbook: docs/operate/restore.md#the-cluster-has-no-quorum
       - alert: ChatterboxCannotSend
         expr: chatterbox_gateway_can_send == 0
         for: 15s
@@ -101,20 +101,20 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Archiving is {{ $value | humanizeDuration }} behind, so a restore would lose recent messages"
-          runbook: docs/runbooks/archive-behind.md
+          runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
       - alert: ChatterboxArchiveBroken
         expr: last_over_time(max(chatterbox_replica_archive_broken and chatterbox_replica_leader == 1)[10m:5s]) == 1
         for: 1m
         labels: {severity: page}
         annotations:
           summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox status shows the cause
-          runbook: docs/runbooks/archive-behind.md
+          runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
       - alert: ChatterboxRolledBack
         expr: max(chatterbox_replica_rolled_back) == 1
         labels: {severity: page}
         annotations:
           summary: The cluster's disks were rolled back, and the changes that this undid exist only in the archive
-          runbook: docs/runbooks/archive-behind.md
+          runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
       - alert: ChatterboxRestoreNotTested
         expr: >-
           time() - max(chatterbox_replica_restore_test_timestamp_seconds) > 35 * 86400
@@ -123,7 +123,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: No test restore has been recorded in the last 35 days
-          runbook: docs/operate/disaster-recovery.md
+          runbook: docs/operate/backup.md
       - alert: ChatterboxGatewayDown
         expr: up{job="gateway"} == 0 or chatterbox_gateway_ready == 0
         for: 1m

@@ -159,8 +159,12 @@ turn:
 archive:
   # Example: s3://BUCKET/archive. Leave empty to turn archiving off.
   url: ""
-  # How far back you can restore. A lower value than before takes effect only through `shortenWindow`.
-  window: 14d
+  # How far back you can restore any moment. Leave empty for the previous value, or 14d. A lower value than
+  # before takes effect only through `shortenWindow`.
+  window: ""
+  # How many monthly base backups stay beyond the window. Leave empty for the previous number. A new archive
+  # keeps 3, or none if you set `window`.
+  keepMonthly: ""
   # Sets a shorter window and deletes the older history at once. Overrides `window`.
   shortenWindow: ""
   # How often the archiver makes a base backup. Leave empty for 1d, or half the window if that is less.
@@ -190,6 +194,8 @@ backups:
     region: ""
     # An existing Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
     existingSecret: ""
+    # Allows copies without `recipients`. Anyone who can read the bucket can then read all messages.
+    unencrypted: false
   # An image with a shell and tar, for the temporary pods that `k8s/cluster.sh` starts.
   shellImage: busybox:1.37
   env: []

@@ -116,7 +116,7 @@ check_machine() {
         fail "there is no machine $machine, and no pod or disk refers to it; see: kubectl get nodes"
     [ -z "$doomed" ] || [ -n "${WITHOUT_QUORUM:-}" ] || retry "$CALL_SECONDS" do_others_have_quorum ||
         fail "the other voters have no quorum, so the disks of $machine may have the only copy of some messages. \
-Nothing was changed. Follow docs/runbooks/quorum-lost.md. To discard these disks and restore a backup:
+Nothing was changed. Follow docs/operate/restore.md#the-cluster-has-no-quorum. To discard these disks and restore a backup:
   WITHOUT_QUORUM=1 $again
   BACKUP=NAME $(call restore)"
 }

@@ -104,7 +104,7 @@ check_identity() {
     found=$(viewed cluster_id)
     [ -z "$known" ] || [ "$known" = "$found" ] || [ "${ACCEPT_CLUSTER:-}" = "$found" ] ||
         fail "the cluster id in this namespace has changed from $known to $found. Unless you \
-ran a restore or a rescue, the running cluster is new and empty.
+ran a restore, the running cluster is new and empty.
   To restore a backup:  BACKUP=NAME $(call restore)
   To keep this cluster: ACCEPT_CLUSTER=$found OVERLAY=$OVERLAY $(call up)"
     remember_cluster "$found"

@@ -80,7 +80,7 @@ create_staging_pod() {
             ;;
     esac
     add_last_step restore restore "$input" --cluster "${cluster:-chatterbox}" --voter "/disk/$STAGING/replica=$address" \
-        ${END_SESSIONS:+--end-sessions} ${private_key:+--work "/disk/$STAGING"} "$@"
+        ${END_SESSIONS:+--end-sessions} ${KEEP_ACCESS:+--keep-access} ${private_key:+--work "/disk/$STAGING"} "$@"
     take_first_disk "$steps" "$volumes" "$labels" "$account"
 }
 
@@ -113,7 +113,7 @@ stage() {
     restored=$(print "$report" | sed -n 's/^New cluster .* (\([^)]*\)), restore generation.*/\1/p')
     [ -n "$restored" ] || fail "chatterbox restore did not report a new cluster: $report"
     # The rest of the report tells how to start a cluster by hand.
-    print "$report" | sed -e '/^New cluster /,$d' -e 's/with --end-sessions/with END_SESSIONS=1/'
+    print "$report" | sed -e '/^New cluster /,$d' -e 's/use --keep-access/set KEEP_ACCESS=1/'
     on_disk "$FIRST" 'rm -rf "$1/backup"; sync' "$STAGING"
 }
 
@@ -168,7 +168,7 @@ restore_from() {
     find_source=$1
     shift
     read_identity
-    case ${END_SESSIONS:-} in "" | 1) ;; *) fail "END_SESSIONS=$END_SESSIONS: must be 1 or empty" ;; esac
+    case ${END_SESSIONS:-},${KEEP_ACCESS:-} in , | 1, | ,1 | 1,1) ;; *) fail "END_SESSIONS and KEEP_ACCESS must be 1 or empty" ;; esac
     require_installation
     read_marker
     [ "$interrupted" != undo-restore ] || fail "$(ways_on undo-restore)"

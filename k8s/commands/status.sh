@@ -43,7 +43,7 @@ do_all_vote() { has_quorum && [ "$(viewed up)" = "$(viewed voters)" ]; }
 
 require_chat() {
     retry "$STUCK_SECONDS" has_quorum ||
-        fail "the replicas have no quorum; see: $(call status), and docs/runbooks/quorum-lost.md"
+        fail "the replicas have no quorum; see: $(call status), and docs/operate/restore.md#the-cluster-has-no-quorum"
     retry "$STUCK_SECONDS" has_ready_gateway || fail "$(gateway_remedy)"
 }
 
@@ -79,6 +79,6 @@ status() {
     for machine in $(lost_machines); do note "warning: $(lost_machine_remedy "$machine")"; done
     refuse_during_restore
     [ -n "$viewer" ] || fail "no replica or membership pod is responding; see: kubectl -n $SPACE describe pods"
-    [ "$(viewed quorum)" = true ] || fail "the replicas have no quorum; see docs/runbooks/quorum-lost.md"
+    [ "$(viewed quorum)" = true ] || fail "the replicas have no quorum; see docs/operate/restore.md#the-cluster-has-no-quorum"
     has_ready_gateway || fail "$(gateway_remedy)"
 }

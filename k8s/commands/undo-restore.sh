@@ -83,7 +83,7 @@ undo_restore() {
     print "Switched back to $from. The replaced data is in $aside."
     [ "${aside#before-restore-}" = "$aside" ] || print "To reverse this: BACKUP=$aside $(call undo-restore)"
     retry "$READY_SECONDS" has_quorum ||
-        fail "the cluster has no quorum after switching back; see: $(call status), and docs/runbooks/quorum-lost.md"
+        fail "the cluster has no quorum after switching back; see: $(call status), and docs/operate/restore.md#the-cluster-has-no-quorum"
     expect_running_cluster
     retry "$READY_SECONDS" has_ready_gateway || fail "$(gateway_remedy)"
     print "Chatterbox is running again as cluster $(viewed cluster_id)."

@@ -24,6 +24,9 @@ pub use reasons::Reason;
 /// the state machine's SQL depend on the value.
 pub const EVENT_ORDINAL_BITS: u32 = 16;
 
+/// A header of `/health/ready`, by which old servers recognise that their cluster was restored elsewhere.
+pub const GENERATION_HEADER: &str = "chatterbox-restore-generation";
+
 /// Version 1 of the contract.
 pub mod v1 {
     // Generated code documents fields through the .proto comments, where there are any.

@@ -69,7 +69,7 @@ pub fn batch_version_needed(command: &Command) -> u32 {
         Some(
             command::Body::ReportProblem(_)
             | command::Body::RecordBackup(RecordBackup {
-                kind: Some(record_backup::Kind::ServerSettings(_)),
+                kind: Some(record_backup::Kind::ServerSettings(_) | record_backup::Kind::OffSite(_)),
                 ..
             }),
         ) => 15,

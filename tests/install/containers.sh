@@ -170,16 +170,14 @@ replace_image() {
 
 # Follows docs/operate/backup.md and restore.md.
 backup_and_restore() {
-    compose "$PROJECT" run --name "$PROJECT-backup" operator backup /data/backup-1
-    docker cp "$PROJECT-backup:/data/backup-1" "$work/backup-1"
-    docker rm "$PROJECT-backup" >/dev/null
-    in_directory "$work/backup-1" sha256sum --quiet -c SHA256SUMS
-    # For the user of the containers. Unlike the manual's `chown`, this needs no root.
-    chmod -R a+rX "$work/backup-1"
+    # It checks at its start whether a backup is due.
+    docker restart "$(container "$PROJECT" backup)" >/dev/null
+    timeout 60 sh -c 'until docker logs "$0" 2>&1 | grep "; verified"; do sleep 1; done' \
+        "$(container "$PROJECT" backup)" || fail "there is no daily backup"
     PORT=$((PORT + 1)) compose "$RESTORED" up --no-start
-    docker run --rm -v "$work/backup-1:/backup:ro" -v "${RESTORED}_replica-1:/r1" \
+    docker run --rm -v "${PROJECT}_backups:/old:ro" -v "${RESTORED}_replica-1:/r1" \
         -v "${RESTORED}_replica-2:/r2" -v "${RESTORED}_replica-3:/r3" "$IMAGE" \
-        /usr/local/bin/chatterbox restore /backup --cluster chatterbox \
+        /usr/local/bin/chatterbox restore /old/backups --cluster chatterbox \
         --voter /r1=replica-1:1061 --voter /r2=replica-2:1061 --voter /r3=replica-3:1061
     up $((PORT + 1)) "$RESTORED"
     holds "$(chat "$RESTORED" Dora 'after the restore')" \
@@ -198,7 +196,7 @@ keygen() {
     docker run --rm --user "$(id -u)" -v "$work:/mnt" "$IMAGE" /usr/local/bin/chatterbox backup keygen "$@"
 }
 
-# Follows docs/operate/archive-setup.md and restore.md, and deletes all volumes before the restore.
+# Follows docs/operate/backup.md and restore.md, and deletes all volumes before the restore.
 archive_and_restore() {
     compose "$RESTORED" down --volumes
     mkdir -m 777 "$work/archive"

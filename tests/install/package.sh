@@ -70,6 +70,7 @@ start_s3() {
 
 # copy_to_bucket PROGRAM DATA: copies backups to a bucket, and fetches the one that is left.
 copy_to_bucket() {
+    export CHATTERBOX_COPY_UNENCRYPTED=true
     "$1" backup --data "$2" --into "$work/copied" --keep 1 --copy-to s3://backups/team/chat
     # As the unit of the package names the bucket.
     CHATTERBOX_COPY_TO=s3://backups/team/chat "$1" backup --data "$2" --into "$work/copied" --keep 1
@@ -220,20 +221,21 @@ test_machine() {
             chatterbox "$@"
     }
     if have systemd-analyze; then
-        systemd-analyze verify /lib/systemd/system/chatterbox*.service /lib/systemd/system/chatterbox*.timer
+        systemd-analyze verify /lib/systemd/system/chatterbox*.service
     else
         not_run "the units of the .deb" "systemd-analyze is missing"
     fi
     ctl up --port "$PORT"
     has "$(chat chatterbox Ana 'from the package')" 'Ana: from the package'
-    ctl backup --into /var/backups/chatterbox --keep 14
+    ctl backup
+    ls /var/backups/chatterbox/*Z/backup.json || fail "the backup is elsewhere"
     # As an earlier release has left it.
     chmod 644 /etc/default/chatterbox
     started=$(units_started_by dpkg --install "$work"/1.1/*.deb)
     [ -z "$started" ] || fail "an upgrade starts stopped units: $started"
     is_private /etc/default/chatterbox
     ctl down
-    archive=$(sed -n 's/^ReadWritePaths=-//p' /lib/systemd/system/chatterbox.service)
+    archive=$(sed -n 's/^ReadWritePaths=.* -//p' /lib/systemd/system/chatterbox.service)
     chatterbox backup keygen --output "$work/key.txt"
     ctl up --archive-to "$archive" --recipient "$(chatterbox backup keygen --confirm "$work/key.txt")"
     timeout 30 sh -c "until chatterbox archive list $archive; do sleep 1; done"

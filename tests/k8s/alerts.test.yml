@@ -17,7 +17,7 @@ tests:
           - exp_labels: {namespace: chatterbox, severity: page}
             exp_annotations:
               summary: The cluster has no leader, so users cannot send messages
-              runbook: docs/runbooks/quorum-lost.md
+              runbook: docs/operate/restore.md#the-cluster-has-no-quorum
       - {eval_time: 8m, alertname: ChatterboxGatewayDown, exp_alerts: []}
       - {eval_time: 8m, alertname: ChatterboxNoMembership, exp_alerts: []}
       - eval_time: 8m
@@ -61,7 +61,7 @@ tests:
           - exp_labels: {namespace: chatterbox, cronjob: backup, severity: ticket}
             exp_annotations:
               summary: The last nightly backup failed or has not finished
-              runbook: docs/operate/kubernetes-backup.md
+              runbook: docs/operate/backup.md#kubernetes
   - name: only the archive of this namespace counts
     interval: 1m
     input_series:
@@ -77,7 +77,7 @@ tests:
           - exp_labels: {namespace: chatterbox, severity: page}
             exp_annotations:
               summary: Archiving is 7m 0s behind, so a restore would lose recent messages
-              runbook: docs/runbooks/archive-behind.md
+              runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
   - name: a test restore becomes overdue, until archiving is turned off
     interval: 5m
     input_series:
@@ -92,5 +92,5 @@ tests:
           - exp_labels: {namespace: chatterbox, severity: ticket}
             exp_annotations:
               summary: No test restore has been recorded in the last 35 days
-              runbook: docs/operate/disaster-recovery.md
+              runbook: docs/operate/backup.md
       - {eval_time: 26h, alertname: ChatterboxRestoreNotTested, exp_alerts: []}

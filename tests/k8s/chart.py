@@ -182,7 +182,7 @@ def uses_every_value():
         "gateway": {**service, "service": {"type": "LoadBalancer"}, "settings": {"public_tls": "/mine"}},
         "replica": {**service, "storage": storage},
         "membership": service,
-        "backups": {**own, "s3": {"url": "s3://a/b", "endpoint": "http://minio.storage:9000"}},
+        "backups": {**own, "s3": {"url": "s3://a/b", "endpoint": "http://minio.storage:9000", "unencrypted": True}},
     }
     objects = chart(values=values, namespace="1234")
     check.schemas("all values", objects)
@@ -228,7 +228,7 @@ def leaves_the_user_to_the_platform():
 
 def opens_the_port_of_the_bucket():
     for endpoint, port in (("", 443), ("http://minio", 80), ("https://[fd00::1]:9000/", 9000)):
-        objects = chart(values={"backups": {"s3": {"url": "s3://a/b", "endpoint": endpoint}}})
+        objects = chart(values={"backups": {"recipients": KEYS, "s3": {"url": "s3://a/b", "endpoint": endpoint}}})
         (rule,) = objects["NetworkPolicy", "backup-bucket"]["spec"]["egress"]
         assert rule["ports"] == [{"protocol": "TCP", "port": port}], endpoint
 
@@ -249,12 +249,13 @@ def archives_with_the_backup_settings_while_backups_are_off():
         "tolerations": [{"key": "chat", "operator": "Exists"}],
         "serviceAccountName": "mine",
     }
-    objects = chart("--set=tls.source=none,archive.window=30d", values={**ARCHIVING, "backups": own})
+    objects = chart("--set=tls.source=none,archive.window=30d,archive.keepMonthly=0", values={**ARCHIVING, "backups": own})
     pod = pod_of(objects["Deployment", "archiver"])
     (container,) = pod["containers"]
     given = {one["name"]: one["value"] for one in container["env"]}
     assert given["AWS_ENDPOINT_URL"] == "http://minio:9000" and "CHATTERBOX_TLS" not in given, given
     assert given["CHATTERBOX_ARCHIVE_WINDOW"] == "30d", given
+    assert given["CHATTERBOX_ARCHIVE_KEEP_MONTHLY"] == "0", given
     assert container["envFrom"] == [{"secretRef": {"name": "keys"}}]
     assert own["tolerations"][0] in pod["tolerations"] and pod["serviceAccountName"] == "mine"
     (rule,) = objects["NetworkPolicy", "archiver-bucket"]["spec"]["egress"]
@@ -283,6 +284,7 @@ def refuses_wrong_values_by_name():
         ("ingress.enabled=true", "host"),
         ("backups.s3.url=bucket", "url"),
         ("backups.enabled=false,backups.s3.url=s3://a", "backups.enabled"),
+        ("backups.s3.url=s3://a", "unencrypted"),
         ("archive.url=s3://a", "backups.recipients"),
         (f"archive.url=/archive,backups.recipients[0]={KEYS[0]}", "url"),
         ("turn.urls[0]=turn:a", "turn.existingSecret"),

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 
 import { PASSWORD } from "../support/credentials.mjs";
 import { MailServer } from "../support/servers/mail-server.mjs";
+import { SeaweedFs } from "../support/servers/seaweedfs.mjs";
 import { eventually, until } from "../support/waiting.mjs";
 import { DOMAIN, labTest } from "./src/lab.mjs";
 import { TEST_ADDRESS } from "./src/network.mjs";
@@ -84,11 +85,16 @@ labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
       await eventually(async () => assert.equal(await uptime(first), "200"));
     });
 
-  await t.test("no backup", async () => {
-    const problem = await owner.hearsOf(/there is no backup/);
+  await t.test("no backup off the servers", async () => {
+    const problem = await owner.hearsOf(/no recent backup is off the servers/);
     assert.equal(await uptime(first), "200");
     assert.deepEqual(owner.mail.emails.items, []);
-    await second.run(problem.commands[0]);
+    const bucket = await SeaweedFs.start(TEST_ADDRESS);
+    t.after(() => bucket.stop());
+    await first.run("chatterbox backup keygen --output /srv/key");
+    const key = (await first.run("chatterbox backup keygen --confirm /srv/key")).trim();
+    const command = problem.commands[0].replace("s3://BUCKET/FOLDER", bucket.url("chat"));
+    await second.run(`${command} --recipient ${key}`, { env: bucket.env });
     await owner.hearsEndOf(problem);
   });
 
@@ -153,15 +159,13 @@ labTest("the problems of three servers", { clocks: true }, async (lab, t) => {
   await check(
     "a broken archive",
     async () => {
-      await first.run("chatterbox backup keygen --output /srv/key");
-      const key = (await first.run("chatterbox backup keygen --confirm /srv/key")).trim();
-      await first.run("chmod 500 /var/backups/chatterbox-archive");
-      await first.run(`chatterbox set archive_to=/var/backups/chatterbox-archive backup_recipients=${key}`);
+      for (const host of hosts) await host.run("chmod 500 /var/backups/chatterbox-archive");
+      await first.run("chatterbox set archive_to=/var/backups/chatterbox-archive");
     },
     /the archiver of chat-1 has exited/,
     async ([logs]) => {
       assert.match(await first.run(logs), /cannot write to the archive/);
-      await first.run("chmod 700 /var/backups/chatterbox-archive");
+      for (const host of hosts) await host.run("chmod 700 /var/backups/chatterbox-archive");
     },
   );
 

@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../.."
 RELEASE=$PREVIOUS_RELEASE
 export RELEASE
 
-[ $# -gt 0 ] || set -- strangers replace failover mistakes renewal addresses problems grow
+[ $# -gt 0 ] || set -- strangers replace failover mistakes renewal addresses problems restore grow
 for name in "$@"; do
     [ -f "tests/servers/$name.test.mjs" ] || fail "tests/servers/$name.test.mjs does not exist"
 done

@@ -35,4 +35,4 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: The last nightly backup failed or has not finished
-          runbook: docs/operate/kubernetes-backup.md
+          runbook: docs/operate/backup.md#kubernetes

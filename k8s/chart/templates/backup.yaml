@@ -57,6 +57,9 @@ spec:
                 {{- if $own.s3.url }}
                 {{- include "chatterbox.optionalEnv" (dict "CHATTERBOX_COPY_TO" $own.s3.url "AWS_ENDPOINT_URL" $own.s3.endpoint "AWS_REGION" $own.s3.region) | trim | nindent 16 }}
                 {{- end }}
+                {{- if $own.s3.unencrypted }}
+                - {name: CHATTERBOX_COPY_UNENCRYPTED, value: "true"}
+                {{- end }}
                 {{- with $own.recipients }}
                 - {name: CHATTERBOX_BACKUP_RECIPIENTS, value: {{ join "," . | quote }}}
                 - {name: TMPDIR, value: /backup-work}

@@ -8,6 +8,9 @@
 {{- if and .Values.backups.s3.url (not .Values.backups.enabled) }}
   {{- fail "backups.s3.url is set, but backups.enabled is false, so nothing would be copied; change one of them" }}
 {{- end }}
+{{- if and .Values.backups.s3.url (not .Values.backups.recipients) (not .Values.backups.s3.unencrypted) }}
+  {{- fail "backups.s3.url would get all messages unencrypted. Create a key with chatterbox backup keygen and list its public key in backups.recipients, or set backups.s3.unencrypted=true" }}
+{{- end }}
 {{- if and (.Values.archive).url (not .Values.backups.recipients) }}
   {{- fail "archive.url is set, but backups.recipients is empty. An archive is always encrypted: create a key with chatterbox backup keygen, and list its public key there" }}
 {{- end }}

@@ -12,7 +12,7 @@ spec:
       rules:
       - alert: ChatterboxNoLeader
         annotations:
-          runbook: docs/runbooks/quorum-lost.md
+          runbook: docs/operate/restore.md#the-cluster-has-no-quorum
           summary: The cluster has no leader, so users cannot send messages
         expr: absent_over_time((chatterbox_replica_leader{namespace="chatterbox"} == 1
           unless chatterbox_replica_quorum_connected{namespace="chatterbox"} == 0)[12s:1s])
@@ -133,7 +133,7 @@ spec:
           severity: page
       - alert: ChatterboxArchiveBehind
         annotations:
-          runbook: docs/runbooks/archive-behind.md
+          runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
           summary: Archiving is {{ $value | humanizeDuration }} behind, so a restore would
             lose recent messages
         expr: last_over_time(max(chatterbox_replica_archive_lag_seconds{namespace="chatterbox"}
@@ -144,7 +144,7 @@ spec:
           severity: page
       - alert: ChatterboxArchiveBroken
         annotations:
-          runbook: docs/runbooks/archive-behind.md
+          runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
           summary: The archiver is stopped or failing, or the archive is incomplete; chatterbox
             status shows the cause
         expr: last_over_time(max(chatterbox_replica_archive_broken{namespace="chatterbox"}
@@ -155,7 +155,7 @@ spec:
           severity: page
       - alert: ChatterboxRolledBack
         annotations:
-          runbook: docs/runbooks/archive-behind.md
+          runbook: docs/operate/backup-reference.md#the-archive-is-behind-or-broken
           summary: The cluster's disks were rolled back, and the changes that this undid
             exist only in the archive
         expr: max(chatterbox_replica_rolled_back{namespace="chatterbox"}) == 1
@@ -164,7 +164,7 @@ spec:
           severity: page
       - alert: ChatterboxRestoreNotTested
         annotations:
-          runbook: docs/operate/disaster-recovery.md
+          runbook: docs/operate/backup.md
           summary: No test restore has been recorded in the last 35 days
         expr: time() - max(chatterbox_replica_restore_test_timestamp_seconds{namespace="chatterbox"})
           > 35 * 86400 and max(chatterbox_replica_archive_enabled{namespace="chatterbox"})
@@ -299,7 +299,7 @@ spec:
           severity: ticket
       - alert: ChatterboxBackupFailed
         annotations:
-          runbook: docs/operate/kubernetes-backup.md
+          runbook: docs/operate/backup.md#kubernetes
           summary: The last nightly backup failed or has not finished
         expr: kube_cronjob_status_last_schedule_time{namespace="chatterbox",cronjob="backup"}
           unless kube_cronjob_status_last_successful_time{namespace="chatterbox",cronjob="backup"}

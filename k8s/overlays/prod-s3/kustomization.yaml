@@ -1,6 +1,6 @@
-# `prod` with copies of the backups in S3-compatible storage.
+# `prod` with encrypted backups and copies in S3-compatible storage. Fill in the placeholders of both components.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: chatterbox
 resources: [../prod]
-components: [../../components/backup-s3]
+components: [../../components/backup-encryption, ../../components/backup-s3]

@@ -51,6 +51,9 @@ pub struct UpArgs {
     /// The data is a test restore. It gets no settings, which would make it use the original's domain and archive.
     #[arg(skip)]
     pub is_test_copy: bool,
+    /// systemd has started the supervisor for this command.
+    #[arg(long, hide = true)]
+    pub just_started: bool,
     /// Run in the foreground until Ctrl+C.
     #[arg(long)]
     pub foreground: bool,

@@ -7,6 +7,7 @@
 
 mod archiving;
 pub mod args;
+mod backups;
 mod children;
 pub mod down;
 mod entry;
@@ -20,6 +21,7 @@ mod process;
 pub mod purge;
 mod reach;
 mod ready;
+pub mod replace;
 mod rollout;
 mod rotate;
 mod saved;

@@ -5,13 +5,14 @@ use std::io::BufRead;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
+use cluster_client::backup::daily;
 use cluster_client::local::plan::{ARCHIVER, REPLICAS_MAX, certificates};
 use cluster_client::local::server_file;
 use cluster_client::local::state::{LOCKS, Lock, State, elsewhere};
 use cluster_client::terminal::Output;
 
 use crate::args::PurgeArgs;
-use crate::slots;
+use crate::{replace, slots};
 
 /// A word, because `y` is typed too easily by accident.
 const WORD: &str = "delete";
@@ -47,7 +48,7 @@ pub fn run(
     }
     if !args.yes {
         output.line(&format!(
-            "This deletes every message and account of the cluster in {}.",
+            "This deletes every message, account and backup in {}.",
             data.display()
         ))?;
         output.prompt(&format!("Type \"{WORD}\" to confirm: "))?;
@@ -71,7 +72,11 @@ pub fn run(
         remove(&slots::directory(&data, slot))?;
     }
     remove(&data.join("membership"))?;
-    remove(&data.join(slots::TRASH))?;
+    let others = [slots::TRASH, replace::STAGING, daily::DIRECTORY].map(|name| data.join(name));
+    for directory in replace::set_aside(&data).into_iter().chain(others) {
+        remove(&directory)?;
+    }
+    let _ = fs::remove_file(daily::error_file(&data));
     remove(&server_file::directory(&data))?;
     remove(&data.join("logs"))?;
     remove(&certificates(&data))?;

@@ -7,7 +7,7 @@ use anyhow::{Context as _, bail, ensure};
 use cluster_client::local::kind::Kind;
 use cluster_client::local::plan::{LOCAL_CLUSTER, Plan, certificates};
 use cluster_client::local::server_file::Local;
-use cluster_client::local::settings::ARCHIVE_TO;
+use cluster_client::local::settings::{ARCHIVE_TO, BACKUPS};
 use cluster_client::local::{ca, roster};
 use proto::v1::{Roster, RosterServer, SharedSettings};
 use tls::authority::Authority;
@@ -48,7 +48,7 @@ pub(crate) fn create(data: &Path, plan: &Plan) -> anyhow::Result<Local> {
 /// Makes a setting that names a file independent of the current directory.
 pub(crate) fn with_absolute_path(variable: &str, value: String) -> String {
     let is_path = match variable {
-        ARCHIVE_TO => !value.contains("://"),
+        ARCHIVE_TO | BACKUPS => !value.is_empty() && !value.contains("://"),
         _ => {
             ["_CONFIG", "_PUBLIC_TLS", "_SCRATCH_DIR", "_FILE"]
                 .iter()

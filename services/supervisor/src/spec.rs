@@ -8,7 +8,7 @@ use cluster_client::local::plan::{
     LOCAL_CLUSTER, Plan, PlannedProcess, REPLICAS_MAX, certificates, log_file,
 };
 use cluster_client::local::server_file::{Local, https_directory};
-use cluster_client::local::settings::{AWS_IDENTITY, COPY_TO, Environment, OF_BACKUPS, variables};
+use cluster_client::local::settings::{AWS_IDENTITY, Environment, RECIPIENTS, variables};
 use cluster_client::local::state::{Process, State};
 use cluster_client::local::{ca, roster};
 use proto::v1::roster_server;
@@ -165,7 +165,7 @@ impl<'a> Planner<'a> {
         let mut settings = self.local.environment();
         settings.retain(|name, _| match kind {
             _ if name.starts_with("AWS_") => uses_s3,
-            Kind::Archiver => OF_BACKUPS.contains(&name.as_str()) && name != COPY_TO,
+            Kind::Archiver => name.starts_with("CHATTERBOX_ARCHIVE_") || name == RECIPIENTS,
             service => name.starts_with(service.prefix()),
         });
         settings

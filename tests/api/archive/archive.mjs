@@ -110,7 +110,7 @@ export class Archive {
       return reason.test(status.backups.archive?.problem ?? "") && status;
     });
     const issue = issues.find(({ message }) => reason.test(message));
-    assert.match(issue.remedy, /archive-behind\.md/);
+    assert.match(issue.remedy, /backup-reference\.md/);
     assert.equal(issue.severe, false);
   }
 

@@ -176,6 +176,7 @@ test("a fetch survives a damaged upload, but not a damaged database", async () =
   await bucket.write(await sharedKey({ directory, copy }), randomBytes(100));
   assert.match(await run("backup", "fetch", bucket.url(copy), partly).error(), /without these files/);
   assert.equal(await readFile(path.join(partly, "files/lost.txt"), "utf8"), `${file}\n`);
+  assert.match(await run("backup", "check", partly).error(), /incomplete: it lacks 1 file/);
   await run("restore", partly, "--identity", first.identity, "--data", team.path("data")).output();
 
   await bucket.write(`${copy}/state.db.age`, randomBytes(100));

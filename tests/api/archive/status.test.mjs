@@ -89,7 +89,7 @@ test("a dead archiver shows although the team is quiet, and a waiting message ad
   assert.equal((await backups()).archive.behind, false);
   clock.advance(6);
   assert.ok((await metric("archive_lag_seconds")) >= 360);
-  assert.match(await cluster.ctl("status"), /archiving is 6m \d+s behind\n.*archive-behind\.md/);
+  assert.match(await cluster.ctl("status"), /archiving is 6m \d+s behind\n.*backup-reference\.md/);
   assert.equal((await overview()).archive.behind, true);
 });
 

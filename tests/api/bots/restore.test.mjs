@@ -51,7 +51,7 @@ test("an event_id, a response_url and a position of MCP from before a restore me
   // The second of a message tells it from the lost one. A real restore takes longer than that.
   await Promise.all([cluster.ctl("down"), sleep(1000)]);
   await rm(cluster.data, { recursive: true });
-  await cluster.ctl("restore", backup, "--port", String(cluster.port));
+  await cluster.ctl("restore", backup, "--keep-access", "--port", String(cluster.port));
   await cluster.ctl("up", "--port", String(cluster.port));
 
   const after = await eventually(() => bot.connect(t));

@@ -22,7 +22,7 @@ for (const version of ["1.0.0"]) {
     const source = [path.join(folder, "archive"), "--identity", path.join(folder, "key.txt")];
     const prepare = ({ data, port }) => {
       const target = ["--data", data, "--port", String(port), "--replicas", "1"];
-      return new Command(CHATTERBOX, ["restore", ...source, ...target]).output();
+      return new Command(CHATTERBOX, ["restore", "--keep-access", ...source, ...target]).output();
     };
     const owner = (await Team.start({ t, owner: null, prepare })).visitor();
     assert.equal(await owner.signIn("Owner", PASSWORD), "signed_in");

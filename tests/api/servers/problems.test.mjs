@@ -68,7 +68,7 @@ test("an owner is told once, also by gateways that restart meanwhile", async () 
 test("without a quorum the email comes at once, and the message afterwards", async () => {
   const followers = await cluster.followers();
   for (const name of followers) await cluster.pause(name);
-  await until("an email", () => emailsAbout(/has a problem: no quorum.*quorum-lost\.md/s).length > 0);
+  await until("an email", () => emailsAbout(/has a problem: no quorum.*restore\.md/s).length > 0);
   assert.equal((await uptime()).status, 503);
   for (const name of followers) await cluster.resume(name);
   await eventually(async () =>

@@ -330,7 +330,7 @@ test("drops what a restored backup lacks, although a new message takes its numbe
 
   await cluster.ctl("down");
   await rm(cluster.data, { recursive: true });
-  await cluster.ctl("restore", backup, "--port", String(cluster.port));
+  await cluster.ctl("restore", backup, "--keep-access", "--port", String(cluster.port));
   await cluster.ctl("up", "--port", String(cluster.port));
   await olga.page.reload();
   await expect(olga.message("after the backup")).toHaveCount(0);

@@ -22,7 +22,7 @@ before(async () => {
 
   await cluster.ctl("down");
   await rm(cluster.data, { recursive: true });
-  await cluster.ctl("restore", backup, "--port", String(cluster.port));
+  await cluster.ctl("restore", backup, "--keep-access", "--port", String(cluster.port));
   await cluster.ctl("up", "--port", String(cluster.port));
   for (const user of users) {
     // Skips the reconnection backoff.

@@ -86,7 +86,7 @@ test("forgets what a restored backup lacks, although new messages take its numbe
 
   await cluster.ctl("down");
   await rm(cluster.data, { recursive: true });
-  await cluster.ctl("restore", backup, "--port", String(cluster.port));
+  await cluster.ctl("restore", backup, "--keep-access", "--port", String(cluster.port));
   await startCluster();
   await discuss("cherries");
   await expectLists("cherries", "plums", "pears", "apples");

@@ -103,7 +103,14 @@ async fn restore_backup<G: Environment>(
         let after = block_in_place(|| Tables::read(&original_state))?;
         let port = ports::block(24).to_string();
         let place = ["--data", data.as_str(), "--replicas", "1", "--port", &port];
-        succeed(&[&["restore", backup.as_str()][..], &place[..]].concat()).await?;
+        succeed(
+            &[
+                &["restore", backup.as_str(), "--keep-access"][..],
+                &place[..],
+            ]
+            .concat(),
+        )
+        .await?;
         let restored = block_in_place(|| Tables::read(&state))?;
         // A backup records its start and its end in the log. Gateways write
         // without clients, too, for example to renew the lease for jobs.

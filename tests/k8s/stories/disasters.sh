@@ -19,7 +19,7 @@ install_with_bucket() {
     kube create secret generic backup-s3 --from-literal=AWS_ACCESS_KEY_ID=test --from-literal=AWS_SECRET_ACCESS_KEY=test
     install_chart k8s/chart current \
         --set "backups.s3.url=$FOLDER,backups.s3.endpoint=$(bucket_url),backups.s3.existingSecret=backup-s3" \
-        --set backups.s3.region=us-east-1,membership.settings.change_pause_ms=3000 "$@"
+        --set backups.s3.region=us-east-1,backups.s3.unencrypted=true,membership.settings.change_pause_ms=3000 "$@"
     create_owner "$(kube exec membership-0 -- /usr/local/bin/chatterbox setup-link | secret_of_link)"
     open_sign_up
 }

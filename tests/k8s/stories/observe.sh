@@ -25,7 +25,7 @@ $(cat "$work/attempt")"
 }
 
 # answering WORD VARIABLE=VALUE COMMAND: a command of cluster.sh that asks before it acts.
-answering() { print "$1" | env "$2" "$work/k8s/cluster.sh" "$3"; }
+answering() { print "$1" | env KEEP_ACCESS=1 "$2" "$work/k8s/cluster.sh" "$3"; }
 
 new_cid() { python3 -c 'import time, uuid; print(uuid.UUID(f"{int(time.time() * 1000):012x}7{uuid.uuid4().hex[13:]}"))'; }
 await_gateway() { within 60 curl --fail --silent --max-time 2 "$(gateway_url)/health/ready"; }

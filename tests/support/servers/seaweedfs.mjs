@@ -36,8 +36,9 @@ export class SeaweedFs {
   #proxy;
   #weed;
 
-  static async start() {
-    const server = new SeaweedFs();
+  /** @param {string} [host] the address of its S3 endpoint */
+  static async start(host = HOST) {
+    const server = Object.assign(new SeaweedFs(), { host });
     try {
       await server.#start();
     } catch (error) {
@@ -73,7 +74,7 @@ export class SeaweedFs {
     });
     await this.remove("ready");
     this.#proxy = http.createServer((request, response) => this.#forward(port("s3"), request, response));
-    await once(this.#proxy.listen(0, HOST), "listening");
+    await once(this.#proxy.listen(0, this.host), "listening");
   }
 
   /** @type {(port: number, request: http.IncomingMessage, response: http.ServerResponse) => Promise<void>} */
@@ -100,7 +101,7 @@ export class SeaweedFs {
   /** The environment variables for a client. @returns {Record<string, string>} */
   get env() {
     return {
-      AWS_ENDPOINT_URL: `http://${HOST}:${this.#proxy.address().port}`,
+      AWS_ENDPOINT_URL: `http://${this.host}:${this.#proxy.address().port}`,
       AWS_ACCESS_KEY_ID: CREDENTIALS.accessKey,
       AWS_SECRET_ACCESS_KEY: CREDENTIALS.secretKey,
       AWS_REGION: "us-east-1",

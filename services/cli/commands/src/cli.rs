@@ -17,7 +17,6 @@ use crate::health::HealthArgs;
 use crate::import_export::args::{ExportArgs, ImportCommand};
 use crate::log::LogArgs;
 use crate::node::NodeCommand;
-use crate::rescue::RescueArgs;
 use crate::restore::args::RestoreArgs;
 use crate::server::ServerCommand;
 use crate::setup_link::SetupLinkArgs;
@@ -84,17 +83,15 @@ pub(crate) enum Command {
     /// List nodes, drain or replace a voter, or transfer leadership.
     #[command(subcommand)]
     Node(NodeCommand),
-    /// Back up a running cluster into a new directory.
+    /// Back up a running cluster now, or turn on off-site backups.
     Backup(BackupArgs),
     /// Archive all changes continuously, or inspect an archive.
     #[command(subcommand)]
     Archive(ArchiveCommand),
-    /// Restore a backup or an archive as a new cluster.
-    Restore(RestoreArgs),
-    /// Create a new cluster from one stopped replica after permanent loss of quorum.
+    /// Bring a cluster back from a surviving server, a backup or an archive.
     ///
-    /// Reports which data may be lost and asks for confirmation.
-    Rescue(RescueArgs),
+    /// Finds the newest complete state, says what will be lost, asks, and restarts this server with it.
+    Restore(RestoreArgs),
     /// Free the space of deleted messages in the database of a stopped replica.
     Compact(CompactArgs),
     /// Print a single-use link that creates the first owner.
@@ -147,7 +144,7 @@ pub(crate) enum Command {
     /// Applies archived log entries in a process that may panic, started by `restore`.
     #[command(hide = true)]
     ReplayBatch { directory: PathBuf },
-    /// Applies the log of a survivor in a process that may panic, started by `rescue`.
+    /// Applies the log of a survivor in a process that may panic, started by `restore`.
     #[command(hide = true)]
     RehearseRescue {
         directory: PathBuf,
@@ -205,8 +202,8 @@ mod tests {
             "chatterbox backup fetch s3://bucket/chat/2026-12-20T03-00-00Z b",
             "chatterbox restore b --data new --replicas 5 --port 2050 --end-sessions",
             "chatterbox restore b --voter d1=h:1 --voter d2=h:2 --cluster name",
-            "chatterbox rescue data/r1 --data new --replicas 1",
-            "chatterbox rescue r1 --voter d1=h:1 --i-accept sentence",
+            "chatterbox restore",
+            "chatterbox restore r1 --voter d1=h:1 --yes",
             "chatterbox verify --replica http://r:1 --replica r:2",
             "chatterbox verify --deep --stopped data/r1 --stopped data/r2",
             "chatterbox logs r1 -f",
@@ -247,7 +244,6 @@ mod tests {
             "chatterbox node",
             "chatterbox node replace r2",
             "chatterbox kill",
-            "chatterbox backup",
             "chatterbox backup b --keep 3",
             "chatterbox backup --into d --keep 0",
             "chatterbox backup b --into d",
@@ -255,9 +251,7 @@ mod tests {
             "chatterbox backup check",
             "chatterbox user",
             "chatterbox user reset-password",
-            "chatterbox restore b",
             "chatterbox restore b --data d --voter d=h:1",
-            "chatterbox rescue --data d",
             "chatterbox chat --sign-up --no-sign-up",
             "chatterctl nonsense",
         ] {

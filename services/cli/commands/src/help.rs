@@ -17,10 +17,7 @@ const GROUPS: [(&str, &[&str]); 9] = [
         &["setup-link", "node", "ca", "user", "compact"],
     ),
     ("Import and export", &["import", "export"]),
-    (
-        "Back up and recover",
-        &["backup", "archive", "restore", "rescue"],
-    ),
+    ("Back up and recover", &["backup", "archive", "restore"]),
     ("Simulate failures", &["kill", "pause", "resume"]),
     ("Run one service", &["replica", "gateway", "membership"]),
 ];

@@ -12,10 +12,8 @@ mod help;
 mod import_export;
 mod interrupt;
 mod log;
-mod new_cluster;
 mod node;
 mod package;
-mod rescue;
 mod restore;
 mod server;
 mod setup_link;
@@ -51,7 +49,11 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
     let command = help::with_groups(cli::with_services(Cli::command().name(name)));
     let matches = command.get_matches_from(args);
     let cli = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
-    let data = data_directory(&matches);
+    let data = match &cli.command {
+        Command::Restore(args) => args.data(),
+        _ => data_directory(&matches).cloned(),
+    };
+    let data = data.as_deref();
     let prepared = data.map_or(Ok(()), |data| {
         package::redirect(&cli.command)?;
         stored_settings::add(&cli.command, data)
@@ -146,8 +148,7 @@ async fn run(command: Command, output: &mut Output) -> anyhow::Result<ExitCode> 
         Command::Node(command) => node::run(command, output).await,
         Command::Archive(command) => Box::pin(archiving::run(command, output)).await,
         Command::Backup(args) => backup::run(args, output).await,
-        Command::Restore(args) => restore::run(&args, output).await,
-        Command::Rescue(args) => rescue::run(args, &mut std::io::stdin().lock(), output).await,
+        Command::Restore(args) => Box::pin(restore::run(&args, output)).await,
         Command::Compact(args) => compact::run(&args, output),
         Command::SetupLink(args) => Box::pin(setup_link::run(&args, output)).await,
         Command::User(command) => user::run(command, output).await,

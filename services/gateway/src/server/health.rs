@@ -17,11 +17,15 @@ pub(crate) async fn live() -> Response {
 
 /// `GET /health/ready`: the gateway can serve requests.
 pub(crate) async fn ready(State(app): State<Arc<App>>) -> Response {
-    let problem = app.replicas.cluster.view().lasting_send_problem();
-    health(
-        app.unready_reason(),
-        problem.map(|problem| problem.to_string()),
-    )
+    let view = app.replicas.cluster.view();
+    let problem = view
+        .lasting_send_problem()
+        .map(|problem| problem.to_string());
+    let generation = [(
+        proto::GENERATION_HEADER,
+        view.restore_generation.to_string(),
+    )];
+    (generation, health(app.unready_reason(), problem)).into_response()
 }
 
 fn health(reason: Option<String>, cannot_send: Option<String>) -> Response {

@@ -173,7 +173,7 @@ pub(crate) async fn status_with(
 }
 
 /// Requests the recorded backups and the archive's lag from a replica.
-pub(crate) async fn backup_status(address: &str) -> anyhow::Result<BackupStatus> {
+pub async fn backup_status(address: &str) -> anyhow::Result<BackupStatus> {
     let (channel, limit) = channel_for_call(address).await?;
     let mut client = AdminClient::new(channel);
     let request = client.get_backup_status(GetBackupStatusRequest {});

@@ -67,7 +67,7 @@ pub async fn probe_pinned(address: &str, pins: Vec<Pin>, id: &str) -> Option<IsR
 #[derive(Debug, Clone)]
 pub struct Leader {
     /// As `host:port`.
-    pub(crate) address: String,
+    pub address: String,
     pub status: GetStatusResponse,
 }
 

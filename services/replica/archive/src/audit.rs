@@ -8,10 +8,10 @@ use serde_json::Value;
 use crate::Error;
 use crate::durable::{self, io};
 
-/// One restore or rescue. The field names are those of the file.
+/// One restore. The field names are those of the file.
 #[derive(Clone, Debug, Serialize)]
 pub struct Audit {
-    /// `restore` or `rescue`.
+    /// `restore`, or `check` for a test.
     pub action: &'static str,
     /// Unix time in milliseconds.
     pub made_ms: u64,
@@ -21,11 +21,8 @@ pub struct Audit {
     pub user: String,
     /// The host name of this machine.
     pub host: String,
-    /// A description of the backup, or the report on the surviving replica that was rescued.
+    /// A description of the backup or the surviving replica.
     pub source: Value,
-    /// The confirmation sentence that the operator had to type, if there was one.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub accepted: Option<String>,
     pub new_cluster: Value,
 }
 

@@ -10,7 +10,7 @@ use machine::{Chunk, FileId, snapshot};
 use crate::content::Scope;
 use crate::durable::{self, hex};
 use crate::limits::MANIFEST_BYTES_MAX;
-use crate::{Access, Error, Manifest, Source, content};
+use crate::{Error, Manifest, Source, content};
 
 pub(crate) const STATE: &str = "state.db";
 pub(crate) const MANIFEST: &str = "backup.json";
@@ -133,14 +133,6 @@ impl Backup {
     pub(crate) fn check_in(&self, scope: Scope) -> Result<(), Error> {
         snapshot::verify(&self.directory.join(STATE), &self.manifest.snapshot)?;
         content::check(&self.directory.join(STATE), &self.directory, scope)
-    }
-
-    /// Counts the accounts, sessions, invitations and integrations that a restore would bring back.
-    ///
-    /// # Errors
-    /// [`Error::State`] when the state cannot be read.
-    pub fn access(&self) -> Result<Access, Error> {
-        Ok(Access::of(&self.directory.join(STATE))?)
     }
 
     #[must_use]

@@ -23,7 +23,7 @@ use uuid::Uuid;
 use wal::{AppliedState, Wal};
 
 use crate::durable::{self, io};
-use crate::{Audit, Error, content};
+use crate::{Access, Audit, Error, content};
 
 /// Subdirectory in which a data directory is prepared. No replica reads it.
 const STAGING: &str = ".new";
@@ -70,6 +70,8 @@ pub struct CreatedCluster {
     pub cluster_id: Uuid,
     /// The disk ids, in the order of [`Plan::voters`].
     pub disks: Vec<Uuid>,
+    pub first_slot: u64,
+    pub access: Access,
     /// Whether archiving was on in the old cluster, and so is on in the new one.
     pub expects_archiver: bool,
     /// The old cluster's archiver, if it is expected and has recorded its settings.
@@ -192,6 +194,7 @@ pub fn create_cluster(
         logs.push(begin_log(&staging, &position)?);
         content::copy(&source.state, &source.files, &staging, note_chunks)?;
     }
+    let (first_slot, access) = (position.slot.0 + 1, Access::of(&first_state)?);
     let (backups, _) = machine::Reader::open(first_state)?.backup_status(audit.made_ms, None)?;
     let cluster_id = Uuid::new_v4();
     let disks: Vec<Uuid> = logs.iter().map(|log| log.identity().disk_id).collect();
@@ -212,7 +215,7 @@ pub fn create_cluster(
             "cluster_id": cluster_id,
             "cluster_name": plan.cluster_name,
             "client_epoch": plan.restore_generation,
-            "first_slot": source.manifest.applied.slot.0 + 1,
+            "first_slot": first_slot,
             "voters": plan.voters.iter().zip(&disks).map(|(voter, disk)| json!({
                 "directory": voter.directory, "address": voter.address, "disk_id": disk,
             })).collect::<Vec<_>>(),
@@ -231,6 +234,8 @@ pub fn create_cluster(
     Ok(CreatedCluster {
         cluster_id,
         disks,
+        first_slot,
+        access,
         expects_archiver: backups.archive.is_some(),
         archive: backups.archive.and(backups.archive_settings),
     })

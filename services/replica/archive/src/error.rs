@@ -1,4 +1,4 @@
-//! Why a backup, a restore or a rescue failed.
+//! Why a backup or a restore failed.
 
 use std::io;
 use std::path::PathBuf;
@@ -22,7 +22,7 @@ pub enum Error {
     InvalidFailpoint(String),
     #[error("cannot create this cluster: {0}")]
     InvalidPlan(String),
-    #[error("{directory} cannot be used for a rescue: {why}")]
+    #[error("{directory} cannot be restored: {why}")]
     NotRescuable {
         directory: PathBuf,
         /// The reason, with what to do instead.

@@ -25,6 +25,7 @@ mod manifest;
 mod partial;
 pub mod segment;
 mod stored;
+mod unmigrated;
 
 // New clusters.
 mod audit;
@@ -57,7 +58,7 @@ pub use files::{
 pub use inspection::{Digest, Inspection, NotInspected, inspect};
 pub use losses::Losses;
 pub use machine::limits::{CLOCK_STEP_BACK_MS, CLOCK_TOLERANCE_MS, PANICS_KEPT_MAX};
-pub use machine::snapshot::{Access, Changes};
+pub use machine::snapshot::{Access, Changes, has_earlier_format};
 pub use machine::{Additions, Chunk, FileId, Reader as StateReader, slot_of_audit_entry};
 pub use manifest::Manifest;
 pub use partial::{PartialBackup, PartialCopy, PartialFiles};
@@ -66,3 +67,4 @@ pub use rehearsal::{find_panics, recording_panics, rehearse};
 pub use replay::{BatchOutcome, Replay, apply_batch};
 pub use stored::{StoredBackup, StoredChunk};
 pub use survivor::{LogDamage, Report, Survivor, Voter};
+pub use unmigrated::back_up_unmigrated;

@@ -38,8 +38,23 @@ impl StoredBackup {
     /// The cluster that a `backup.json` of either kind names.
     #[must_use]
     pub fn cluster_id_in(json: &[u8]) -> Option<Uuid> {
-        let encrypted = Label::from_json(json).map(|label| label.cluster_id);
-        encrypted.or_else(|| Some(Manifest::from_json(json).ok()?.cluster_id))
+        Self::describe(json).map(|(cluster, ..)| cluster)
+    }
+
+    /// The cluster, the slot and the time in a `backup.json`, and whether the backup is encrypted.
+    #[must_use]
+    pub fn describe(json: &[u8]) -> Option<(Uuid, u64, u64, bool)> {
+        let encrypted =
+            Label::from_json(json).map(|one| (one.cluster_id, one.slot, one.made_ms, true));
+        let plain = |one: Manifest| {
+            (
+                one.cluster_id,
+                one.snapshot.applied.slot.0,
+                one.made_ms,
+                false,
+            )
+        };
+        encrypted.or_else(|| Manifest::from_json(json).ok().map(plain))
     }
 
     #[must_use]

@@ -30,7 +30,8 @@ use self::state::UsableState;
 use crate::durable::{self, io};
 use crate::{Error, Source};
 
-const ALTERNATIVE: &str = "use another surviving replica, or restore a backup";
+const ALTERNATIVE: &str =
+    "`chatterbox restore` can use another replica, an archive or a backup instead";
 
 /// A voter of the lost cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -319,7 +320,7 @@ fn report(wal: &Wal, genesis: &Genesis, restored: &Restored) -> Report {
 }
 
 /// Reads the confirmed genesis (the cluster's first configuration), or returns why there is none.
-fn read_genesis(wal: &Wal) -> Result<Genesis, String> {
+pub(crate) fn read_genesis(wal: &Wal) -> Result<Genesis, String> {
     let identity = wal.identity();
     let stored = identity.genesis.as_ref().filter(|_| identity.confirmed);
     let stored = stored.ok_or("it belongs to no cluster, so there is nothing to lose")?;

@@ -434,5 +434,5 @@ const _: () = assert!(
     "the events of a step of an import can be numbered"
 );
 
-/// Lines in a list of lost data, which `status`, `verify`, `backup` and `rescue` print.
+/// Lines in a list of lost data, which `status`, `verify`, `backup` and `restore` print.
 pub const LOSS_LINES_MAX: usize = 100;

@@ -34,7 +34,7 @@ const SKIPPED_FILES: [&str; 9] = [
 ];
 
 /// Tables that stay small, whatever users do.
-const SMALL_TABLES: [&str; 15] = [
+const SMALL_TABLES: [&str; 16] = [
     "applied",
     "clock_corrections",
     "emoji",
@@ -46,6 +46,7 @@ const SMALL_TABLES: [&str; 15] = [
     "progress",
     "providers",
     "push",
+    "restores",
     "rules",
     "service_accounts",
     "settings",

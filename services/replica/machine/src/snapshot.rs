@@ -30,7 +30,10 @@ pub use crate::features::files::queries::chunks_of_copy;
 pub use crate::storage::condemned::{condemn, is_condemned, set_aside};
 pub use install::install;
 pub(crate) use make::adopt;
-pub use make::{Chunk, NAME, Snapshot, copied_bytes, discard, make, make_despite};
+pub use make::{
+    Chunk, NAME, Snapshot, copied_bytes, discard, has_earlier_format, make, make_despite,
+    make_unmigrated,
+};
 pub use manifest::Manifest;
 pub use new_cluster::{Access, Changes, origin_ms, prepare_for_new_cluster, time_ms};
 pub use receive::Receiver;

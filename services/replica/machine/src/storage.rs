@@ -36,4 +36,5 @@ pub(crate) mod hash;
 pub(crate) mod import_keys;
 pub(crate) mod import_runs;
 pub(crate) mod interrupt;
+pub(crate) mod restores;
 pub(crate) mod steps;

@@ -22,7 +22,7 @@ pub(crate) struct Quarantine {
 const NEW_NODE: &str = "if log.db or log.db-wal was moved away, stop this replica and put it back; otherwise \
      keep the other voters running: once they have a quorum, this replica moves \
      its files aside and rejoins as a new node by itself; if a majority is lost for good, run \
-     `chatterbox rescue` (see docs/runbooks/quorum-lost.md)";
+     `chatterbox restore` (see docs/operate/restore.md)";
 const OTHER_DIRECTORY: &str = "mount the directory that belongs to this replica, or an empty one";
 const NEWER_PROGRAM: &str = "start the version that wrote the files, or a later one";
 const COMPARE: &str = "keep all of this replica's files for analysis (see \

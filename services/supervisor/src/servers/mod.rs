@@ -13,12 +13,14 @@
 
 mod addresses;
 mod admission;
+mod archiver;
 mod audit;
 mod files;
 mod forwarder;
 mod https;
 mod limits;
 mod peers;
+mod replaced;
 mod rpc;
 mod server;
 mod shared;

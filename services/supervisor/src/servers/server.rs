@@ -13,10 +13,10 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use crate::saved;
-use crate::servers::limits::SAVE_INTERVAL;
+use crate::servers::limits::{BACKUP_CHECK_INTERVAL, FIRST_BACKUP_AFTER, SAVE_INTERVAL};
 use crate::servers::shared::{Processes, Shared};
-use crate::servers::{addresses, audit, files, forwarder, https, peers, rpc};
+use crate::servers::{addresses, archiver, audit, files, forwarder, https, peers, replaced, rpc};
+use crate::{backups, replace, saved};
 
 /// Dropping it stops the tasks and closes their ports.
 #[derive(Debug)]
@@ -44,6 +44,7 @@ impl Server {
         let mut tasks = JoinSet::new();
         tasks.spawn(files::follow(Arc::clone(&shared), publish));
         tasks.spawn(save_settings(Arc::clone(&shared)));
+        tasks.spawn(back_up(Arc::clone(&shared)));
         tasks.spawn(connect(Arc::clone(&shared)));
         Ok(Self {
             shared,
@@ -115,11 +116,26 @@ async fn connect(shared: Arc<Shared>) {
     tasks.spawn(peers::complete_removals(Arc::clone(&shared)));
     tasks.spawn(addresses::follow_own(Arc::clone(&shared)));
     tasks.spawn(audit::follow(Arc::clone(&shared)));
+    tasks.spawn(archiver::watch(Arc::clone(&shared)));
+    tasks.spawn(replaced::watch(Arc::clone(&shared)));
     tasks.spawn(forwarder::run(Arc::clone(&shared)));
     tasks.spawn(https::port::serve(Arc::clone(&shared)));
     tasks.spawn(https::renewal::run(Arc::clone(&shared)));
     tasks.spawn(https::renewal_info::follow(shared));
     tasks.join_all().await;
+}
+
+async fn back_up(shared: Arc<Shared>) {
+    sleep(FIRST_BACKUP_AFTER).await;
+    loop {
+        shared.log_once(
+            "delete a replaced cluster",
+            replace::delete_expired(&shared.data),
+        );
+        let made = backups::make_if_due(&shared.data, shared.is_first()).await;
+        shared.log_once("make the daily backup", made);
+        sleep(BACKUP_CHECK_INTERVAL).await;
+    }
 }
 
 /// `up` and `set` do this at once, but fail without a quorum.

@@ -50,6 +50,8 @@ pub(crate) struct Observed {
     pub(crate) processes: Processes,
     /// Why this server does not listen on port 80.
     pub(crate) http_error: Option<String>,
+    /// The archiver has failed here, so another server should run it.
+    pub(crate) passes_archiver: bool,
     /// The last error of each task, so that it is logged once.
     errors: LastErrors,
 }
@@ -150,13 +152,26 @@ impl Shared {
         live.into_iter().next()
     }
 
-    pub(crate) fn archiving_server(&self) -> Option<RosterServer> {
+    pub(crate) fn able_to_archive(&self) -> Vec<RosterServer> {
         let can_archive = |peer: &Peer| peer.report.as_ref().is_none_or(|one| one.can_archive);
-        let able =
+        let mut able =
             self.members(|peer| peer.heard.elapsed() < SERVER_DOWN_AFTER && can_archive(peer));
-        let local = self.local();
-        able.into_iter()
-            .find(|one| one.id != local.own || local.value(ARCHIVE_TO).is_some())
+        let (local, passes) = (self.local(), self.observed().passes_archiver);
+        able.retain(|one| one.id != local.own || (local.value(ARCHIVE_TO).is_some() && !passes));
+        able
+    }
+
+    /// The archiver stays where it runs.
+    pub(crate) fn archiving_server(&self) -> Option<RosterServer> {
+        let (able, observed) = (self.able_to_archive(), self.observed());
+        let archives = |one: &&RosterServer| {
+            let report = observed
+                .peers
+                .get(&one.id)
+                .and_then(|peer| peer.report.as_ref());
+            report.is_some_and(|report| report.archives)
+        };
+        able.iter().find(archives).or(able.first()).cloned()
     }
 
     /// The host at which this server reaches `server`.
@@ -214,7 +229,7 @@ impl Shared {
                 .map(|port| u32::from(*port))
                 .collect(),
             membership,
-            can_archive: local.value(ARCHIVE_TO).is_some(),
+            can_archive: local.value(ARCHIVE_TO).is_some() && !observed.passes_archiver,
             archives: processes.archives,
             settings: shared.chain(own_certificate).collect(),
             closed_ports: Vec::new(),

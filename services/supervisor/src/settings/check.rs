@@ -10,7 +10,7 @@ use cluster_client::local::plan::{Plan, REPLICAS_MAX};
 use cluster_client::local::roster;
 use cluster_client::local::server_file::Local;
 use cluster_client::local::settings::{
-    ARCHIVE_TO, COPY_TO, Environment, FILE_STORAGE, RECIPIENTS, variables,
+    ARCHIVE_TO, COPY_TO, COPY_UNENCRYPTED, Environment, FILE_STORAGE, RECIPIENTS, variables,
 };
 use futures_util::future::try_join_all;
 use tokio::process::Command;
@@ -52,6 +52,11 @@ pub(crate) async fn validate(data: &Path, plan: &Plan, local: &Local) -> anyhow:
     ensure!(
         !is_turned_off || !(1..=REPLICAS_MAX).any(is_in_bucket),
         FILES_IN_BUCKET
+    );
+    cluster_client::backup::daily::keep(Some(local))?;
+    ensure!(
+        matches!(local.value(COPY_UNENCRYPTED), None | Some("true")),
+        "the setting copy_unencrypted must be true or empty"
     );
     let archives = local.value(ARCHIVE_TO).is_some();
     if let Some(keys) = local.value(RECIPIENTS) {

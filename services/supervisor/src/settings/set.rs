@@ -11,7 +11,9 @@ use cluster_client::backup::record;
 use cluster_client::local::plan::trial_file;
 use cluster_client::local::roster;
 use cluster_client::local::server_file::Local;
-use cluster_client::local::settings::{ARCHIVE_TO, FILE_STORAGE, OF_BACKUPS};
+use cluster_client::local::settings::{
+    ARCHIVE_TO, COPY_TO, COPY_UNENCRYPTED, FILE_STORAGE, OF_BACKUPS, RECIPIENTS,
+};
 use cluster_client::local::state::{Lock, State};
 use cluster_client::terminal::Output;
 use cluster_client::{remote, servers};
@@ -31,7 +33,7 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
     if Local::load(&data)?.is_none() {
         // A restored cluster, before its first start.
         let mut local = setup::create(&data, &state.plan)?;
-        saved::restore(&data, &mut local, output).await?;
+        saved::restore(&data, &mut local, saved::Successor::Unknown, output).await?;
         local.save(&data)?;
     }
     let before = Local::require(&data)?;
@@ -68,6 +70,16 @@ pub async fn run(args: &SetArgs, output: &mut Output) -> anyhow::Result<ExitCode
             .await
             .context("nothing was changed")?;
     }
+    ensure!(
+        after.value(COPY_TO).is_none()
+            || after.value(RECIPIENTS).is_some()
+            || after.value(COPY_UNENCRYPTED).is_some()
+            || !changes
+                .iter()
+                .any(|(name, _)| [COPY_TO, RECIPIENTS].contains(&name.as_str())),
+        "copy_to would upload all messages and passwords unencrypted: add backup_recipients= with a public key from \
+         `chatterbox backup keygen`, or copy_unencrypted=true"
+    );
     // The replicas of this server may not use the bucket, while those of the others do.
     let has_bucket = |local: &Local| {
         let mut shared = local.roster.values.iter();

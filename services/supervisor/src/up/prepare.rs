@@ -15,8 +15,9 @@ use tls::authority::CERTIFICATE_LIFETIME;
 
 use super::ports::check_ports;
 use crate::args::UpArgs;
+use crate::saved::Successor;
 use crate::settings::check;
-use crate::{identity, saved, setup, trial};
+use crate::{backups, identity, saved, setup, trial};
 use cluster_client::local::plan::PACKAGE_DATA;
 
 /// `before` is the state of the last start.
@@ -80,6 +81,9 @@ pub(super) async fn run(
             "Archiving to {to} is now off, because its setting is empty."
         ))?;
     }
+    if adopted.is_empty() {
+        backups::before_migration(data, &local, output)?;
+    }
     output.line(&beginning(&local, &args.data.data, adopted.len()))?;
     if !plan.plain {
         certify(data, output)?;
@@ -122,7 +126,7 @@ async fn first_roster(
     output: &mut Output,
 ) -> anyhow::Result<Local> {
     let mut local = setup::create(data, plan)?;
-    saved::restore(data, &mut local, output).await?;
+    saved::restore(data, &mut local, Successor::Unknown, output).await?;
     if let Some(Archiving { to, recipients }) =
         before.and_then(|state| state.plan.archiving.clone())
     {

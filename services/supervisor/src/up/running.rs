@@ -36,6 +36,9 @@ pub(super) async fn repeat(
         || (changes_server && roster::is_shared(&local.roster));
     if !is_change {
         local.require_member()?;
+        if args.just_started {
+            return launch::finish(args, purpose, data, Instant::now(), output, || true).await;
+        }
         output.line(&format!(
             "Already running: {}  (chatterbox status, chatterbox down)",
             state.url

@@ -26,7 +26,8 @@ impl Restored {
         let port = ports::block(24).to_string();
         let restore = ["restore", archive, "--identity", identity];
         succeed(&[restore, ["--data", &data, "--port", &port]].concat()).await?;
-        let slot = query::<i64>(&data, "SELECT slot FROM applied")?.try_into()?;
+        // The restore records itself in the last restored slot.
+        let slot = query::<i64>(&data, "SELECT max(id) >> 16 FROM audit")?.try_into()?;
         let mut cluster = Local::up_from(Path::new(&data)).await?;
         cluster.skip_deep_check();
         cluster.succeed(&["verify", "--deep"]).await?;

@@ -12,7 +12,7 @@ use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OpenFlags};
 
 /// The tables that describe the cluster instead of the chat. Their rows are also part of `fingerprints`.
-const OF_THE_CLUSTER: [&str; 4] = ["applied", "clock", "fingerprints", "nodes"];
+const OF_THE_CLUSTER: [&str; 5] = ["applied", "clock", "fingerprints", "nodes", "restores"];
 
 /// The hashes of a table's rows.
 type Table = BTreeSet<u64>;
@@ -20,7 +20,7 @@ type Table = BTreeSet<u64>;
 /// A summary of every table in a `state.db`.
 #[derive(Debug)]
 pub(super) struct Tables {
-    /// The last applied slot.
+    /// The last applied slot, or the one that was restored.
     pub(super) slot: i64,
     tables: BTreeMap<String, Table>,
 }
@@ -35,7 +35,9 @@ impl Tables {
 
     fn of(connection: &Connection) -> Result<Self> {
         let transaction = connection.unchecked_transaction()?;
-        let slot = transaction.query_row("SELECT slot FROM applied", [], |row| row.get(0))?;
+        // A restore moves the slot to a new range, and records itself in the last restored one.
+        let query = "SELECT iif(EXISTS (SELECT 1 FROM restores), (SELECT max(id) >> 16 FROM audit), slot) FROM applied";
+        let slot = transaction.query_row(query, [], |row| row.get(0))?;
         let mut listing =
             transaction.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'")?;
         let mut tables = BTreeMap::new();
@@ -112,6 +114,7 @@ mod tests {
         let connection = Connection::open_in_memory()?;
         connection.execute_batch(
             "CREATE TABLE applied (slot); INSERT INTO applied VALUES (1030);
+             CREATE TABLE restores (slot); CREATE TABLE audit (id);
              CREATE TABLE nodes (id); INSERT INTO nodes VALUES (1025);
              CREATE TABLE hooks (id, name); INSERT INTO hooks VALUES (1, 'a'), (2, 'b');",
         )?;

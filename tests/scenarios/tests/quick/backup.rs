@@ -108,11 +108,14 @@ async fn restores_a_backup_made_under_load() -> Result<()> {
     let data_text = data.to_str().context("a UTF-8 path")?.to_owned();
     let (port, base) = choose_ports();
     let new = ["--data", &data_text, "--port", &port, "--base-port", &base];
-    let restore = [&["restore", backup.as_str()][..], &new].concat();
+    let restore = [&["restore", backup.as_str(), "--keep-access"][..], &new].concat();
     let (output, made) = chatterctl(&restore).await?;
     ensure!(made, "{output}");
     let (output, again) = chatterctl(&restore).await?;
-    ensure!(!again && output.contains("already"), "{output}");
+    ensure!(
+        !again && output.contains("nothing was restored"),
+        "{output}"
+    );
     for index in cluster.all() {
         cluster.replicas[index].process.kill();
     }
@@ -281,7 +284,7 @@ async fn succeeds_when_the_cluster_cannot_record_the_backup() -> Result<()> {
 
 /// After the loss of two of three disks, the third must become a new cluster with every
 /// acknowledged message. This requires that the replica is stopped and that the operator accepts
-/// the possible loss, which is recorded.
+/// the possible loss.
 #[tokio::test(flavor = "multi_thread")]
 async fn rescues_a_cluster_from_its_last_disk() -> Result<()> {
     let mut cluster = Cluster::start(3).await?;
@@ -299,11 +302,10 @@ async fn rescues_a_cluster_from_its_last_disk() -> Result<()> {
     let (port, base) = choose_ports();
     let survivor = cluster.replicas[leader].data.clone();
     let from = survivor.to_str().context("a UTF-8 path")?.to_owned();
-    let accepted = "I accept that messages of scenario may be lost";
     let new = ["--port", &port, "--base-port", &base, "--replicas", "1"];
     let new = [&["--data", data_text.as_str()][..], &new].concat();
-    let rescue = [&["rescue", from.as_str()][..], &new].concat();
-    let accepting = [&rescue[..], &["--i-accept", accepted]].concat();
+    let rescue = [&["restore", from.as_str(), "--keep-access"][..], &new].concat();
+    let accepting = [&rescue[..], &["--yes"]].concat();
 
     let (output, made) = chatterctl(&accepting).await?;
     ensure!(
@@ -321,7 +323,7 @@ async fn rescues_a_cluster_from_its_last_disk() -> Result<()> {
     }
     let (output, made) = chatterctl(&rescue).await?;
     ensure!(
-        !made && output.contains("WHAT MAY BE LOST"),
+        !made && output.contains("will be lost"),
         "rescued although the loss was not accepted: {output}"
     );
     ensure!(
@@ -331,7 +333,6 @@ async fn rescues_a_cluster_from_its_last_disk() -> Result<()> {
     ensure!(!data.exists(), "data was created");
     let (output, made) = chatterctl(&accepting).await?;
     ensure!(made, "{output}");
-    check_record(&survivor, accepted)?;
     ensure!(
         data.join("r1/origin.json").exists(),
         "the new data does not contain the record"
@@ -352,22 +353,6 @@ async fn rescues_a_cluster_from_its_last_disk() -> Result<()> {
     ensure!(
         matches!(last, Reply::Ack { seq, .. } if seq == all),
         "{last:?}"
-    );
-    Ok(())
-}
-
-/// The survivor's directory must contain a record of the rescue with the accepted sentence.
-fn check_record(survivor: &Path, accepted: &str) -> Result<()> {
-    let records = std::fs::read_dir(survivor)?
-        .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
-        .filter(|name| name.starts_with("rescue-"));
-    let records: Vec<String> = records.collect();
-    ensure!(records.len() == 1, "{records:?}");
-    let record: Value = serde_json::from_slice(&std::fs::read(survivor.join(&records[0]))?)?;
-    ensure!(record["accepted"] == accepted, "{record}");
-    ensure!(
-        record["source"]["survivor"]["decided"].as_u64() > Some(1023),
-        "{record}"
     );
     Ok(())
 }

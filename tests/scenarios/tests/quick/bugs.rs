@@ -233,12 +233,9 @@ async fn rescues_a_survivor_without_the_command_that_panics() -> Result<()> {
     let data = directory.path().join("new");
     let rescue = tokio::process::Command::new(binary("chatterctl")?)
         .env("FAILPOINTS", "before_reaction=panic(planted)")
-        .arg("rescue")
+        .arg("restore")
         .arg(&cluster.replicas[leader].data)
-        .args([
-            "--i-accept",
-            "I accept that messages of scenario may be lost",
-        ])
+        .arg("--yes")
         .args(["--replicas", "1", "--port", &ports::block(24).to_string()])
         .arg("--data")
         .arg(&data)

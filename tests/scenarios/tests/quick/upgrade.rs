@@ -124,7 +124,13 @@ async fn restore(backup: &Path) -> Result<TempDir> {
     let new = TempDir::new()?;
     let data = new.path().join("replica1");
     let voter = format!("{}=127.0.0.1:{}", data.display(), ports::free());
-    let args = ["restore", &backup.to_string_lossy(), "--keep-access", "--voter", &voter];
+    let args = [
+        "restore",
+        &backup.to_string_lossy(),
+        "--keep-access",
+        "--voter",
+        &voter,
+    ];
     let (said, done) = chatterctl(&args).await?;
     ensure!(done, "{args:?}: {said}");
     Ok(new)

@@ -33,7 +33,6 @@ pub(crate) fn back_up_and_restore(
         user: "operator".to_owned(),
         host: "here".to_owned(),
         source: Default::default(),
-        accepted: None,
         new_cluster: Default::default(),
     };
     archive::create_cluster(&source, &plan, &audit, |_| {})?;

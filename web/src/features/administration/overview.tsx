@@ -129,7 +129,7 @@ function Archive({ archive }: { archive: ArchiveStatus | undefined }): VNode {
         <Status isGood={false}>{text.archiveBroken}</Status>
         <p>{text.archiveProblems[problem]}</p>
         <p>{text.archiveRunbook}</p>
-        <code>docs/runbooks/archive-behind.md</code>
+        <code>docs/operate/backup-reference.md#the-archive-is-behind-or-broken</code>
       </Card>
     );
   const hasBase = newest_ms !== undefined;

@@ -8,7 +8,7 @@ pub(crate) mod applier;
 pub(crate) mod catalog;
 mod files;
 pub(crate) mod inputs;
-pub(super) mod replay;
+pub(crate) mod replay;
 pub(crate) mod target;
 mod times;
 
@@ -38,6 +38,12 @@ impl Recovery<'_> {
         allow_missing_files: bool,
         output: &mut Output,
     ) -> anyhow::Result<Recovered> {
+        if let Target::Time { ms, .. } = target
+            && let monthly = self.history.monthly().await?
+            && let Some(base) = monthly.iter().rfind(|base| base.time_ms == ms)
+        {
+            target = Target::Slot(base.slot);
+        }
         if let Target::Time { ms, slot } = &mut target {
             *slot = times::last_slot_by(self.history, *ms).await?;
         }

@@ -2,24 +2,23 @@
 
 use std::path::PathBuf;
 
+use clap::builder::FalseyValueParser;
 use clap::{Args, Subcommand};
 use cluster_client::args::ClusterArgs;
 use cluster_client::backup::keys::RecipientArgs;
+use cluster_client::local::settings::COPY_UNENCRYPTED;
 
 use super::check::CheckArgs;
 use super::keygen::KeygenArgs;
+use super::off_site::OffSiteArgs;
 
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub(crate) struct BackupArgs {
     #[command(subcommand)]
     pub(crate) command: Option<BackupCommand>,
-    /// Directory to create.
-    #[arg(
-        value_name = "BACKUP",
-        required_unless_present = "into",
-        conflicts_with = "into"
-    )]
+    /// Directory to create [default: a new one among this server's daily backups].
+    #[arg(value_name = "BACKUP", conflicts_with = "into")]
     pub(crate) target: Option<PathBuf>,
     /// Create the backup in a timestamped subdirectory of DIR, such as 2026-12-20T03-00-00Z.
     #[arg(long, value_name = "DIR")]
@@ -32,6 +31,16 @@ pub(crate) struct BackupArgs {
     /// AWS_PROFILE, AWS_REGION and AWS_ENDPOINT_URL.
     #[arg(long, env = "CHATTERBOX_COPY_TO", value_name = "URL")]
     pub(crate) copy_to: Option<String>,
+    /// Allow --copy-to without --recipient, so that anyone who can read the bucket can read all messages
+    /// and the passwords in the settings.
+    #[arg(long, env = COPY_UNENCRYPTED, value_parser = FalseyValueParser::new())]
+    pub(crate) copy_unencrypted: bool,
+    /// Keep running, and make a backup whenever the newest is a day old. Servers do this by themselves.
+    #[arg(long, conflicts_with = "target")]
+    pub(crate) daily: bool,
+    /// With --daily, exit after the first check.
+    #[arg(long, hide = true, requires = "daily")]
+    pub(crate) once: bool,
     #[command(flatten)]
     pub(crate) recipients: RecipientArgs,
     /// Directory for a temporary, unencrypted copy of the database while the backup is being
@@ -58,6 +67,13 @@ pub(crate) struct BackupArgs {
     pub(crate) cluster: ClusterArgs,
 }
 
+impl BackupArgs {
+    /// Whether the backup goes among this server's daily ones, because no place is named.
+    pub(crate) const fn is_own(&self) -> bool {
+        self.command.is_none() && self.target.is_none() && self.into.is_none()
+    }
+}
+
 fn parse_keep(text: &str) -> Result<usize, String> {
     match text.parse() {
         Ok(0) => Err("must be at least 1, because the new backup is always kept".to_owned()),
@@ -68,6 +84,8 @@ fn parse_keep(text: &str) -> Result<usize, String> {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum BackupCommand {
+    /// Copy every change off the servers, continuously and encrypted. Run it once, on any server.
+    To(OffSiteArgs),
     /// Test that a backup can be restored. Exits with 1 if the test fails.
     ///
     /// Restores the backup into a temporary directory, starts a single-replica cluster there, then

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
-use archive::{Backup, StoredBackup};
+use archive::{Backup, CONTENT_DIRECTORY, LOST_LIST, StoredBackup};
 use clap::Args;
 use cluster_client::args::{ClusterArgs, DataArgs};
 use cluster_client::backup::keys::IdentityArgs;
@@ -21,7 +21,7 @@ use serde_json::json;
 use supervisor::args::{ServerArgs, UpArgs};
 
 use crate::interrupt::require_no_signal;
-use crate::new_cluster::{NewCluster, NewClusterArgs, OldCluster, audit};
+use crate::restore::new_cluster::{NewCluster, NewClusterArgs, OldCluster, audit};
 
 /// Time until the restored cluster is ready. The restore is complete by then, and a start does not grow
 /// with the history.
@@ -50,6 +50,7 @@ pub(crate) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result
         backup.check().context("the backup is corrupt")?;
         require_no_signal(&stop)?;
         if args.identity.identity.is_empty() {
+            require_complete(&args.backup)?;
             output.line(&format!(
                 "{}: encrypted; all checksums match, up to slot {}. To test a restore, add --identity FILE.",
                 args.backup.display(),
@@ -58,24 +59,41 @@ pub(crate) async fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result
             return Ok(ExitCode::SUCCESS);
         }
     }
-    let (backup, _decrypted) =
-        super::readable::open(&args.backup, &args.identity, args.work.as_deref())?;
+    let (backup, _decrypted) = super::readable::open(
+        &args.backup,
+        args.identity.load()?.as_ref(),
+        args.work.as_deref(),
+    )?;
     require_no_signal(&stop)?;
     backup.check().context("the backup is corrupt")?;
-    let access = backup.access()?;
     let slot = backup.manifest().snapshot.applied.slot.0;
     // Beside the plain backup by default, because that disk holds a state of this size already.
     let plain = backup.directory().canonicalize()?;
     let work = WorkDirectory::create(args.work.as_deref().or_else(|| plain.parent()))?;
     start_restored(&backup, work.path(), &stop).await?;
+    let access = archive::Access::of(&work.path().join("data/r1/state.db"))?;
     output.line(&format!(
         "{}: restored and started in {:.1} s; {}, everything up to slot {slot}",
         args.backup.display(),
         started.elapsed().as_secs_f64(),
         counted(access.accounts, "account", "accounts")
     ))?;
+    require_complete(&args.backup)?;
     record::restore_test(&args.cluster, &backup.manifest().cluster_id.to_string()).await;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Fails if the cluster had already lost files when the backup was made.
+fn require_complete(backup: &Path) -> anyhow::Result<()> {
+    let list = backup.join(CONTENT_DIRECTORY).join(LOST_LIST);
+    let lost = super::retention::parse_ids(&std::fs::read(&list).unwrap_or_default());
+    ensure!(
+        lost.is_empty(),
+        "the backup is intact but incomplete: it lacks {}, listed in {}",
+        counted(lost.len(), "file", "files"),
+        list.display()
+    );
+    Ok(())
 }
 
 /// Restores a backup in `work`, starts the cluster, and stops it again, also if `stop` is cancelled.
@@ -107,6 +125,7 @@ pub(crate) async fn start_restored(
         plain: true,
         trial: false,
         is_test_copy: true,
+        just_started: false,
         foreground: false,
         timeout: READY_SECONDS,
     };
@@ -152,18 +171,12 @@ fn restore(backup: &Backup, data: &Path) -> anyhow::Result<u16> {
     let port = free_ports()?;
     let new = NewClusterArgs {
         data: Some(data.to_path_buf()),
-        replicas: 1,
+        replicas: Some(1),
         port: Some(port),
-        base_port: None,
-        voter: Vec::new(),
-        cluster: None,
+        ..NewClusterArgs::default()
     };
-    let old = OldCluster {
-        cluster_name: &manifest.cluster_name,
-        shard: manifest.shard,
-        restore_generation: manifest.restore_generation,
-    };
-    let audit = audit("check", json!({ "backup": backup.directory() }), None);
+    let old = OldCluster::of(manifest);
+    let audit = audit("check", json!({ "backup": backup.directory() }));
     NewCluster::new(&new, &old)?.create(backup.source(), &audit, &mut Output::discard())?;
     Ok(port)
 }

@@ -35,7 +35,7 @@ struct Transfer<'a> {
 }
 
 /// `previous`: the backup whose chunks `destination` reuses. `allow_missing`: leaves out
-/// content that a voter without an answer may have.
+/// content that a voter without an answer may have. Returns why the backup is incomplete, if it is.
 pub(super) async fn fetch(
     partial: &mut PartialFiles,
     view: &View,
@@ -43,7 +43,7 @@ pub(super) async fn fetch(
     previous: Option<&Path>,
     allow_missing: bool,
     output: &mut Output,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Option<String>> {
     let transfer = Transfer {
         destination,
         replicas: connect(view).await?,
@@ -91,18 +91,17 @@ pub(super) async fn fetch(
             "Files skipped because they were deleted during the backup: {deleted}"
         ))?;
     }
-    if let Some(first) = lost.first() {
-        output.line(&format!(
-            "The backup is incomplete. Files skipped: {} (first: files/{first}). No \
-             reachable replica has their content. Run `chatterbox verify --deep`",
-            lost.len()
-        ))?;
-    }
     let losses = block_in_place(|| partial.losses())?;
     for line in losses.state.iter().chain(&losses.files) {
         output.line(&format!("LOST: {line}"))?;
     }
-    Ok(())
+    Ok(lost.first().map(|first| {
+        format!(
+            "The backup is incomplete. Files skipped: {} (first: files/{first}). No \
+             reachable replica has their content. Run `chatterbox verify --deep`",
+            lost.len()
+        )
+    }))
 }
 
 async fn connect(view: &View) -> anyhow::Result<Vec<(&str, FilesClient<Channel>)>> {

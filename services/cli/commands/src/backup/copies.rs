@@ -88,6 +88,16 @@ pub(super) async fn store(
     })?;
     output.line(&format!("Files uploaded: {}", bytes(uploaded)))?;
     output.line(&format!("copied to {url}/{name}"))?;
+    let store = Store::new(bucket, cluster);
+    if store.is_listable().await? {
+        let extended = Box::pin(shared::extend_retention(&store, backup, &work)).await;
+        extended.with_context(|| {
+            format!(
+                "cannot extend the Object Lock retention of the shared files in {url}, which needs \
+                 s3:PutObjectRetention"
+            )
+        })?;
+    }
     let Some(keep) = keep else { return Ok(()) };
     let pruned = prune(bucket, cluster, name, keep, output).await;
     pruned.with_context(|| format!("cannot delete old backups in {url}"))?;
@@ -244,15 +254,18 @@ async fn prune(
     }
     for (names, what) in [(old, "an old backup"), (abandoned, "a failed copy")] {
         for name in names {
-            delete(&bucket.subfolder(&name)).await?;
-            output.line(&format!("deleted {what}: {}/{name}", bucket.url()))?;
+            let verb = match delete(&bucket.subfolder(&name)).await {
+                Err(error) if error.is_locked() => "a bucket lock still protects",
+                deleted => deleted.map(|()| "deleted")?,
+            };
+            output.line(&format!("{verb} {what}: {}/{name}", bucket.url()))?;
         }
     }
     Ok(())
 }
 
 /// The name of the newest complete copy of a cluster, or of any cluster.
-pub(super) async fn newest_complete(
+pub(crate) async fn newest_complete(
     bucket: &Bucket,
     cluster: Option<Uuid>,
 ) -> Result<Option<String>, bucket::Error> {

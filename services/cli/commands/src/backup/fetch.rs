@@ -64,7 +64,7 @@ impl<'a> Chunks<'a> {
     }
 }
 
-pub(super) async fn run(url: &str, target: &Path, output: &mut Output) -> anyhow::Result<()> {
+pub(crate) async fn run(url: &str, target: &Path, output: &mut Output) -> anyhow::Result<()> {
     let bucket = Bucket::open(url)?;
     let fetched = Box::pin(fetch_all(&bucket, target)).await;
     if fetched.is_err() && matches!(bucket.find(Backup::MANIFEST).await, Ok(None)) {

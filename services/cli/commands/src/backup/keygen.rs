@@ -70,10 +70,11 @@ fn write_new_key(path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn create_in_terminal() -> anyhow::Result<Identities> {
+pub(super) async fn create_in_terminal() -> anyhow::Result<Identities> {
     ensure!(
         io::stdin().is_terminal() && io::stderr().is_terminal(),
-        "the private key is shown only in a terminal: in a script, use --output FILE, then --confirm FILE"
+        "the private key is shown only in a terminal: in a script, run `chatterbox backup keygen --output FILE`, then \
+         get the public key with --confirm FILE"
     );
     let (key, mut screen) = (Identities::generate(), Output::to(io::stderr()));
     let interrupted = ops::shutdown::on_signals()?;
@@ -84,6 +85,26 @@ async fn create_in_terminal() -> anyhow::Result<Identities> {
     screen.prompt(&format!("{CLEAR}{LEAVE_SCREEN}"))?;
     confirmed.context(NOT_CONFIRMED)??;
     Ok(key)
+}
+
+/// Asks for the key that decrypts `what`.
+pub(crate) async fn ask_for_key(what: &str) -> anyhow::Result<Identities> {
+    ensure!(
+        io::stdin().is_terminal() && io::stderr().is_terminal(),
+        "{what} is encrypted: pass the file with your private key as --identity FILE"
+    );
+    let mut screen = Output::to(io::stderr());
+    screen.prompt(&format!(
+        "{ENTER_SCREEN}{CLEAR}Paste the private key for {what}:\n"
+    ))?;
+    let (mut input, interrupted) = (
+        BufReader::new(tokio::io::stdin()).lines(),
+        ops::shutdown::on_signals()?,
+    );
+    let line = interrupted.run_until_cancelled(input.next_line()).await;
+    screen.prompt(&format!("{CLEAR}{LEAVE_SCREEN}"))?;
+    let line = line.context("interrupted")??.unwrap_or_default();
+    Ok(Identities::parse(line.as_bytes())?)
 }
 
 async fn show_and_read_back(key: &Identities, screen: &mut Output) -> anyhow::Result<()> {

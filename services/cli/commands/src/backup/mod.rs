@@ -4,10 +4,12 @@
 pub(crate) mod args;
 pub(crate) mod check;
 mod content;
-mod copies;
+pub(crate) mod copies;
+mod daily;
 mod destination;
-mod fetch;
+pub(crate) mod fetch;
 pub(crate) mod keygen;
+mod off_site;
 pub(crate) mod readable;
 mod retention;
 mod rotation;
@@ -26,8 +28,9 @@ use archive::{Manifest, PartialBackup, StoredBackup};
 use bucket::Bucket;
 use cluster_client::audit;
 use cluster_client::backup::download::Download;
-use cluster_client::backup::record;
 use cluster_client::backup::work::WorkDirectory;
+use cluster_client::backup::{disk, record};
+use cluster_client::local::state::State;
 use cluster_client::status::view::{Replica, View};
 use cluster_client::status::{Services, collect};
 use cluster_client::terminal::{Output, ProgressLine, bytes};
@@ -47,46 +50,67 @@ const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(500);
 pub(crate) async fn run(args: BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     match &args.command {
         Some(BackupCommand::Check(args)) => return check::run(args, output).await,
-        Some(BackupCommand::Fetch { url, target }) => {
-            fetch::run(url, target, output).await?;
-            return Ok(ExitCode::SUCCESS);
+        Some(BackupCommand::Fetch { url, target }) => fetch::run(url, target, output).await?,
+        Some(BackupCommand::Keygen(args)) => keygen::run(args, output).await?,
+        Some(BackupCommand::To(args)) => Box::pin(off_site::run(args, output)).await?,
+        // An encrypted backup has a plain copy of the state in its work directory.
+        None if args.is_own() || args.daily => {
+            interruptible(Box::pin(daily::run(args, output))).await?
         }
-        Some(BackupCommand::Keygen(args)) => {
-            keygen::run(args, output).await?;
-            return Ok(ExitCode::SUCCESS);
-        }
-        None => {}
+        None => interruptible(Box::pin(make_within_reserve(&args, output))).await?,
     }
-    // An encrypted backup has a plain copy of the state in its work directory.
-    interruptible(Box::pin(make(&args, output))).await
+    Ok(ExitCode::SUCCESS)
 }
 
-async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
-    // A wrong setting is reported before the work.
-    let recipients = args.recipients.load()?;
-    let copy_to = args.copy_to.as_deref().filter(|url| !url.is_empty());
-    let bucket = copy_to.map(Bucket::open).transpose()?;
-    bucket.iter().try_for_each(Bucket::require_listable)?;
+/// Stops the backup before it fills a disk that the chat uses.
+async fn make_within_reserve(args: &BackupArgs, output: &mut Output) -> anyhow::Result<()> {
     let target = match (&args.target, &args.into) {
         (Some(target), _) => target.clone(),
         (None, Some(directory)) => series::next(directory, SystemTime::now()),
         (None, None) => bail!("specify the directory to create, or use --into"),
     };
+    PartialBackup::require_free(&target)?;
+    let absolute = std::path::absolute(&target)?;
+    let existing = absolute
+        .ancestors()
+        .find(|path| path.exists())
+        .unwrap_or(&absolute);
+    let is_beside_data = State::is_saved(&args.cluster.data.data)
+        && disk::shared_disk_warning(&existing.to_string_lossy(), &args.cluster.data.data)
+            .is_some();
+    tokio::select! {
+        biased;
+        Err(error) = daily::watch_reserve(existing), if is_beside_data || args.daily => {
+            let mut partial = target.clone().into_os_string();
+            partial.push(".partial");
+            let _ = std::fs::remove_dir_all(partial);
+            Err(error)
+        }
+        made = Box::pin(make(args, &target, output)) => made,
+    }
+}
+
+async fn make(args: &BackupArgs, target: &Path, output: &mut Output) -> anyhow::Result<()> {
+    // A wrong setting is reported before the work.
+    let recipients = args.recipients.load()?;
+    let copy_to = args.copy_to.as_deref().filter(|url| !url.is_empty());
+    let bucket = copy_to.map(Bucket::open).transpose()?;
+    bucket.iter().try_for_each(Bucket::require_listable)?;
+    let may_copy = recipients.is_some() || args.copy_unencrypted;
     ensure!(
         bucket.is_none() || !target.ends_with(shared::FOLDER),
         "the name {} is reserved in a bucket: choose another name for the backup",
         shared::FOLDER
     );
-    PartialBackup::require_free(&target)?;
     let previous = args.into.as_deref().and_then(series::newest);
     let previous = previous.as_deref();
     let work = match recipients {
         Some(_) => Some(
             WorkDirectory::create(args.work.as_deref())?
-                .outside(args.into.as_ref().unwrap_or(&target))?,
+                .outside(args.into.as_deref().unwrap_or(target))?,
         ),
         None => {
-            warn_of_plain_text(previous, bucket.as_ref());
+            warn_of_plain_text(previous);
             None
         }
     };
@@ -94,7 +118,7 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
     // SQLite needs the plain state, to verify it and to list its files.
     let plain = work
         .as_ref()
-        .map_or_else(|| target.clone(), |work| work.path().join("state"));
+        .map_or_else(|| target.to_owned(), |work| work.path().join("state"));
     let mut attempts = 1;
     let (view, manifest, draft) = loop {
         let view = await_leader(&services, Duration::from_secs(args.wait.into())).await;
@@ -115,11 +139,11 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
     let mut partial = block_in_place(|| draft.finish_state())?;
     let destination = Arc::new(match recipients {
         Some(keys) => {
-            block_in_place(|| Destination::encrypted(&partial, previous, &target, &manifest, keys))?
+            block_in_place(|| Destination::encrypted(&partial, previous, target, &manifest, keys))?
         }
         None => Destination::plain(&partial, previous),
     });
-    content::fetch(
+    let losses = content::fetch(
         &mut partial,
         &view,
         &destination,
@@ -139,6 +163,11 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
         None => Ok(()),
     };
     let copied = match &bucket {
+        Some(bucket) if !may_copy => Err(anyhow::anyhow!(
+            "the backup was not copied to {}, because it is not encrypted. Give a public key from `chatterbox backup \
+             keygen` as --recipient or the setting backup_recipients, or allow it with --copy-unencrypted",
+            bucket.url()
+        )),
         Some(bucket) => Box::pin(copies::store(bucket, &backup, args.keep, output)).await,
         None => Ok(()),
     };
@@ -146,8 +175,13 @@ async fn make(args: &BackupArgs, output: &mut Output) -> anyhow::Result<ExitCode
         Output::stderr_line(&format!("error: {error:#}"));
     }
     copied.and(pruned)?;
-    record::backup(&args.cluster, length).await;
-    Ok(ExitCode::SUCCESS)
+    record::backup(
+        &args.cluster,
+        length,
+        bucket.is_some() || disk::is_off_site(target),
+    )
+    .await;
+    losses.map_or(Ok(()), |losses| Err(anyhow::anyhow!(losses)))
 }
 
 /// Receives the state from the first candidate that delivers a copy. After a failure, nothing is left of it.
@@ -182,19 +216,13 @@ async fn copy_state(
     Ok((manifest, draft))
 }
 
-fn warn_of_plain_text(previous: Option<&Path>, bucket: Option<&Bucket>) {
-    let reason = match (bucket, previous.map(StoredBackup::open)) {
-        (Some(bucket), _) => format!(
-            "so anyone who can read {} can read all messages and the passwords in the settings",
-            bucket.url()
-        ),
-        (None, Some(Ok(StoredBackup::Encrypted(_)))) => "unlike the previous one".to_owned(),
-        (None, _) => return,
-    };
-    Output::stderr_line(&format!(
-        "warning: this backup is not encrypted, {reason}. Add --recipient with a public key from \
-         `chatterbox backup keygen`."
-    ));
+fn warn_of_plain_text(previous: Option<&Path>) {
+    if let Some(Ok(StoredBackup::Encrypted(_))) = previous.map(StoredBackup::open) {
+        Output::stderr_line(
+            "warning: this backup is not encrypted, unlike the previous one. Add --recipient with a public key from \
+             `chatterbox backup keygen`.",
+        );
+    }
 }
 
 /// The first view with a leader, or the last one within `patience`.

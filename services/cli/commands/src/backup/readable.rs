@@ -3,21 +3,21 @@
 use std::path::Path;
 
 use anyhow::Context;
+use archive::encryption::Identities;
 use archive::{Backup, StoredBackup};
-use cluster_client::backup::keys::IdentityArgs;
 use cluster_client::backup::work::WorkDirectory;
 use cluster_client::terminal::Output;
 
 /// A decrypted backup exists only as long as the returned work directory.
 pub(crate) fn open(
     directory: &Path,
-    identity: &IdentityArgs,
+    identities: Option<&Identities>,
     work: Option<&Path>,
 ) -> anyhow::Result<(Backup, Option<WorkDirectory>)> {
     let name = directory.display();
     match StoredBackup::open(directory)? {
         StoredBackup::Plain(backup) => {
-            if !identity.identity.is_empty() {
+            if identities.is_some() {
                 Output::stderr_line(&format!(
                     "warning: {name} is not encrypted, so --identity is ignored"
                 ));
@@ -25,13 +25,13 @@ pub(crate) fn open(
             Ok((backup, None))
         }
         StoredBackup::Encrypted(backup) => {
-            let identities = identity.load()?.with_context(|| {
+            let identities = identities.with_context(|| {
                 format!(
                     "{name} is encrypted: pass the file with your private key as --identity FILE"
                 )
             })?;
             let work = WorkDirectory::create(work)?.outside(directory)?;
-            Ok((backup.decrypt(&identities, work.path())?, Some(work)))
+            Ok((backup.decrypt(identities, work.path())?, Some(work)))
         }
     }
 }

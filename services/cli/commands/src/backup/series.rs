@@ -6,6 +6,7 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, ensure};
 use archive::{Backup, LOST_LIST, StoredBackup};
+use cluster_client::backup::daily::name;
 use cluster_client::terminal::Output;
 
 use super::retention::{self, Fate};
@@ -21,14 +22,6 @@ const CLOCK_ERROR_MIN: Duration = Duration::from_secs(24 * 3600);
 /// The Kubernetes job of release 2925fb2b writes a backup under this name, and then renames it after
 /// its time, without the `Z`. An interrupted job leaves it behind.
 const UNNAMED: &str = "new";
-
-/// The name of a backup that is made at this time, such as `2026-12-20T03-00-00Z`. Colons would need
-/// quotes in a shell and are invalid on other file systems.
-fn name(time: SystemTime) -> String {
-    humantime::format_rfc3339_seconds(time)
-        .to_string()
-        .replace(':', "-")
-}
 
 /// The directory for a backup that is made at this time. A second one in the same second gets the
 /// next. A name that `--keep` has freed is not used again, because a bucket may still have its copy.
@@ -151,7 +144,7 @@ fn is_abandoned(directory: &Path) -> bool {
         .is_some_and(|age| age > ABANDONED_AFTER)
 }
 
-fn remove(path: &PathBuf, what: &str, output: &mut Output) -> anyhow::Result<()> {
+pub(super) fn remove(path: &Path, what: &str, output: &mut Output) -> anyhow::Result<()> {
     fs::remove_dir_all(path)
         .with_context(|| format!("cannot delete {what}, {}", path.display()))?;
     output.line(&format!("deleted {what}: {}", path.display()))?;

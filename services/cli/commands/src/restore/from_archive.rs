@@ -1,53 +1,41 @@
-//! `chatterbox restore ARCHIVE`.
+//! Prepares a restore from an archive.
 
 use std::path::Path;
 
-use anyhow::Context as _;
+use archive::CLOCK_TOLERANCE_MS;
 use archive::encryption::Identities;
-use archive::{Backup, CLOCK_TOLERANCE_MS};
-use archiver::layout::store::Store;
-use archiver::layout::timeline::Timeline;
 use cluster_client::backup::work::WorkDirectory;
 use cluster_client::terminal::{Output, duration};
+use ops::clock::now_ms;
 use proto::v1::ArchiveSettings;
+use serde_json::json;
 
 use super::args::RestoreArgs;
-use super::create::create;
+use super::prepared::{Prepared, lost_since};
 use super::undone;
 use crate::archiving::list::audit_table;
-use crate::archiving::recovery::Recovered;
 use crate::archiving::recovery::catalog::Catalog;
 use crate::archiving::recovery::inputs::Recovery;
-use crate::interrupt::interruptible;
-use crate::new_cluster::{NewCluster, OldCluster};
+use crate::archiving::recovery::target::Target;
 
-pub(crate) async fn is_archive(location: &Path) -> bool {
-    if location.join(Backup::MANIFEST).exists() {
-        return false;
+/// An archive that ends earlier may have stopped before its cluster did, and so lack revocations.
+const CURRENT_FOR_MS: u64 = 3600 * 1000;
+
+/// `asks`: the operator will confirm the choice of the timeline.
+pub(super) async fn prepare(
+    mut catalog: Catalog,
+    location: &Path,
+    args: &RestoreArgs,
+    identities: &Identities,
+    asks: bool,
+    output: &mut Output,
+) -> anyhow::Result<Prepared> {
+    let target = args.recovery.target.target();
+    if asks {
+        catalog.keep_successor(target);
     }
-    location.to_string_lossy().contains("://")
-        || Timeline::all(&Store::Directory(location.into()))
-            .await
-            .is_ok_and(|timelines| !timelines.is_empty())
-}
-
-pub(crate) async fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Result<()> {
-    ops::process::unmap_large_blocks();
-    interruptible(Box::pin(restore_archive(args, output))).await
-}
-
-async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Result<()> {
-    let (location, options) = (args.backup.to_string_lossy(), &args.recovery);
-    let target = options.target.target();
-    let catalog = Catalog::read(&location, &options.timeline).await?;
     let history = catalog.choose(target)?;
-    let identities = args.identity.load()?;
-    let identities = identities
-        .context("an archive is encrypted: pass the private key's file with --identity")?;
-    if !options.dry_run {
-        NewCluster::check(&args.new)?;
-    }
-    let work = WorkDirectory::create(args.work.as_deref())?.outside(&args.backup)?;
+    let work = WorkDirectory::create(args.work.as_deref())?.outside(location)?;
     let mut recovery = Recovery {
         history,
         identities: &identities,
@@ -61,7 +49,7 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
              changes. The restore leaves out all of timeline {current}."
         ))?;
     }
-    let ahead_ms = latest.newest.time_ms.saturating_sub(ops::clock::now_ms());
+    let ahead_ms = latest.newest.time_ms.saturating_sub(now_ms());
     if ahead_ms > CLOCK_TOLERANCE_MS {
         output.line(&format!(
             "WARNING: the archive ends {} ahead of this machine's clock, so its latest times are not \
@@ -70,7 +58,7 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
         ))?;
     }
     let recovered = recovery
-        .run(target, options.allow_missing_files, output)
+        .run(target, args.allow_missing_files, output)
         .await?;
     let (point, newest) = (recovered.point, latest.newest);
     output.line(&format!("Restore point: {point}"))?;
@@ -80,59 +68,47 @@ async fn restore_archive(args: &RestoreArgs, output: &mut Output) -> anyhow::Res
             audit_table(std::slice::from_ref(entry))
         ))?;
     }
+    let mut prepared =
+        Prepared::of_backup(&recovered.backup, json!({ "backup": location }), Vec::new());
+    prepared.source.changes.deleted_files = recovered.deleted_files;
+    prepared.is_current = history.timeline.rollbacks == current.rollbacks
+        && prepared.old.restore_generation >= catalog.generation
+        && now_ms().saturating_sub(newest.time_ms) < CURRENT_FOR_MS;
+    // Clients may have seen a cluster that was restored from this one.
+    prepared.old.restore_generation = prepared.old.restore_generation.max(catalog.generation);
     if point.slot >= newest.slot {
-        output.line(
-            "This is the latest archived point. Only changes that were not archived are lost.",
-        )?;
+        output.line(&format!(
+            "This is the latest archived point. {}",
+            lost_since(point.time_ms)
+        ))?;
     } else {
         let span = duration(newest.time_ms.saturating_sub(point.time_ms));
         output.line(&format!(
-            "The restore leaves out the last {span} of the archive, up to {newest}."
+            "The restore leaves out the last {span} of the archive, up to {newest}.\nReading the rest of the archive …"
         ))?;
-    }
-    // This comes last, because it replays the rest of the archive, and the chat may be down meanwhile.
-    if !options.dry_run {
-        create_from(args, &catalog, &identities, recovered, output)?;
-    }
-    if point.slot < newest.slot {
-        output.line("Reading the rest of the archive to list what is left out …")?;
         recovery.history = latest;
-        let loss = undone::describe(&recovery, point).await;
-        output.line(&loss.unwrap_or_else(|error| format!("Cannot list it: {error:#}")))?;
+        // The latest state, so that a gap between the two points does not matter.
+        match recovery.replay(Target::Latest).await {
+            Ok(replayed) => {
+                output.line(&undone::describe(&replayed, point)?)?;
+                prepared.is_current &= replayed.problem.is_none();
+                let later = replayed.state.export(&work.path().join("later"))?;
+                prepared.later = Some((later.source().state, replayed.point.slot))
+                    .filter(|(_, slot)| *slot > point.slot);
+            }
+            Err(error) => {
+                output.line(&format!("Cannot read it: {error:#}"))?;
+                prepared.is_current = false;
+            }
+        }
     }
-    if options.dry_run {
-        output.line("This was a dry run. Nothing was created.")?;
-    }
-    Ok(())
-}
-
-fn create_from(
-    args: &RestoreArgs,
-    catalog: &Catalog,
-    identities: &Identities,
-    recovered: Recovered,
-    output: &mut Output,
-) -> anyhow::Result<()> {
-    let manifest = recovered.backup.manifest();
-    let old = OldCluster {
-        cluster_name: &manifest.cluster_name,
-        shard: manifest.shard,
-        // Clients may have seen a cluster that was restored from this one.
-        restore_generation: manifest.restore_generation.max(catalog.generation),
-    };
-    let mut new = NewCluster::new(&args.new, &old)?;
     // The state may be older than the archiver's first record of its settings.
-    let (recipients, current) = (identities.recipients(), &catalog.newest()?.timeline);
-    new.archive = (recipients.fingerprint() == current.keys).then(|| ArchiveSettings {
+    let recipients = identities.recipients();
+    prepared.archive = (recipients.fingerprint() == current.keys).then(|| ArchiveSettings {
         location: current.store.location(),
         recipients: recipients.to_string(),
-        window_ms: 0,
+        ..ArchiveSettings::default()
     });
-    create(
-        args,
-        &new,
-        &recovered.backup,
-        recovered.deleted_files,
-        output,
-    )
+    prepared.work.push(work);
+    Ok(prepared)
 }

@@ -4,12 +4,10 @@ use archive::{Additions, slot_of_audit_entry};
 use proto::v1::{AuditAction, AuditEntry};
 
 use crate::archiving::list::audit_table;
-use crate::archiving::recovery::inputs::Recovery;
-use crate::archiving::recovery::target::{Point, Target};
+use crate::archiving::recovery::replay::Replayed;
+use crate::archiving::recovery::target::Point;
 
-/// Reads the latest state, so that a gap between the two points does not matter.
-pub(super) async fn describe(recovery: &Recovery<'_>, point: Point) -> anyhow::Result<String> {
-    let latest = recovery.replay(Target::Latest).await?;
+pub(super) fn describe(latest: &Replayed, point: Point) -> anyhow::Result<String> {
     let Additions {
         messages,
         files,
@@ -30,8 +28,7 @@ pub(super) async fn describe(recovery: &Recovery<'_>, point: Point) -> anyhow::R
     entries.reverse();
     if !entries.is_empty() {
         text.push_str(&format!(
-            "\nThe restore undoes these audited changes. Repeat those that you still want, especially \
-             deactivations, revocations and password changes:\n{}",
+            "\nThese audited changes came later. Repeat those that you still want:\n{}",
             audit_table(&entries)
         ));
     }

@@ -31,7 +31,7 @@ pub(crate) struct RemoveArgs {
     /// Revoke its access at once, without moving its voters first. Use this for a stolen server.
     #[arg(long)]
     force: bool,
-    /// With --force, remove it even if the cluster has no quorum without it. Only a rescue or a restore
+    /// With --force, remove it even if the cluster has no quorum without it. Only a restore
     /// may then bring the chat back.
     #[arg(long, requires = "force")]
     lose_quorum: bool,
@@ -133,8 +133,8 @@ async fn next_state(local: &Local, server: &RosterServer, force: bool) -> anyhow
         Some(_) if responds && !force => Ok(State::Leaving),
         Some(leader) if leader.has_quorum_without(&server.host) => Ok(State::Removed),
         _ => bail!(
-            "the cluster has no quorum without {}, so nothing was changed: see `chatterbox status`. \
-             If the server was stolen and must go anyway, add --force --lose-quorum",
+            "the cluster has no quorum without {}, so nothing was changed: see `chatterbox status`. If most \
+             servers are lost for good, run `chatterbox restore`. If the server was stolen and must go anyway, add --force --lose-quorum",
             server.name
         ),
     }

@@ -1,4 +1,4 @@
-//! Tells whether an archive would be lost together with the data that it should protect.
+//! Tells whether a backup or an archive shares a disk or a machine with the data that it should protect.
 
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
@@ -18,4 +18,32 @@ pub fn shared_disk_warning(location: &str, data: &Path) -> Option<String> {
             data.display()
         )
     })
+}
+
+/// The `f_type` of NFS, SMB, SMB 2, CIFS, Ceph and FUSE.
+const NETWORK_FILE_SYSTEMS: [u32; 6] = [
+    0x6969,
+    0x517B,
+    0xFE53_4D42,
+    0xFF53_4D42,
+    0x00C3_6400,
+    0x6573_5546,
+];
+
+/// Whether a location outlives this machine. A directory that this machine does not have is taken to.
+pub fn is_off_site(location: &Path) -> bool {
+    let is_network = |found: rustix::fs::StatFs| {
+        NETWORK_FILE_SYSTEMS
+            .map(i128::from)
+            .contains(&i128::from(found.f_type))
+    };
+    rustix::fs::statfs(location).map_or(true, is_network)
+}
+
+/// The free bytes of the disk with `path`, and how many must be free so that `status` reports no problem.
+pub fn free_and_reserve(path: &Path) -> Option<(u64, u64)> {
+    let disk = rustix::fs::statvfs(path).ok()?;
+    let [free, size] =
+        [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
+    Some((free, (size / 20).min(5 << 30)))
 }

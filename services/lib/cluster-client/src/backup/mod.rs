@@ -1,5 +1,6 @@
 //! What `chatterbox backup` and the archiver need to take a backup from a running cluster.
 
+pub mod daily;
 pub mod disk;
 pub mod download;
 pub mod history;

@@ -20,7 +20,11 @@ use crate::{leader, remote};
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Records a finished backup, or prints a warning.
-pub async fn backup(cluster: &ClusterArgs, bytes: u64) {
+pub async fn backup(cluster: &ClusterArgs, bytes: u64, is_off_site: bool) {
+    if is_off_site {
+        // A cluster of the previous version rejects it, and any other error occurs again below.
+        let _ = submit(cluster, None, Kind::OffSite(true)).await;
+    }
     if let Err(error) = submit(cluster, None, Kind::Bytes(bytes)).await {
         Output::stderr_line(&format!(
             "warning: the backup is complete, but Administration may not show it: {error:#}"
@@ -95,6 +99,7 @@ pub async fn submit(
 pub fn to_json(kind: Option<&Kind>) -> Value {
     match kind {
         Some(Kind::Bytes(bytes)) => json!({"bytes": bytes}),
+        Some(Kind::OffSite(_)) => json!({"off_site": true}),
         Some(Kind::RestoreTested(_)) => json!({"restore_tested": true}),
         Some(Kind::Archiving(on)) => json!({"archiving": on}),
         Some(Kind::Archived(position)) => json!({"archived_slot": position.slot}),

@@ -42,8 +42,9 @@ pub fn require_replicas(data: &Path, state: Option<&State>) -> anyhow::Result<()
     };
     bail!(
         "{} had a cluster, but the data of its replicas (r1, r2, …) is missing. If it is on another \
-         volume, mount that volume. If it is lost, restore a backup: see docs/operate/restore.md. \
+         volume, mount that volume. If it is lost, run `chatterbox restore --data {}`. \
          To start again with no accounts and messages, {start_over}",
-        data.display()
+        data.display(),
+        shell_word(data.display())
     )
 }

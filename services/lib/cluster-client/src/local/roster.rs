@@ -69,7 +69,14 @@ pub(super) fn merge_values(values: &mut Vec<Setting>, other: &[Setting]) {
 /// Equal on servers that know the same shared settings.
 pub fn settings_digest(roster: &Roster) -> Vec<u8> {
     let (shared, values) = (roster.settings.clone(), roster.values.clone());
-    sha256(&SavedSettings { shared, values }.encode_to_vec())
+    sha256(
+        &SavedSettings {
+            shared,
+            values,
+            ..SavedSettings::default()
+        }
+        .encode_to_vec(),
+    )
 }
 
 /// Two servers may write the same version. The encoding then decides, alike on all servers.

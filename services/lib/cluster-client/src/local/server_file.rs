@@ -172,7 +172,8 @@ impl Local {
                     one, or delete its data with `chatterbox down` and `chatterbox purge`";
         if self.is_removed() {
             return Some((
-                "this server was removed from its cluster".to_owned(),
+                "this server was removed from its cluster, or the cluster was restored without it"
+                    .to_owned(),
                 join.to_owned(),
             ));
         }

@@ -14,15 +14,22 @@ use crate::local::server_file::Local;
 pub const ARCHIVE_TO: &str = "CHATTERBOX_ARCHIVE_TO";
 pub const RECIPIENTS: &str = "CHATTERBOX_BACKUP_RECIPIENTS";
 pub const COPY_TO: &str = "CHATTERBOX_COPY_TO";
+pub const COPY_UNENCRYPTED: &str = "CHATTERBOX_COPY_UNENCRYPTED";
+pub const BACKUPS: &str = "CHATTERBOX_BACKUPS";
+pub const KEEP: &str = "CHATTERBOX_KEEP";
 pub const PUBLIC_TLS: &str = "CHATTERBOX_GATEWAY_PUBLIC_TLS";
 pub const FILE_STORAGE: &str = "CHATTERBOX_REPLICA_FILE_STORAGE";
 /// The settings of the archiver and of backups.
-pub const OF_BACKUPS: [&str; 5] = [
+pub const OF_BACKUPS: [&str; 9] = [
     ARCHIVE_TO,
     "CHATTERBOX_ARCHIVE_WINDOW",
     "CHATTERBOX_ARCHIVE_BASE_EVERY",
+    "CHATTERBOX_ARCHIVE_KEEP_MONTHLY",
     RECIPIENTS,
     COPY_TO,
+    COPY_UNENCRYPTED,
+    BACKUPS,
+    KEEP,
 ];
 
 /// The settings of a service that name an address, a file or a property of one machine.

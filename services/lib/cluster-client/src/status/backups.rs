@@ -1,19 +1,25 @@
 //! The part of `status` about the last backup, the last test restore and the archive.
 
+use crate::backup::disk;
 use crate::terminal::duration;
 use proto::v1::{ArchiveProblem, ArchiveStatus, BackupStatus};
 use serde::Serialize;
 
 use super::issues::Issue;
 
-/// Allows for weekly backups.
-const BACKUP_AGE_MS_MAX: u64 = 8 * 24 * 3600 * 1000;
-const RUNBOOK: &str = "docs/runbooks/archive-behind.md";
+/// A daily backup may fail once.
+const BACKUP_AGE_MS_MAX: u64 = 2 * DAY_MS + DAY_MS / 12;
+/// Allows for weekly copies.
+const COPY_AGE_MS_MAX: u64 = 8 * DAY_MS;
+const DAY_MS: u64 = 24 * 3600 * 1000;
+const RUNBOOK: &str = "docs/operate/backup-reference.md#the-archive-is-behind-or-broken";
 
 /// The field names are those of the JSON output. Times are Unix times in milliseconds.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct Backups {
     last_backup_ms: Option<u64>,
+    /// When a backup was last copied off the servers.
+    off_site_ms: Option<u64>,
     restore_tested_ms: Option<u64>,
     /// `None` while archiving is off.
     archive: Option<Archive>,
@@ -24,12 +30,16 @@ pub struct Backups {
 /// See [`ArchiveStatus`].
 #[derive(Debug, Clone, PartialEq, Serialize)]
 struct Archive {
+    #[serde(skip)]
+    is_off_site: bool,
     slot: u64,
     newest_ms: Option<u64>,
     lag_ms: u64,
     behind: bool,
     verified_ms: Option<u64>,
     window_ms: Option<u64>,
+    /// How many monthly base backups stay beyond the window.
+    keep_monthly: u32,
     /// When the cluster's disks were rolled back, if that was in the last day.
     rolled_back_ms: Option<u64>,
     /// Why the archive is broken.
@@ -39,16 +49,25 @@ struct Archive {
 impl Backups {
     pub(super) fn new(status: BackupStatus) -> Self {
         let positive = |ms: u64| (ms > 0).then_some(ms);
+        let settings = status.archive_settings.as_ref();
+        let location = status
+            .archive_settings
+            .as_ref()
+            .map(|settings| &settings.location);
+        let is_off_site = location.is_none_or(|location| disk::is_off_site(location.as_ref()));
         Self {
+            off_site_ms: positive(status.off_site_ms),
             last_backup_ms: status.last_backup.map(|backup| backup.finished_ms),
             restore_tested_ms: positive(status.restore_tested_ms),
             archive: status.archive.map(|archive| Archive {
+                is_off_site,
                 slot: archive.slot,
                 newest_ms: positive(archive.newest_ms),
                 lag_ms: archive.lag_ms,
                 behind: archive.behind,
                 verified_ms: positive(archive.verified_ms),
-                window_ms: status.archive_settings.map(|settings| settings.window_ms),
+                window_ms: settings.map(|settings| settings.window_ms),
+                keep_monthly: settings.map_or(0, |settings| settings.monthly),
                 rolled_back_ms: positive(archive.rolled_back_ms),
                 problem: problem(archive),
             }),
@@ -57,7 +76,7 @@ impl Backups {
     }
 
     /// Whether archiving is off, or a running archiver has verified an archive with a base backup.
-    pub(super) fn is_archive_proven(&self) -> bool {
+    pub fn is_archive_proven(&self) -> bool {
         let is_proven = |archive: &Archive| archive.slot > 0 && archive.verified_ms.is_some();
         self.archive.as_ref().is_none_or(is_proven)
     }
@@ -108,26 +127,27 @@ impl Backups {
         issues
     }
 
-    /// Data that is neither archived nor in a recent backup.
-    pub(super) fn risk(&self, is_package: bool, now_ms: u64) -> Option<Issue> {
-        let message = match self.last_backup_ms.map(|ms| now_ms.saturating_sub(ms)) {
-            _ if self.archive.is_some() => return None,
-            Some(..BACKUP_AGE_MS_MAX) => return None,
-            Some(age_ms) => format!("the last backup is {} old", duration(age_ms)),
-            None => "there is no backup".to_owned(),
+    /// Data that has no recent backup, or none off the servers. `is_server`: `up` or `join` runs the cluster.
+    pub(super) fn risk(&self, is_server: bool, now_ms: u64) -> Option<Issue> {
+        let age = |ms: Option<u64>| ms.map(|ms| now_ms.saturating_sub(ms));
+        let has_copy = matches!(age(self.off_site_ms), Some(..COPY_AGE_MS_MAX));
+        if let (None, Some(age_ms @ BACKUP_AGE_MS_MAX..)) =
+            (&self.archive, age(self.last_backup_ms))
+        {
+            return Some(Issue::new(
+                "no-backup",
+                format!("the last backup is {} old", duration(age_ms)),
+                "run `chatterbox backup` to see why: docs/operate/backup.md",
+            ));
+        }
+        let remedy = match is_server {
+            true => "run `chatterbox backup to s3://BUCKET/FOLDER` (docs/operate/backup.md)",
+            false => "turn on off-site backups: docs/operate/backup.md",
         };
-        let remedy = match is_package {
-            true => {
-                "run `sudo systemctl enable --now chatterbox-backup.timer && sudo systemctl start chatterbox-backup`, \
-                     which backs up now and every night"
-            }
-            false => "run `chatterbox backup --into backups` every day",
-        };
-        Some(Issue::new(
-            "no-backup",
-            message,
-            format!("{remedy} (docs/operate/backup.md)"),
-        ))
+        (!has_copy && !self.archive.as_ref().is_some_and(|one| one.is_off_site)).then(|| {
+            let message = "no recent backup is off the servers, so losing them loses every message";
+            Issue::new("no-off-site-backup", message, remedy)
+        })
     }
 
     pub(super) fn text(&self, now_ms: u64) -> String {
@@ -154,6 +174,9 @@ impl Backups {
                 }
                 let window = archive.window_ms.map(duration);
                 parts.extend(window.map(|window| format!("window {window}")));
+                if archive.keep_monthly > 0 {
+                    parts.push(format!("monthly base backups: {}", archive.keep_monthly));
+                }
                 parts.join(" · ")
             }
         };

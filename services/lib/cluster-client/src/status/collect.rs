@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use crate::local::kind::Kind;
-use crate::local::plan::{PACKAGE_DATA, certificates, scheme, trial_file};
+use crate::local::plan::{certificates, scheme, trial_file};
 use crate::local::roster;
 use crate::local::server_file::Local;
 use crate::local::state::{Lock, State};
@@ -241,11 +241,10 @@ pub async fn examine(services: &Services) -> View {
     }
     let data = services.data.as_deref();
     if !data.is_some_and(|data| trial_file(data).exists()) {
-        let (is_package, now_ms) = (data == Some(Path::new(PACKAGE_DATA)), ops::clock::now_ms());
         let backups = view
             .backups
             .as_ref()
-            .and_then(|one| one.risk(is_package, now_ms));
+            .and_then(|one| one.risk(data.is_some(), ops::clock::now_ms()));
         view.risks = overall::single_point_of_failure(&view)
             .into_iter()
             .chain(backups)

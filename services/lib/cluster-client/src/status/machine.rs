@@ -8,6 +8,7 @@ use tls::Role;
 use tls::authority::Authority;
 
 use super::issues::{self, Issue, expiring};
+use crate::backup::{daily, disk};
 use crate::local::kind::Kind;
 use crate::local::plan::certificates;
 use crate::local::server_file::Local;
@@ -15,8 +16,6 @@ use crate::local::state::State;
 use crate::local::{ca, roster};
 use crate::terminal::bytes;
 
-/// A disk is reported when it has less than this, and less than a twentieth of its size.
-const FREE_BYTES_MIN: u64 = 5 << 30;
 /// With less, a replica cannot even start.
 const FULL_BYTES: u64 = 1 << 20;
 
@@ -49,6 +48,15 @@ pub fn issues(data: &Path, state: &State, local: Option<&Local>) -> Vec<Issue> {
             format!("archiver:{name}"),
             format!("the archiver of {name} has exited, so new messages are not archived"),
             format!("run `chatterbox logs archiver` on {name}"),
+        ));
+    }
+    if let Ok(error) = std::fs::read_to_string(daily::error_file(data)) {
+        issues.push(Issue::new(
+            format!("backup-failed:{name}"),
+            format!("the last backup of {name} has failed: {error}"),
+            format!(
+                "remove the cause, and run `chatterbox backup` on {name} (docs/operate/backup.md)"
+            ),
         ));
     }
     issues.extend(local.and_then(|local| of_metrics(local, &name)));
@@ -90,11 +98,9 @@ pub(super) const FREE_SPACE: &str = "free some space (never delete log.db*), or 
     Chatterbox then recovers by itself (docs/runbooks/disk-full.md)";
 
 fn of_disk(data: &Path, name: &str) -> Option<Issue> {
-    let disk = rustix::fs::statvfs(data).ok()?;
-    let [free, size] =
-        [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
+    let (free, reserve) = disk::free_and_reserve(data)?;
     let message = match free {
-        _ if free >= FREE_BYTES_MIN.min(size / 20) => return None,
+        _ if free >= reserve => return None,
         ..FULL_BYTES => format!("the disk of {name} is full"),
         _ => format!("the disk of {name} has only {} left", bytes(free)),
     };

@@ -9,10 +9,8 @@ pub(super) fn issues(view: &View) -> Vec<Issue> {
     let mut issues = Vec::new();
     if !view.writable {
         let remedy = match view.quorum {
-            true => "see the problems of the disks and replicas",
-            false => {
-                "start the servers or replicas that are down. If most disks are lost, see docs/runbooks/quorum-lost.md"
-            }
+            true => "see the problems of the disks and replicas".to_owned(),
+            false => without_quorum(view),
         };
         issues.push(Issue::new("cannot-send", view.summary.clone(), remedy).severe(true));
     }
@@ -45,6 +43,17 @@ pub(super) fn issues(view: &View) -> Vec<Issue> {
         ));
     }
     issues
+}
+
+pub(super) fn without_quorum(view: &View) -> String {
+    let place = view
+        .newest_server()
+        .map(|(server, _)| format!(" on {server}"));
+    format!(
+        "start the servers or replicas that are down. If most of them are lost for good, or were rolled back, run \
+         `chatterbox restore`{} (docs/operate/restore.md)",
+        place.unwrap_or_default()
+    )
 }
 
 /// A cluster that works, but that one failure would stop.

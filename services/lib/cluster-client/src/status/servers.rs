@@ -327,8 +327,7 @@ fn down(server: &RosterServer, error: &str, is_own: bool, view: &View) -> Issue 
     } else if is_own {
         "run `chatterbox logs supervisor`".to_owned()
     } else if !view.quorum {
-        "start it; without a quorum, no server can be removed (docs/runbooks/quorum-lost.md)"
-            .to_owned()
+        super::overall::without_quorum(view)
     } else {
         format!(
             "start it, or run `chatterbox server remove {name}` if it is gone for good \

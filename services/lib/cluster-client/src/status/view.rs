@@ -358,6 +358,13 @@ pub fn ballot(ballot: &v1::Ballot) -> String {
 }
 
 impl View {
+    /// The server whose replica is furthest among those that respond, and its slot.
+    pub fn newest_server(&self) -> Option<(&str, u64)> {
+        let rank = |one: &&Replica| (one.decided, self.voter_names.contains(&one.name));
+        let newest = self.replicas.iter().max_by_key(rank)?;
+        newest.server.as_deref().zip(newest.decided)
+    }
+
     /// What has failed in the same way on a majority of the replicas.
     pub fn bugs(&self) -> BTreeSet<&String> {
         let replicas = self.replicas.iter();

@@ -26,7 +26,7 @@ pub struct Label {
     format: u32,
     pub cluster_id: Uuid,
     pub slot: u64,
-    made_ms: u64,
+    pub made_ms: u64,
     recipients_fingerprint: String,
     /// The number of lines in `SHA256SUMS`, so that a lost line is noticed.
     checksums: usize,

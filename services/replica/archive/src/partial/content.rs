@@ -24,7 +24,7 @@ pub struct PartialFiles {
 }
 
 impl PartialFiles {
-    pub(super) fn new(target: PathBuf, directory: PathBuf) -> Self {
+    pub(crate) fn new(target: PathBuf, directory: PathBuf) -> Self {
         Self {
             store: Arc::new(ChunkStore::for_copy(&directory)),
             target,

@@ -75,7 +75,7 @@ fn refuses_running_and_damaged_replicas() {
     assert!(refusal(&blank).contains("belongs to no cluster"));
 
     let error = refusal(&damaged(root.path(), "log.db"));
-    assert!(error.contains("another surviving replica"), "{error}");
+    assert!(error.contains("chatterbox restore"), "{error}");
 }
 
 /// A replica with 300 applied rows, in which the end of one file is overwritten.

@@ -278,17 +278,11 @@ fn accepts_trailing_slash() {
     assert_eq!(fs::read_dir(root.path()).unwrap().count(), 1);
 }
 
-/// A backup reports who could sign in after a restore. On request a restore revokes all sessions and
-/// invitations, with the same result on every replica.
+/// A restore reports who can sign in. It can revoke all access, with the same result on every replica.
 #[test]
-fn ends_sessions_and_invitations_on_request_and_keeps_integrations() {
+fn ends_sessions_and_suspends_integrations_on_request() {
     let root = tempfile::tempdir().unwrap();
     let made = backup_of(&root.path().join("b"), &people());
-    let access = made.access().unwrap();
-    assert_eq!((access.accounts, access.without_sign_in), (2, 1));
-    assert_eq!((access.sessions, access.invitations), (3, 1));
-    assert_eq!((access.webhooks, access.bot_tokens), (2, 1));
-    assert_eq!(access.owners_with_sign_in, 1);
     for end_sessions in [false, true] {
         let source = Source {
             changes: archive::Changes {
@@ -298,27 +292,26 @@ fn ends_sessions_and_invitations_on_request_and_keeps_integrations() {
             ..made.source()
         };
         let target = root.path().join(format!("new-{end_sessions}"));
-        create_cluster(&source, &plan(&target, 3), &audit(), |_| {}).unwrap();
+        let created = create_cluster(&source, &plan(&target, 3), &audit(), |_| {}).unwrap();
+        let expected = Access {
+            accounts: 2,
+            without_sign_in: 1,
+            owners_with_sign_in: 1,
+        };
+        assert_eq!(created.access, expected);
         let mut hashes = Vec::new();
         for replica in ["r1", "r2", "r3"] {
             let state = target.join(replica).join("state.db");
-            let now = Access::of(&state).unwrap();
-            let expected = match end_sessions {
-                true => Access {
-                    sessions: 0,
-                    invitations: 0,
-                    ..access
-                },
-                false => access,
-            };
-            assert_eq!(now, expected);
             hashes.push(Machine::open(&state).unwrap().state_hash().unwrap());
             let machine = Machine::open(&state).unwrap();
             let mut reader = machine.reader().unwrap();
             let personal = reader.session(&[3; 32]).unwrap().value;
             assert_eq!(personal.is_none(), end_sessions);
-            assert!(reader.session(&[4; 32]).unwrap().value.is_some());
-            assert!(reader.hook(&[5; 32]).unwrap().value.is_some());
+            assert_eq!(
+                reader.session(&[4; 32]).unwrap().value.is_none(),
+                end_sessions
+            );
+            assert_eq!(reader.hook(&[5; 32]).unwrap().value.is_none(), end_sessions);
         }
         assert!(hashes.iter().all(|hash| *hash == hashes[0]), "{hashes:?}");
     }

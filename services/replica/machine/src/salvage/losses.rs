@@ -21,7 +21,7 @@ pub enum Tolerance {
     Nothing,
     /// Events, and the rows of tables whose loss can be made safe.
     SafeLosses,
-    /// Everything except the essential tables. For `chatterbox rescue`.
+    /// Everything except the essential tables. For `chatterbox restore`.
     AnyLosses,
 }
 

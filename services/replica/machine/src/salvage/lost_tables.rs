@@ -14,7 +14,7 @@ use crate::storage::sql::Sql as _;
 use crate::storage::{event_rows, packed_events};
 
 /// Without these tables, ids would be reused or history would have gaps.
-const ESSENTIAL: &str = "accounts applied events rooms rules user_events";
+const ESSENTIAL: &str = "accounts applied events restores rooms rules user_events";
 
 /// An outdated row of these tables could let someone in, or send something that was withdrawn.
 const HARMFUL_IF_OUTDATED: &str =

@@ -11,6 +11,7 @@ use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rules;
 use crate::permissions::Permission;
 use crate::storage::cache::{Account, Cache};
+use crate::storage::restores;
 use crate::storage::sql::Sql as _;
 use crate::storage::statements::HotStatements;
 
@@ -60,10 +61,11 @@ pub(crate) fn command_outcome(
 }
 
 impl Context<'_> {
-    /// The highest id plus one. Rows are never deleted, so no id is assigned twice.
+    /// The highest id plus one, in this cluster's range. Rows are never deleted, so no id is assigned twice.
     pub(crate) fn next_id(&self, query: &'static str) -> Result<u64, StorageError> {
         let highest: Option<i64> = self.connection.value(query, [])?;
-        next(highest.map_or(0, from_sql))
+        let (first, _) = restores::latest(self.connection)?;
+        Ok(next(highest.map_or(0, from_sql))?.max(first))
     }
 
     /// The author's name for an event. The caller has checked that the account exists.

@@ -26,10 +26,20 @@ pub(crate) fn write(connection: &Connection, jobs: &Jobs) -> Result<(), StorageE
 
 /// Prepares the state for a new cluster by dropping the old cluster's lease and archive position. If the old
 /// cluster was archived, the new one counts as waiting for its first base backup since `now_ms`.
-pub(crate) fn forget_cluster(connection: &Connection, now_ms: u64) -> Result<(), StorageError> {
+pub(crate) fn forget_cluster(
+    connection: &Connection,
+    now_ms: u64,
+    replaces: Option<&str>,
+) -> Result<(), StorageError> {
     let mut jobs = read(connection)?;
-    if jobs.lease_until_ms == 0 && jobs.archived.is_none() {
+    if jobs.lease_until_ms == 0 && jobs.archived.is_none() && jobs.archive_settings.is_none() {
         return Ok(());
+    }
+    if let Some(archive) = &mut jobs.archive_settings {
+        match replaces {
+            Some(id) => archive.replaced_clusters.push(id.to_owned()),
+            None => archive.replaced_clusters.clear(),
+        }
     }
     jobs.lease_until_ms = 0;
     jobs.archived = jobs.archived.map(|_| ArchivePosition {

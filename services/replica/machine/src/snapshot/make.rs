@@ -98,6 +98,25 @@ pub fn make_despite(
     Snapshot::of(manifest, path)
 }
 
+/// Whether opening the file would migrate it.
+#[must_use]
+pub fn has_earlier_format(state: &Path) -> bool {
+    let format = open::open_reader(state).and_then(|reader| schema::format(&reader, state));
+    format.is_ok_and(|format| (1..limits::FORMAT_VERSION).contains(&format))
+}
+
+/// Copies a state of an earlier format to the file `to`, so that its own version can read the copy.
+pub fn make_unmigrated(state: &Path, to: &Path) -> Result<Manifest, Error> {
+    copy(state, to)?;
+    let (copy, (length, sha256)) = (open::open_reader(to)?, durable::digest(to)?);
+    Ok(Manifest {
+        applied: schema::read_applied(&copy).map_err(|error| error.at("read", to))?,
+        state_format: schema::format(&copy, to)?.unsigned_abs(),
+        length,
+        sha256,
+    })
+}
+
 /// The size of the copy that [`make`] is writing, and that of the state.
 #[must_use]
 pub fn copied_bytes(state: &Path, directory: &Path) -> (u64, u64) {

@@ -55,6 +55,15 @@ CREATE TABLE time_breaks (
     PRIMARY KEY (room, seq)
 ) STRICT, WITHOUT ROWID;
 
+-- The restores that this state has gone through (restores.rs).
+CREATE TABLE restores (
+    slot     INTEGER PRIMARY KEY, -- the first one of the new cluster's range
+    from_ms  INTEGER NOT NULL,    -- the time of the restored state
+    at_ms    INTEGER NOT NULL,    -- the time of the restore
+    first_id INTEGER NOT NULL,    -- of new accounts, rooms, groups, invitations and identity providers
+    accounts INTEGER NOT NULL     -- their number in the restored state
+) STRICT;
+
 -- Replicas that registered through the log, with one permanent id per disk. The first voters are
 -- not here: their ids, 1 to 1023, come from the genesis. Rows are never deleted, so that no id is
 -- assigned twice, and a disk that returns years later keeps its id.

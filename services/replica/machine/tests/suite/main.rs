@@ -95,6 +95,7 @@ mod search;
 mod snapshot {
     mod make;
     mod receive;
+    mod restore;
 }
 
 mod storage {

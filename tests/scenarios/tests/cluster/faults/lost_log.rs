@@ -166,7 +166,7 @@ async fn reports_lost_writes_of_the_only_replica_and_rescues_the_rest() -> Resul
         "r1 at",
         "quarantined",
         "has lost writes",
-        "chatterbox rescue",
+        "chatterbox restore",
     ];
     cluster.until_shown(TIMEOUT, &shown).await?;
     cluster.replicas[0].process.stop(TIMEOUT)?;
@@ -174,17 +174,14 @@ async fn reports_lost_writes_of_the_only_replica_and_rescues_the_rest() -> Resul
     let new = cluster.directory().join("rescued").display().to_string();
     let (from, port, base) = (data.display(), ports::free(), ports::free());
     let command =
-        format!("rescue {from} --data {new} --port {port} --base-port {base} --replicas 1");
+        format!("restore {from} --data {new} --port {port} --base-port {base} --replicas 1");
     let mut arguments: Vec<&str> = command.split(' ').collect();
     let (output, is_done) = chatterctl(&arguments).await?;
     ensure!(
         !is_done && output.contains("WRITES ARE MISSING"),
         "{output}"
     );
-    arguments.extend([
-        "--i-accept",
-        "I accept that messages of scenario may be lost",
-    ]);
+    arguments.push("--yes");
     let (output, is_done) = chatterctl(&arguments).await?;
     ensure!(is_done, "{output}");
     cluster.replicas[0].process.restart()?;
@@ -206,7 +203,7 @@ async fn up_says_at_once_that_quarantined_replicas_prevent_a_quorum() -> Result<
             "{output}"
         );
         ensure!(
-            output.matches("chatterbox rescue").count() == lost.len(),
+            output.matches("chatterbox restore").count() == lost.len(),
             "{output}"
         );
     }
@@ -239,12 +236,9 @@ async fn rescues_the_only_replica_up_to_a_damaged_entry() -> Result<()> {
     let new = cluster.directory().join("rescued");
     let (from, to, port, base) = (data.display(), new.display(), ports::free(), ports::free());
     let command =
-        format!("rescue {from} --data {to} --port {port} --base-port {base} --replicas 1");
+        format!("restore {from} --data {to} --port {port} --base-port {base} --replicas 1");
     let mut arguments: Vec<&str> = command.split(' ').collect();
-    arguments.extend([
-        "--i-accept",
-        "I accept that messages of scenario may be lost",
-    ]);
+    arguments.push("--yes");
     let (output, is_done) = chatterctl(&arguments).await?;
     ensure!(
         is_done && output.contains("THE LOG IS DAMAGED at slot"),

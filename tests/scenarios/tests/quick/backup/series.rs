@@ -50,6 +50,7 @@ impl Series {
             .env("AWS_ENDPOINT_URL", self.s3.url())
             .env("AWS_ACCESS_KEY_ID", "id")
             .env("AWS_SECRET_ACCESS_KEY", "secret")
+            .env("CHATTERBOX_COPY_UNENCRYPTED", "true")
             .env("CHATTERBOX_COPY_TO", copy_to);
         scenarios::process::run(&mut command).await
     }
@@ -248,7 +249,7 @@ async fn fetches_damaged_chunks_again_and_waits_for_silent_voters() -> Result<()
     ensure!(!made && output.contains("may have it"), "{output}");
     ensure!(series.names()? == before, "{output}");
     let (output, made) = series.back_up(&["--allow-missing-files"], "").await?;
-    ensure!(made && output.contains("Files skipped: 1 "), "{output}");
+    ensure!(!made && output.contains("Files skipped: 1 "), "{output}");
     ensure!(!output.contains("deleted"), "{output}");
     Ok(())
 }
@@ -268,7 +269,7 @@ async fn keeps_the_last_backup_with_a_file_that_all_voters_have_lost() -> Result
     std::fs::remove_file(series.newest_chunk()?)?;
     for _ in 0..2 {
         let (output, made) = series.back_up(&keep, url).await?;
-        ensure!(made && output.contains("backup is incomplete"), "{output}");
+        ensure!(!made && output.contains("backup is incomplete"), "{output}");
         ensure!(
             output.matches("kept beyond --keep").count() == 2,
             "{output}"
@@ -297,7 +298,7 @@ async fn keeps_the_last_backup_with_a_file_that_all_voters_have_lost() -> Result
     ensure!(lost.trim() == series.file);
     series.s3.set_object(&key, Some(CONTENT.to_vec()));
     let (output, made) = series.back_up(&keep, url).await?;
-    ensure!(made && series.names()?.contains(&complete), "{output}");
+    ensure!(!made && series.names()?.contains(&complete), "{output}");
     ensure!(series.has_copy(&complete), "{output}");
 
     std::fs::write(&chunks[0], CONTENT)?;

@@ -45,8 +45,7 @@ impl Catalog {
         let generation = bases.map(|base| base.generation).max().with_context(|| {
             format!(
                 "{store} contains no archive with a base backup: use the location that you gave to \
-                 the archiver, and wait for its first base backup. To restore a single backup from \
-                 S3, run `chatterbox backup fetch` first"
+                 the archiver, and wait for its first base backup"
             )
         })?;
         if let Some(name) = &args.timeline {
@@ -67,6 +66,32 @@ impl Catalog {
             histories,
             generation,
         })
+    }
+
+    /// Drops the clusters from which the newest one was restored, unless the target is before it.
+    pub(crate) fn keep_successor(&mut self, target: Target) {
+        let lineage = |history: &History| {
+            history
+                .bases
+                .last()
+                .map(|base| (base.origin_ms, base.generation))
+        };
+        let Some(newest) = self
+            .histories
+            .last()
+            .filter(|one| target.includes(one.oldest))
+        else {
+            return;
+        };
+        let (id, (origin_ms, generation)) = (
+            newest.timeline.cluster_id,
+            lineage(newest).unwrap_or_default(),
+        );
+        self.histories.retain(|history| {
+            let is_earlier =
+                lineage(history).is_some_and(|other| other.0 == origin_ms && other.1 < generation);
+            history.timeline.cluster_id == id || !is_earlier
+        });
     }
 
     /// Never chooses between clusters, because the newest one may be a drill or an empty reinstallation.
@@ -192,8 +217,29 @@ impl History {
         Ok(spans)
     }
 
+    /// The base backups from before the window, which no log continues.
+    pub(crate) async fn monthly(&self) -> anyhow::Result<Vec<Point>> {
+        if !self.timeline.keeps_monthly_bases().await? {
+            return Ok(Vec::new());
+        }
+        let log = self.timeline.segments_after(0).await?.next().await?;
+        let is_before_log = |next: &BaseName| log.is_none_or(|first| first.last > next.slot);
+        let pairs = self
+            .bases
+            .windows(2)
+            .filter(|pair| pair[0].slot < pair[1].slot);
+        let pairs = pairs.filter(|pair| is_before_log(&pair[1]));
+        Ok(pairs.map(|pair| Point::of_base(&pair[0])).collect())
+    }
+
     /// Names the slots that are missing after `slot`.
     pub(crate) async fn describe_gap(&self, slot: u64) -> anyhow::Result<String> {
+        if self.monthly().await?.iter().any(|base| base.slot == slot) {
+            return Ok(format!(
+                "{} has only monthly base backups from that time: see `chatterbox archive list`",
+                self.timeline
+            ));
+        }
         let segment = self.timeline.segments_after(slot).await?.next().await?;
         let base = self.bases.iter().find(|base| base.slot > slot);
         let ends = [

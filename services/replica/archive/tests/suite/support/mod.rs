@@ -223,7 +223,6 @@ pub(crate) fn audit() -> Audit {
         user: "operator".to_owned(),
         host: "here".to_owned(),
         source: json!({}),
-        accepted: None,
         new_cluster: json!(null),
     }
 }

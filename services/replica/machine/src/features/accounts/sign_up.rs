@@ -17,6 +17,7 @@ use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::names::{self, Name};
 use crate::shared::context::Context;
+use crate::storage::restores;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
@@ -34,7 +35,7 @@ impl Context<'_> {
         require_password(&command.password)?;
         require_device(&command.device)?;
         let name = names::person(&command.name, self.rules)?;
-        let is_empty = self.next_id("SELECT max(id) FROM accounts")? == 1;
+        let is_empty = restores::accounts(self.connection)? == 0;
         let is_first = !has_owner(self.connection)?;
         // Checked before the name: a caller who cannot sign up must not learn which names exist.
         let invitation = if is_first {

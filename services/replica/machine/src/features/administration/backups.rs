@@ -54,6 +54,7 @@ impl Context<'_> {
                     bytes,
                 });
             }
+            Some(Kind::OffSite(_)) => jobs.off_site_ms = now_ms,
             Some(Kind::RestoreTested(_)) => jobs.restore_tested_ms = now_ms,
             Some(Kind::Archiving(on)) => {
                 jobs.archived = on.then_some(jobs.archived.unwrap_or(no_base));
@@ -69,7 +70,10 @@ impl Context<'_> {
                     old
                 });
             }
-            Some(Kind::Settings(new)) => {
+            Some(Kind::Settings(mut new)) => {
+                if !self.rules.has(Rule::ARCHIVE_RETENTION) {
+                    (new.monthly, new.replaced_clusters) = (0, Vec::new());
+                }
                 let has_moved = jobs
                     .archive_settings
                     .is_some_and(|old| old.location != new.location);
@@ -148,6 +152,7 @@ pub(super) fn status(
         archive_settings: jobs.archive_settings,
         log_ahead_ms: if is_past(&log_ms) { 0 } else { log_ms - now_ms },
         recorded: jobs.archived,
+        off_site_ms: Some(jobs.off_site_ms).filter(is_past).unwrap_or(0),
         losses: None,
     })
 }

@@ -33,7 +33,7 @@ use crate::permissions::limit_per_person;
 use crate::shared::context::Context;
 use crate::shared::hourly_limits::Counted;
 use crate::storage::sql::Sql as _;
-use crate::storage::{import_runs, lookup, losses};
+use crate::storage::{import_runs, lookup, losses, restores};
 use crate::{limits, names};
 
 /// An existing message that a command changes.
@@ -58,6 +58,13 @@ impl Context<'_> {
             && losses::may_have_lost_cid(self.connection, RoomId(command.room), author, made_ms)?
         {
             return Err(CommandRefusal::MaybeSent.into());
+        }
+        let (room, target) = (command.room, command.reply_to);
+        if target != 0 && restores::replies_to_lost_message(self.connection, room, target, made_ms)?
+        {
+            // Only a member may learn which messages exist.
+            self.permitted_room(author, room)?;
+            return Err(CommandRefusal::ReplyTargetMissing.into());
         }
         self.post_message(author, cid, command)
     }

@@ -132,7 +132,10 @@ impl Context<'_> {
         name: names::Name,
         kind: i64,
     ) -> Result<RoomId, CommandError> {
-        let room = self.next_id(HIGHEST_ROOM_ID).map(RoomId)?;
+        let room = match self.cache.has_room(self.connection, RoomId::GENERAL)? {
+            true => self.next_id(HIGHEST_ROOM_ID).map(RoomId)?,
+            false => RoomId::GENERAL,
+        };
         let key = match kind {
             room_kind::PRIVATE => room_kind::private_key(room),
             _ => name.folded,

@@ -198,7 +198,7 @@ impl Context<'_> {
         }
     }
 
-    pub(super) fn store_provider(&self, id: u64, provider: &Provider) -> rusqlite::Result<()> {
+    pub(crate) fn store_provider(&self, id: u64, provider: &Provider) -> rusqlite::Result<()> {
         self.connection.run(
             "INSERT OR REPLACE INTO providers (id, provider) VALUES (?1, ?2)",
             params![to_sql(id), provider.encode_to_vec()],

@@ -15,18 +15,17 @@ use crate::permissions::{Read, reader_role};
 use crate::shared::authorization;
 use crate::shared::reader::{Reader, View};
 use crate::shared::room_controls;
+use crate::storage::restores;
 use crate::storage::sql::Sql as _;
 use QueryError::NotFound;
 
-/// The cluster room, which users see even before its first event. Every account is a member, and
-/// accounts are never deleted.
+/// The cluster room, which users see even before its first event. Every account is a member.
 fn cluster_room(connection: &Connection) -> rusqlite::Result<JoinedRoom> {
-    let members: Option<i64> = connection.value("SELECT max(id) FROM accounts", [])?;
     Ok(JoinedRoom {
         room: RoomId::CLUSTER.0,
         name: room_kind::CLUSTER_NAME.to_owned(),
         head: authorization::head(connection, RoomId::CLUSTER)?.map_or(0, |head| head.0),
-        members: members.map_or(0, from_sql),
+        members: restores::accounts(connection)?,
         system: true,
         kind: RoomKind::Public.into(),
         ..JoinedRoom::default()

@@ -385,15 +385,8 @@ fn continues_at_its_position_in_a_cluster_that_is_restored_from_a_backup() {
     let [copy, state] = ["copy.db", "state.db"].map(|name| directory.path().join(name));
     let backup = snapshot::make(&team.fixture.path(), team.fixture.directory.path()).unwrap();
     std::fs::copy(backup.path(), &copy).unwrap();
-    let prepared = snapshot::prepare_for_new_cluster(
-        &copy,
-        backup.manifest(),
-        &snapshot::Changes {
-            end_sessions: true,
-            ..Default::default()
-        },
-    )
-    .unwrap();
+    let changes = snapshot::Changes::default();
+    let prepared = snapshot::prepare_for_new_cluster(&copy, backup.manifest(), &changes).unwrap();
     snapshot::install(prepared, &state).unwrap();
     team.fixture.machine = Machine::open(&state).unwrap();
     team.say(ANN, GENERAL, "after the restore", 0);

@@ -138,7 +138,7 @@ const TABLES_14: &str = "
 
 /// Turns a file of the current format into one of format 26.
 const FORMAT_26: &str = "
-    DROP TABLE clock; DROP TABLE clock_corrections; DROP TABLE time_breaks;
+    DROP TABLE clock; DROP TABLE clock_corrections; DROP TABLE time_breaks; DROP TABLE restores;
     DROP TABLE invitation_parents; DROP TABLE confirmations; DROP TABLE losses; DROP TABLE fingerprints;
     CREATE TABLE producer_sessions (id INTEGER PRIMARY KEY, author INTEGER NOT NULL,
       last_seq INTEGER NOT NULL) STRICT;

@@ -35,8 +35,8 @@ pub struct Log {
     pub version: u32,
     /// The time of the next batches. Without it, they have that of their entries.
     pub time: Option<proto::v1::BatchTime>,
-    slot: Slot,
-    chain: Chain,
+    pub slot: Slot,
+    pub chain: Chain,
 }
 
 impl Log {

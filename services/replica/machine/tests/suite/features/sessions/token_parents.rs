@@ -275,7 +275,6 @@ fn ends_descendants_when_a_restore_ends_the_sessions() {
     let snapshot = snapshot::make(&fixture.path(), made.path()).unwrap();
     let copy = target.path().join("copy.db");
     std::fs::copy(snapshot.path(), &copy).unwrap();
-    assert_eq!(snapshot::Access::of(&copy).unwrap().bot_tokens, 1);
     snapshot::prepare_for_new_cluster(
         &copy,
         snapshot.manifest(),
@@ -285,5 +284,5 @@ fn ends_descendants_when_a_restore_ends_the_sessions() {
         },
     )
     .unwrap();
-    assert_eq!(working(&mut Reader::open(&copy).unwrap()), [OF_FREE_BOT]);
+    assert!(working(&mut Reader::open(&copy).unwrap()).is_empty());
 }

@@ -1,9 +1,9 @@
-//! Creates the data of a new cluster, for `restore` and `rescue`.
+//! Creates the data directories of a new cluster's replicas.
 
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
-use archive::{Audit, CreatedCluster, Plan, PlannedVoter, Progress, Source};
+use archive::{Audit, CreatedCluster, Manifest, Plan, PlannedVoter, Progress, Source};
 use clap::Args;
 use cluster_client::local::kind::Kind;
 use cluster_client::local::plan::{LOCAL_CLUSTER, Plan as LocalPlan};
@@ -22,19 +22,29 @@ pub(crate) struct NewCluster {
 }
 
 /// The cluster that the state comes from.
-pub(crate) struct OldCluster<'a> {
-    pub(crate) cluster_name: &'a str,
+#[derive(Default)]
+pub(crate) struct OldCluster {
+    pub(crate) cluster_name: String,
     pub(crate) shard: u32,
     pub(crate) restore_generation: u64,
 }
 
+impl OldCluster {
+    pub(crate) fn of(manifest: &Manifest) -> Self {
+        Self {
+            cluster_name: manifest.cluster_name.clone(),
+            shard: manifest.shard,
+            restore_generation: manifest.restore_generation,
+        }
+    }
+}
+
 impl NewCluster {
     /// Plans a new cluster from the flags, without writing anything.
-    pub(crate) fn new(args: &NewClusterArgs, old: &OldCluster<'_>) -> anyhow::Result<Self> {
+    pub(crate) fn new(args: &NewClusterArgs, old: &OldCluster) -> anyhow::Result<Self> {
         let (cluster_name, voters, local) = match &args.data {
             Some(data) => {
-                let local =
-                    LocalPlan::new(args.port, args.base_port, Some(args.replicas), None, None);
+                let local = LocalPlan::new(args.port, args.base_port, args.replicas, None, None);
                 require_unused(data)?;
                 let replicas = local.processes().into_iter();
                 let replicas = replicas.filter(|process| process.kind == Kind::Replica);
@@ -52,7 +62,7 @@ impl NewCluster {
             None => {
                 let voters = args.voter.iter().map(|voter| planned_voter(voter));
                 let voters = voters.collect::<anyhow::Result<Vec<_>>>()?;
-                let name = args.cluster.as_deref().unwrap_or(old.cluster_name);
+                let name = args.cluster.as_deref().unwrap_or(&old.cluster_name);
                 (name.to_owned(), voters, None)
             }
         };
@@ -73,20 +83,18 @@ impl NewCluster {
     /// Checks the flags before the old cluster is known, so that a long restore does not fail at its end.
     pub(crate) fn check(args: &NewClusterArgs) -> anyhow::Result<()> {
         let any = OldCluster {
-            cluster_name: LOCAL_CLUSTER,
-            shard: 0,
-            restore_generation: 0,
+            cluster_name: LOCAL_CLUSTER.to_owned(),
+            ..OldCluster::default()
         };
         Self::new(args, &any).map(drop)
     }
 
-    /// Creates the data and prints how to start the cluster.
     pub(crate) fn create(
         &self,
         mut source: Source,
         audit: &Audit,
         output: &mut Output,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<CreatedCluster> {
         source.changes.restored_ms = Some(audit.made_ms);
         let mut line = ProgressLine::default();
         let created =
@@ -102,18 +110,18 @@ impl NewCluster {
         if let Some((data, local)) = &self.local {
             State::new(local.clone()).save(data)?;
         }
-        output.line(&self.summary(&created, &source))?;
-        Ok(())
-    }
-
-    fn summary(&self, created: &CreatedCluster, source: &Source) -> String {
-        let mut lines = vec![format!(
+        output.line(&format!(
             "New cluster {} ({}), restore generation {}, first slot {}.",
             self.plan.cluster_name,
             created.cluster_id,
             self.plan.restore_generation,
-            source.manifest.applied.slot.0 + 1
-        )];
+            created.first_slot
+        ))?;
+        Ok(created)
+    }
+
+    pub(crate) fn how_to_start(&self, created: &CreatedCluster) -> String {
+        let mut lines = Vec::new();
         for (number, planned_voter) in (1..).zip(&self.plan.voters) {
             let PlannedVoter { directory, address } = planned_voter;
             lines.push(format!("  r{number}  {address}  {}", directory.display()));
@@ -151,19 +159,15 @@ impl NewCluster {
 }
 
 /// Target of a new cluster: a local one, or one directory per voter.
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(crate) struct NewClusterArgs {
-    /// Data directory of a new local cluster, for `chatterbox up`.
-    #[arg(
-        long,
-        value_name = "DIR",
-        required_unless_present = "voter",
-        conflicts_with = "voter"
-    )]
+    /// Data directory. A cluster in it is replaced and restarted. In a new directory, the cluster is only
+    /// created [default: CHATTERBOX_DATA, or ./data].
+    #[arg(long, value_name = "DIR", conflicts_with = "voter")]
     pub(crate) data: Option<PathBuf>,
-    /// Number of replicas in the new local cluster, 1 to 7.
-    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=7))]
-    pub(crate) replicas: u16,
+    /// Number of replicas in the new local cluster, 1 to 7 [default: 3].
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=7))]
+    pub(crate) replicas: Option<u16>,
     /// First gateway port of the new local cluster [default: 1050].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     pub(crate) port: Option<u16>,
@@ -180,7 +184,7 @@ pub(crate) struct NewClusterArgs {
 }
 
 /// Describes this operation, for a file that is kept beside the new data.
-pub(crate) fn audit(action: &'static str, source: Value, accepted: Option<String>) -> Audit {
+pub(crate) fn audit(action: &'static str, source: Value) -> Audit {
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     Audit {
         action,
@@ -189,7 +193,6 @@ pub(crate) fn audit(action: &'static str, source: Value, accepted: Option<String
         user: std::env::var("USER").unwrap_or_default(),
         host: host.trim().to_owned(),
         source,
-        accepted,
         new_cluster: json!(null),
     }
 }
@@ -221,20 +224,11 @@ fn planned_voter(voter: &str) -> anyhow::Result<PlannedVoter> {
 mod tests {
     use super::*;
 
-    const OLD_CLUSTER: OldCluster<'_> = OldCluster {
-        cluster_name: "old",
-        shard: 0,
-        restore_generation: 7,
-    };
-
-    fn args() -> NewClusterArgs {
-        NewClusterArgs {
-            data: None,
-            replicas: 3,
-            port: None,
-            base_port: None,
-            voter: Vec::new(),
-            cluster: None,
+    fn old() -> OldCluster {
+        OldCluster {
+            cluster_name: "old".to_owned(),
+            shard: 0,
+            restore_generation: 7,
         }
     }
 
@@ -246,9 +240,9 @@ mod tests {
         let args = NewClusterArgs {
             data: Some(data.clone()),
             port: Some(2050),
-            ..args()
+            ..NewClusterArgs::default()
         };
-        let created = NewCluster::new(&args, &OLD_CLUSTER).expect("possible");
+        let created = NewCluster::new(&args, &old()).expect("possible");
         assert_eq!(created.plan.cluster_name, "local");
         assert!(created.plan.restore_generation > 7);
         let voters: Vec<_> = created
@@ -263,7 +257,7 @@ mod tests {
         );
         assert_eq!(created.plan.voters[2].directory, data.join("r3"));
         std::fs::create_dir_all(data.join("membership")).expect("directory");
-        let error = NewCluster::new(&args, &OLD_CLUSTER).err().expect("in use");
+        let error = NewCluster::new(&args, &old()).err().expect("in use");
         assert!(error.to_string().contains("already"), "{error}");
     }
 
@@ -272,9 +266,9 @@ mod tests {
         let voter = |voters: &[&str]| {
             let args = NewClusterArgs {
                 voter: voters.iter().map(|voter| (*voter).to_owned()).collect(),
-                ..args()
+                ..NewClusterArgs::default()
             };
-            NewCluster::new(&args, &OLD_CLUSTER).map(|created| created.plan)
+            NewCluster::new(&args, &old()).map(|created| created.plan)
         };
         let plan = voter(&["no/such=a/r1=h:1", "no/such/r2=h:2"]).expect("possible");
         assert_eq!(plan.cluster_name, "old");
