@@ -2,11 +2,11 @@
 
 use std::path::Path;
 use std::process::Stdio;
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
-use archive::{Backup, StoredBackup};
+use archive::Backup;
 use cluster_client::backup::{daily, disk};
-use cluster_client::local::plan::{REPLICAS_MAX, trial_file};
+use cluster_client::local::plan::{PACKAGE_DATA, REPLICAS_MAX, trial_file};
 use cluster_client::local::server_file::Local;
 use cluster_client::terminal::Output;
 use tokio::process::Command;
@@ -14,7 +14,7 @@ use tokio::process::Command;
 use crate::slots;
 
 /// The package makes a backup just before it restarts the server.
-const RECENT_MS: u64 = 10 * 60 * 1000;
+const RESTART_TIME: Duration = Duration::from_secs(60);
 
 /// Runs `chatterbox backup` if today's is due. `copies`: this server uploads it to `copy_to`, which one server does.
 pub(crate) async fn make_if_due(data: &Path, copies: bool) -> anyhow::Result<()> {
@@ -53,17 +53,21 @@ pub(crate) fn before_migration(
         .collect();
     let (directory, now_ms) = (daily::directory(data, Some(local)), ops::clock::now_ms());
     let is_recent = |entry: std::fs::DirEntry| {
-        let json = std::fs::read(entry.path().join(Backup::MANIFEST)).unwrap_or_default();
-        StoredBackup::describe(&json)
-            .is_some_and(|(_, _, made_ms, _)| now_ms.abs_diff(made_ms) < RECENT_MS)
+        let finished = entry
+            .path()
+            .join(Backup::SUMS)
+            .metadata()
+            .and_then(|file| file.modified());
+        finished.is_ok_and(|at| at.elapsed().is_ok_and(|age| age < RESTART_TIME))
     };
     let has_recent = || {
-        directory
-            .read_dir()
-            .into_iter()
-            .flatten()
-            .flatten()
-            .any(is_recent)
+        data == Path::new(PACKAGE_DATA)
+            && directory
+                .read_dir()
+                .into_iter()
+                .flatten()
+                .flatten()
+                .any(is_recent)
     };
     if old.is_empty() || daily::keep(Some(local))? == 0 || has_recent() {
         return Ok(());

@@ -12,13 +12,14 @@ use cluster_client::backup::daily;
 use cluster_client::local::plan::{ARCHIVER, Plan, REPLICAS_MAX};
 use cluster_client::local::roster;
 use cluster_client::local::server_file::{self, Local};
-use cluster_client::local::settings::{self, ARCHIVE_TO, RECIPIENTS};
+use cluster_client::local::settings::{ARCHIVE_TO, RECIPIENTS};
 use cluster_client::local::state::State;
 use cluster_client::terminal::Output;
 use proto::v1::{ArchiveSettings, roster_server};
 
 pub use crate::saved::has_quorum_at;
-use crate::saved::{self, OUTWARD, Successor};
+use crate::saved::{self, Successor};
+use crate::settings::names::s3_variables;
 use crate::{setup, slots, up};
 
 pub const KEPT_DAYS: u64 = 14;
@@ -122,11 +123,8 @@ async fn next_roster(
         .is_some_and(|one| one.location.starts_with("s3:"))
         && local.value(ARCHIVE_TO).is_none()
     {
-        for (name, value) in settings::variables()
-            .iter()
-            .filter(|(name, _)| name.starts_with("AWS_"))
-        {
-            local.set(name, value, SOURCE);
+        for (name, value) in s3_variables() {
+            local.set(&name, &value, SOURCE);
         }
     }
     let successor = if is_test_copy {
@@ -141,11 +139,6 @@ async fn next_roster(
         if local.value(RECIPIENTS).is_none() {
             local.set(RECIPIENTS, &archive.recipients, SOURCE);
         }
-    }
-    if is_test_copy {
-        // This machine may be a clone of one of the original's servers.
-        OUTWARD.iter().for_each(|name| local.set(name, "", SOURCE));
-        local.roster.settings.get_or_insert_default().domain.clear();
     }
     let others: Vec<String> = local
         .roster

@@ -23,7 +23,7 @@ use crate::slots;
 
 const QUORUM_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// The settings with which a copy would reach the users or the backups of its original.
-pub(crate) const OUTWARD: [&str; 5] = [
+const OUTWARD: [&str; 5] = [
     ARCHIVE_TO,
     BACKUPS,
     COPY_TO,
@@ -118,7 +118,8 @@ pub(crate) async fn restore(
             ..shared
         });
     }
-    if successor == Successor::Yes {
+    // A single server has no others to recognise, and must not open its ports for them.
+    if successor == Successor::Yes && saved.servers.len() > 1 {
         local.roster.id = saved.roster_id;
         let is_new = |one: &RosterServer| roster::server(&local.roster, &one.id).is_none();
         let others: Vec<RosterServer> = saved.servers.into_iter().filter(is_new).collect();

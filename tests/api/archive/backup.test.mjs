@@ -59,7 +59,8 @@ function newSeries() {
   ];
   /** @param {Key[]} keys */
   return async (...keys) => {
-    const command = run("backup", ...options, ...keys.flatMap((key) => ["--recipient", key.recipient]));
+    const encryption = keys.flatMap((key) => ["--recipient", key.recipient]);
+    const command = run("backup", ...options, ...(keys.length > 0 ? encryption : ["--copy-unencrypted"]));
     await command.output();
     const name = (await readdir(into)).sort().at(-1);
     return { ...(await command.ended), directory: path.join(into, name), copy: `${folder}/${name}` };
@@ -108,6 +109,7 @@ test("a fetched backup restores with a recipient's key, and with no other", asyn
       const restore = (...keys) =>
         run(
           "restore",
+          "--keep-access",
           fetched,
           "--data",
           data,
@@ -158,10 +160,20 @@ test("files are reused only if they are intact and have the same recipients", as
   assert.deepEqual(await readdir(work), []);
 });
 
-test("--keep counts plain and encrypted backups, and a plain copy gets a warning", async () => {
+test("--keep counts plain and encrypted backups, and a plain copy needs a flag", async () => {
   const backup = newSeries();
   const made = [await backup(), await backup(first), await backup(), await backup(first)];
-  assert.match(made[0].stderr, /^warning: this backup is not encrypted, so anyone who can read s3:/);
+  const folder = randomUUID();
+  const plain = run(
+    "backup",
+    team.path("plain"),
+    "--data",
+    team.cluster.data,
+    "--copy-to",
+    bucket.url(folder),
+  );
+  assert.match(await plain.error(), /was not copied .* because it is not encrypted/);
+  assert.deepEqual(await bucket.keys(folder), []);
   for (const [index, { directory, copy }] of made.entries()) {
     assert.equal(existsSync(directory), index >= 2, directory);
     assert.equal((await bucket.keys(copy)).length > 0, index >= 2, copy);

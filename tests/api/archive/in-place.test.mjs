@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 
@@ -11,6 +11,7 @@ import { PASSWORD } from "../../support/credentials.mjs";
 import { Team } from "../../support/team.mjs";
 import { until } from "../../support/waiting.mjs";
 import { Archive } from "./archive.mjs";
+import { newKey } from "./objects.mjs";
 
 const team = await Team.start({ replicas: 3, trial: false, owner: null });
 const { cluster } = team;
@@ -23,7 +24,7 @@ const problems = async () => {
 };
 const archive = new Archive(team);
 const key = ["--identity", archive.key.identity];
-let owner;
+let owner, phone, beforeRestores;
 
 async function signedIn() {
   const client = team.visitor();
@@ -63,6 +64,8 @@ test("a working cluster is not restored without a source, or without an answer",
   const { supervisor } = await cluster.state();
   assert.match(await team.run("restore").error(), /has a quorum/);
   assert.match(await team.run("restore", inData("backups")).error(), /nothing was restored/);
+  const drill = team.run("restore", inData("backups"), "--test-copy", "--yes");
+  assert.match(await drill.error(), /a test copy must not replace/);
   assert.equal((await cluster.state()).supervisor, supervisor);
   await cluster.ctl("down");
   assert.match(await team.run("restore").error(), /a majority of the replicas is intact/);
@@ -80,7 +83,7 @@ test("one replica of three brings back every message", async () => {
 });
 
 test("going back to a backup keeps the sessions, because the replicas know the revocations", async () => {
-  const phone = await signedIn();
+  phone = await signedIn();
   await cluster.ctl("backup");
   const stolen = phone.copy();
   await phone.ok("POST", "/sign-out", {});
@@ -107,9 +110,16 @@ test("the archive is newer than the backups, needs its key, and goes on after th
   const turnedOn = await cluster.ctl("backup", "to", archive.location, "--recipient", archive.key.recipient);
   assert.match(turnedOn, /The first copy is complete/);
   await cluster.ctl("backup");
-  await archive.archived(await owner.post({ id: GENERAL }, "only in the archive"));
+  phone = await signedIn();
+  beforeRestores = await owner.post({ id: GENERAL }, "only in the archive");
+  await archive.archived(beforeRestores);
   await lose("r1", "r2", "r3");
   assert.match(await team.run("restore", "--yes").error(), /the archive .* is encrypted.*--identity/);
+  const stranger = ["--identity", newKey(team.path()).identity];
+  assert.match(await team.run("restore", ...stranger, "--yes").error(), /different key/);
+  await rename(archive.folder, `${archive.folder}-unmounted`);
+  assert.match(await team.run("restore", ...key, "--yes").error(), /may have newer data/);
+  await rename(`${archive.folder}-unmounted`, archive.folder);
   await team.run("restore", ...key, "--yes").output();
   await archive.healthy(await owner.post({ id: GENERAL }, "in the second timeline"));
 
@@ -120,4 +130,22 @@ test("the archive is newer than the backups, needs its key, and goes on after th
     "only in the archive",
     "in the second timeline",
   ]);
+});
+
+test("a point before earlier restores keeps the revocations that came after them", async () => {
+  const stolen = phone.copy();
+  await phone.ok("POST", "/sign-out", {});
+  const output = await team
+    .run("restore", ...key, "--to-slot", String(beforeRestores.slot), "--yes")
+    .output();
+  assert.match(output, /restored later.*stays revoked/s);
+  assert.equal((await owner.texts("general")).at(-1), "only in the archive");
+  assert.equal((await stolen.send("GET", "/me")).status, 401);
+});
+
+test("one replica keeps the sessions if a current archive ends no later", async () => {
+  await archive.healthy(await owner.post({ id: GENERAL }, "the last one"));
+  await lose("r1", "r2");
+  await team.run("restore", ...key, "--yes").output();
+  assert.equal((await owner.texts("general")).at(-1), "the last one");
 });

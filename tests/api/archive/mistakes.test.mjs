@@ -47,7 +47,7 @@ test("undoes each mistake by restoring to before its first audit entry", async (
       if (name === "an erasure")
         await until("the erasure", async () => (await owner.texts(plans)).length === 1);
       await archive.archived(await owner.post(general, `after ${name}`));
-      const restored = await archive.restore("--before-audit", String(first.id));
+      const restored = await archive.restore("--before-audit", String(first.id), "--keep-access");
       assert.deepEqual(await readEverything(restored.owner), before);
       assert.match(restored.output, /To continue archiving/);
     });

@@ -83,7 +83,7 @@ for (const [kind, damage, expected] of [
     await damage();
     assert.match(await failedRestore(), new RegExp(`${expected}.*\n.*--to-slot ${first - 1}\n`));
     assert.match(await dryRun("--to-slot", String(first - 1)).output(), /cannot be counted/);
-    const { owner } = await archive.restore("--to-slot", String(first - 1));
+    const { owner } = await archive.restore("--to-slot", String(first - 1), "--keep-access");
     assert.deepEqual(await owner.texts(room), ["one"]);
   });
 }

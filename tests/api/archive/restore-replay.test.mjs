@@ -67,7 +67,7 @@ for (const format of [7, 14, 20]) {
       [base],
     );
 
-    const restored = (await archive.restore()).as(anna);
+    const restored = (await archive.restore("--keep-access")).as(anna);
     assert.deepEqual(await restored.events(general), await anna.events(general));
     assert.equal(String(await restored.bytes(`/files/${file}`)), "new");
   });

@@ -93,7 +93,7 @@ test("explains a target or a key that it cannot use", async () => {
   const fails = (...args) => archive.run("restore", ...args, "--dry-run").error();
   assert.match(await fails(archive.location), /--identity/);
   assert.match(await fails(archive.location, "--identity", newKey(team.path()).identity), /different key/);
-  assert.match(await fails(team.path()), /is not an archive/);
+  assert.match(await fails(team.path()), /contains no backup, and no archive/);
 });
 
 test("records a test restore, but not a check without the key", async () => {
@@ -120,7 +120,7 @@ test("never chooses between clusters, and exceeds all their restore generations"
   const error = await dryRun().error();
   for (const id of [old, drill]) assert.ok(error.includes(`--timeline ${id}`), error);
   assert.match(await dryRun("--timeline", "x").error(), /has no timeline x/);
-  const restored = await archive.restore("--timeline", old);
+  const restored = await archive.restore("--timeline", old, "--keep-access");
   assert.match(restored.output, /restore generation 9000000001,/);
   assert.deepEqual(await restored.owner.texts(room), await owner.texts(room));
 });

@@ -46,7 +46,7 @@ test("a running archiver starts a new timeline, and the abandoned one can still 
   assert.match((await archive.stop()).stderr, /were rolled back/);
   assert.deepEqual(await (await archive.restore()).owner.texts(room), ["common", "real"]);
   assert.equal(
-    (await (await archive.restore("--timeline", abandoned)).owner.texts(room)).at(-1),
+    (await (await archive.restore("--timeline", abandoned, "--keep-access")).owner.texts(room)).at(-1),
     "abandoned",
   );
 });

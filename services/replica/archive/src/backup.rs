@@ -153,6 +153,7 @@ impl Backup {
             files: self.directory.clone(),
             manifest: self.manifest.snapshot.clone(),
             changes: snapshot::Changes::default(),
+            shares_files: false,
         }
     }
 }

@@ -177,10 +177,17 @@ pub(crate) fn copy(
     state: &Path,
     source: &Path,
     to: &Path,
+    links: bool,
     mut report: impl FnMut(u64),
 ) -> Result<(), Error> {
     let (from, copy, mut count) = (ChunkStore::new(source), ChunkStore::for_copy(to), 0);
     for_each_chunk(state, |Chunk { file, hash, .. }| {
+        if links {
+            let target = chunk_path(to, file, &hash);
+            durable::create_directory(durable::parent(&target))?;
+            // Across file systems, the chunk is copied below.
+            let _ = std::fs::hard_link(chunk_path(source, file, &hash), target);
+        }
         // An interrupted restore may have left the chunk, whole or torn.
         if !copy.verify(file, &hash).map_err(io("read", to))? {
             copy.copy_from(&from, file, &hash)

@@ -44,6 +44,8 @@ pub struct Source {
     /// Describes the copy, which is verified against it.
     pub manifest: snapshot::Manifest,
     pub changes: snapshot::Changes,
+    /// The voters share each file as a hard link, because the disk has no space for their own copies.
+    pub shares_files: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -192,7 +194,19 @@ pub fn create_cluster(
             durable::copy_new(&first_state, &staging.join(STATE))?;
         }
         logs.push(begin_log(&staging, &position)?);
-        content::copy(&source.state, &source.files, &staging, note_chunks)?;
+        let first = plan.voters[0].directory.join(STAGING);
+        let from = if source.shares_files && logs.len() > 1 {
+            &first
+        } else {
+            &source.files
+        };
+        content::copy(
+            &source.state,
+            from,
+            &staging,
+            source.shares_files,
+            note_chunks,
+        )?;
     }
     let (first_slot, access) = (position.slot.0 + 1, Access::of(&first_state)?);
     let (backups, _) = machine::Reader::open(first_state)?.backup_status(audit.made_ms, None)?;

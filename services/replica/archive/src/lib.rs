@@ -58,7 +58,7 @@ pub use files::{
 pub use inspection::{Digest, Inspection, NotInspected, inspect};
 pub use losses::Losses;
 pub use machine::limits::{CLOCK_STEP_BACK_MS, CLOCK_TOLERANCE_MS, PANICS_KEPT_MAX};
-pub use machine::snapshot::{Access, Changes, has_earlier_format};
+pub use machine::snapshot::{Access, Changes, has_earlier_format, origin_ms};
 pub use machine::{Additions, Chunk, FileId, Reader as StateReader, slot_of_audit_entry};
 pub use manifest::Manifest;
 pub use partial::{PartialBackup, PartialCopy, PartialFiles};

@@ -214,6 +214,7 @@ impl Survivor {
             files: self.report.directory.clone(),
             manifest: exported.manifest().clone(),
             changes: snapshot::Changes::default(),
+            shares_files: false,
         };
         Ok((source, skipped))
     }

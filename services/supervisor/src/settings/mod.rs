@@ -1,6 +1,6 @@
 //! `chatterbox set` and `chatterbox settings`. [`cluster_client::local::settings`] stores the values.
 
 pub(crate) mod check;
-mod names;
+pub mod names;
 pub mod set;
 pub mod show;

@@ -16,6 +16,14 @@ const OF_S3: &str = "AWS_ACCESS_KEY_ID AWS_CONFIG_FILE AWS_CONTAINER_AUTHORIZATI
     AWS_S3_ADDRESSING_STYLE AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN AWS_SHARED_CREDENTIALS_FILE
     AWS_WEB_IDENTITY_TOKEN_FILE";
 
+/// The variables of this process that configure S3 for Chatterbox.
+pub fn s3_variables() -> impl Iterator<Item = (String, String)> {
+    let is_known = |(name, _): &(String, String)| OF_S3.split_whitespace().any(|one| one == name);
+    cluster_client::local::settings::variables()
+        .into_iter()
+        .filter(is_known)
+}
+
 /// Whether the value of a variable that belongs to no service may be shown.
 pub(super) fn is_public(variable: &str, value: &str) -> bool {
     let is_known =

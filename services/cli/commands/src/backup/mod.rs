@@ -15,7 +15,7 @@ mod retention;
 mod rotation;
 mod series;
 mod shared;
-mod size;
+pub(crate) mod size;
 
 use std::cmp::Reverse;
 use std::path::Path;

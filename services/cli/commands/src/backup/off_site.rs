@@ -7,10 +7,11 @@ use clap::Args;
 use cluster_client::args::{ClusterArgs, DataArgs};
 use cluster_client::backup::keys::RecipientArgs;
 use cluster_client::local::server_file::Local;
-use cluster_client::local::settings::{self, RECIPIENTS};
+use cluster_client::local::settings::RECIPIENTS;
 use cluster_client::status::{Services, examine};
 use cluster_client::terminal::Output;
 use supervisor::args::SetArgs;
+use supervisor::settings::names::s3_variables;
 
 use super::keygen;
 
@@ -36,10 +37,7 @@ pub(super) async fn run(args: &OffSiteArgs, output: &mut Output) -> anyhow::Resu
     let local = Local::require(data)?;
     let mut assignments = vec![format!("archive_to={}", args.location)];
     if args.location.starts_with("s3:") {
-        let given = settings::variables()
-            .into_iter()
-            .filter(|(name, _)| name.starts_with("AWS_"));
-        assignments.extend(given.map(|(name, value)| format!("{name}={value}")));
+        assignments.extend(s3_variables().map(|(name, value)| format!("{name}={value}")));
     }
     let has_key = local.value(RECIPIENTS).is_some()
         || args.settings.iter().any(|one| one.contains("recipients"));

@@ -5,7 +5,7 @@ use std::{fs, io};
 
 /// The bytes of all files below `directory`. Content that is shared with an earlier backup counts,
 /// because a copy of this backup needs the space.
-pub(super) fn bytes_below(directory: &Path) -> io::Result<u64> {
+pub(crate) fn bytes_below(directory: &Path) -> io::Result<u64> {
     let mut total = 0;
     for entry in fs::read_dir(directory)? {
         let entry = entry?;

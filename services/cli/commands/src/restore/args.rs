@@ -47,7 +47,7 @@ pub(crate) struct RestoreArgs {
     pub(super) test_copy: bool,
     /// Do not ask for confirmation.
     #[arg(long)]
-    yes: bool,
+    pub(super) yes: bool,
     #[command(flatten)]
     pub(crate) new: NewClusterArgs,
 }

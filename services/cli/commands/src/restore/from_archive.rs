@@ -12,18 +12,15 @@ use serde_json::json;
 
 use super::args::RestoreArgs;
 use super::prepared::{Prepared, lost_since};
-use super::undone;
+use super::{sources, undone};
 use crate::archiving::list::audit_table;
 use crate::archiving::recovery::catalog::Catalog;
 use crate::archiving::recovery::inputs::Recovery;
 use crate::archiving::recovery::target::Target;
 
-/// An archive that ends earlier may have stopped before its cluster did, and so lack revocations.
-const CURRENT_FOR_MS: u64 = 3600 * 1000;
-
 /// `asks`: the operator will confirm the choice of the timeline.
 pub(super) async fn prepare(
-    mut catalog: Catalog,
+    catalog: Catalog,
     location: &Path,
     args: &RestoreArgs,
     identities: &Identities,
@@ -31,10 +28,10 @@ pub(super) async fn prepare(
     output: &mut Output,
 ) -> anyhow::Result<Prepared> {
     let target = args.recovery.target.target();
-    if asks {
-        catalog.keep_successor(target);
-    }
-    let history = catalog.choose(target)?;
+    let history = match asks && catalog.is_one_lineage() {
+        true => catalog.covering(target)?,
+        false => catalog.choose(target)?,
+    };
     let work = WorkDirectory::create(args.work.as_deref())?.outside(location)?;
     let mut recovery = Recovery {
         history,
@@ -43,7 +40,9 @@ pub(super) async fn prepare(
     };
     output.line(&format!("Replaying timeline {}.", history.timeline))?;
     let (latest, current) = (catalog.continuation(history), &catalog.newest()?.timeline);
-    if history.timeline.rollbacks < current.rollbacks {
+    if history.timeline.cluster_id == current.cluster_id
+        && history.timeline.rollbacks < current.rollbacks
+    {
         output.line(&format!(
             "WARNING: the cluster's disks were rolled back later, so this timeline may contain abandoned \
              changes. The restore leaves out all of timeline {current}."
@@ -73,7 +72,10 @@ pub(super) async fn prepare(
     prepared.source.changes.deleted_files = recovered.deleted_files;
     prepared.is_current = history.timeline.rollbacks == current.rollbacks
         && prepared.old.restore_generation >= catalog.generation
-        && now_ms().saturating_sub(newest.time_ms) < CURRENT_FOR_MS;
+        && sources::is_recent(newest.time_ms);
+    if prepared.old.restore_generation < catalog.generation {
+        output.line("The archive also has a cluster that was restored later. All of its changes are left out too.")?;
+    }
     // Clients may have seen a cluster that was restored from this one.
     prepared.old.restore_generation = prepared.old.restore_generation.max(catalog.generation);
     if point.slot >= newest.slot {

@@ -18,8 +18,8 @@ use super::prepared::{Prepared, lost_since};
 /// Timeout for connecting to a voter.
 const CONNECT_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1);
 
-const MISSING_FILES: &str = "This replica's disk has no intact copy of these files. Unless the cluster keeps its \
-    files in a bucket, copy them from another replica or a backup: see docs/runbooks/data-lost.md";
+const MISSING_FILES: &str = "This replica's disk has no intact copy of these files. Copy \
+    them from another replica or a backup: see docs/runbooks/data-lost.md";
 
 /// The state of a voter of the lost cluster.
 struct VoterStatus {
@@ -71,10 +71,10 @@ pub(super) fn prepare(
     for line in &losses.state {
         output.line(&format!("LOST: {line}"))?;
     }
-    for line in &losses.files {
-        output.line(&format!("MISSING: {line}"))?;
-    }
-    if !losses.files.is_empty() {
+    if !losses.files.is_empty() && !report.directory.join(archive::BUCKET_FILE).exists() {
+        for line in &losses.files {
+            output.line(&format!("MISSING: {line}"))?;
+        }
         output.line(MISSING_FILES)?;
     }
     Ok(Prepared {

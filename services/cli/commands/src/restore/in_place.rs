@@ -2,29 +2,34 @@
 //!
 //! Must hold: before the operator has confirmed, nothing changes, and only a server that does not work is stopped.
 
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
+use archive::{Access, CONTENT_DIRECTORY, Source};
 use cluster_client::args::{ClusterArgs, DataArgs};
-use cluster_client::backup::daily;
-use cluster_client::local::plan::Plan;
+use cluster_client::backup::{daily, disk};
+use cluster_client::local::plan::{Plan, REPLICAS_MAX};
 use cluster_client::local::roster;
 use cluster_client::local::server_file::Local;
 use cluster_client::local::settings::{ARCHIVE_TO, COPY_TO};
 use cluster_client::local::state::{Lock, State, elsewhere};
 use cluster_client::status::view::View;
 use cluster_client::status::{Services, collect};
-use cluster_client::terminal::Output;
+use cluster_client::terminal::{Output, bytes};
 use supervisor::replace;
-use uuid::Uuid;
 
 use super::args::{RecoveryArgs, RestoreArgs};
 use super::from_replica;
 use super::new_cluster::{NewCluster, NewClusterArgs};
 use super::prepared::{self, Prepared};
 use super::sources::{self, Found, Kind};
+use crate::backup::size::bytes_below;
 use crate::interrupt::interruptible;
 use crate::package;
+
+/// The space that an empty log reserves.
+const LOG_BYTES: u64 = 17 << 20;
 
 pub(super) async fn run(
     args: &RestoreArgs,
@@ -100,8 +105,16 @@ struct Server<'a> {
 impl Server<'_> {
     /// Returns whether the cluster was replaced.
     async fn restore(&self, args: &RestoreArgs, output: &mut Output) -> anyhow::Result<bool> {
-        let working = self.view.as_ref().filter(|view| view.quorum);
-        let working: Option<Uuid> = working.and_then(|view| view.cluster_id.parse().ok());
+        ensure!(
+            !args.test_copy
+                || !self
+                    .states()
+                    .any(|state| Access::of(&state).ok().is_none_or(|one| one.accounts > 0)),
+            "a test copy must not replace the cluster in {}: add --data with a new directory and --port, or use another \
+             machine",
+            self.data.display()
+        );
+        let has_quorum = self.view.as_ref().is_some_and(|view| view.quorum);
         let found = match &args.source {
             Some(location) => {
                 if location
@@ -125,13 +138,20 @@ impl Server<'_> {
             }
             None => self.whatever_is_left(args, output).await?,
         };
+        let archived = sources::current_archive(&found);
         let mut prepared = prepared::first_usable(found, args, true, output).await?;
-        let is_own = working == Some(prepared.cluster);
-        if working.is_none() {
+        prepared.is_current |= archived
+            .is_some_and(|(cluster, slot)| cluster == prepared.cluster && slot <= prepared.slot());
+        let (old, given) = (self.plan.as_ref(), &args.new);
+        let plan = Plan::new(given.port, given.base_port, given.replicas, None, old);
+        self.fit_on_disk(&mut prepared.source, plan.replicas.into())?;
+        if !has_quorum {
             self.stop(output).await?;
             self.add_local_revocations(&mut prepared, args, false)?;
         }
-        prepared.is_current |= is_own;
+        let was_current = prepared.is_current;
+        prepared.is_current |=
+            has_quorum && self.states().any(|state| is_same_team(&state, &prepared));
         output.line(&prepared.access_notice(args))?;
         if args.dry_run {
             output.line("This was a dry run. Nothing was changed.")?;
@@ -139,13 +159,11 @@ impl Server<'_> {
         }
         output.line(&self.consequences(args))?;
         args.confirm(output).await?;
-        if working.is_some() {
+        if has_quorum {
             self.stop(output).await?;
-            prepared.is_current &= !is_own;
-            self.add_local_revocations(&mut prepared, args, is_own)?;
+            prepared.is_current = was_current;
+            self.add_local_revocations(&mut prepared, args, true)?;
         }
-        let (old, given) = (self.plan.as_ref(), &args.new);
-        let plan = Plan::new(given.port, given.base_port, given.replicas, None, old);
         let staged = NewClusterArgs {
             data: Some(replace::empty_staging(self.data)?),
             replicas: Some(plan.replicas),
@@ -158,9 +176,49 @@ impl Server<'_> {
             prepared.archive.clone(),
         );
         prepared.source.changes.replaces = (!args.test_copy).then(|| prepared.cluster.to_string());
-        prepared.create(&new, args, output)?;
+        if let Err(error) = prepared.create(&new, args, output) {
+            // The old cluster may need that space to start again.
+            replace::empty_staging(self.data)?;
+            return Err(error);
+        }
         replace::with_staged(self.data, plan, archive, args.test_copy, output).await?;
         Ok(true)
+    }
+
+    fn replicas(&self) -> impl Iterator<Item = PathBuf> {
+        let all = (1..=REPLICAS_MAX).map(|slot| self.data.join(format!("r{slot}")));
+        all.filter(|directory| directory.join("log.db").exists())
+    }
+
+    fn states(&self) -> impl Iterator<Item = PathBuf> {
+        self.replicas().map(|directory| directory.join("state.db"))
+    }
+
+    /// A server that had one replica may lack the space for a copy of the files in each of three.
+    fn fit_on_disk(&self, source: &mut Source, replicas: u64) -> anyhow::Result<()> {
+        let absolute = std::path::absolute(self.data)?;
+        let existing = absolute
+            .ancestors()
+            .find(|path| path.exists())
+            .unwrap_or(&absolute);
+        let Some((free, reserve)) = disk::free_and_reserve(existing) else {
+            return Ok(());
+        };
+        let files = bytes_below(&source.files.join(CONTENT_DIRECTORY)).unwrap_or(0);
+        // A state is copied once more while it is prepared, and gets a search index.
+        let states = (replicas + 1) * (source.manifest.length + LOG_BYTES) + reserve;
+        source.shares_files = free < states + replicas * files;
+        let is_same_disk = source.files.metadata()?.dev() == existing.metadata()?.dev();
+        let needed = states + if is_same_disk { 0 } else { files };
+        ensure!(
+            free >= needed,
+            "the restored cluster needs {} beside the old one, but the disk with {} has {}: free some space, or \
+             enlarge it",
+            bytes(needed),
+            self.data.display(),
+            bytes(free)
+        );
+        Ok(())
     }
 
     async fn stop(&self, output: &mut Output) -> anyhow::Result<()> {
@@ -213,18 +271,29 @@ impl Server<'_> {
             .max_by_key(|one| one.time_ms)
             .map(|one| one.cluster);
         let stored = |name| Some(PathBuf::from(self.local.as_ref()?.value(name)?));
-        let off_site = [ARCHIVE_TO, COPY_TO].into_iter().filter_map(stored);
-        for location in replace::set_aside(self.data)
+        for location in replace::set_aside(self.data).into_iter().chain([backups]) {
+            found.extend(sources::search(&location, args).await?);
+        }
+        for (name, location) in [ARCHIVE_TO, COPY_TO]
             .into_iter()
-            .chain([backups])
-            .chain(off_site)
+            .filter_map(|name| Some((name, stored(name)?)))
         {
-            match sources::search(&location, args).await {
-                Ok(more) => found.extend(more),
-                Err(error) => output.line(&format!(
-                    "WARNING: cannot read {}, which may have newer data: {error:#}",
+            // A copy is only as new as this server's own backups, and may not exist yet.
+            let more = match name {
+                ARCHIVE_TO => sources::find(&location, args).await,
+                _ => sources::search(&location, args).await,
+            };
+            match more.with_context(|| {
+                format!(
+                    "cannot read {}, which may have newer data",
                     location.display()
-                ))?,
+                )
+            }) {
+                Ok(more) => found.extend(more),
+                Err(error) if args.yes => {
+                    return Err(error.context("name what to restore, or omit --yes"));
+                }
+                Err(error) => output.line(&format!("WARNING: {error:#}"))?,
             }
         }
         let found = sources::newest_first(found, own);
@@ -252,11 +321,12 @@ impl Server<'_> {
         args: &RestoreArgs,
         had_quorum: bool,
     ) -> anyhow::Result<()> {
-        let directories = std::fs::read_dir(self.data).into_iter().flatten().flatten();
-        let mut replicas: Vec<Found> = directories
-            .filter_map(|entry| Found::of_replica(&entry.path()).ok())
+        let of_team = self
+            .replicas()
+            .filter(|directory| is_same_team(&directory.join("state.db"), prepared));
+        let replicas: Vec<Found> = of_team
+            .filter_map(|directory| Found::of_replica(&directory).ok())
             .collect();
-        replicas.retain(|one| one.cluster == prepared.cluster);
         let is_current = had_quorum || is_majority(&replicas);
         let Some(newest) = replicas.into_iter().max_by_key(|one| one.slot) else {
             return Ok(());
@@ -266,7 +336,7 @@ impl Server<'_> {
             .as_ref()
             .map_or(prepared.slot(), |(_, slot)| *slot);
         if let Kind::Replica(survivor) = newest.kind
-            && newest.slot > known
+            && (newest.slot > known || newest.cluster != prepared.cluster)
         {
             let later = from_replica::prepare(*survivor, args, &mut Output::discard())?;
             prepared.later = Some((later.source.state, newest.slot));
@@ -304,6 +374,12 @@ impl Server<'_> {
         }
         text
     }
+}
+
+/// Also true across restores, which keep the ids of accounts and rooms.
+fn is_same_team(state: &Path, prepared: &Prepared) -> bool {
+    let origin = |state: &Path| archive::origin_ms(state).ok().filter(|ms| *ms > 0);
+    origin(state).is_some_and(|ms| Some(ms) == origin(&prepared.source.state))
 }
 
 /// Whether these undamaged replicas are a majority of their voters.

@@ -22,7 +22,7 @@ pub(super) struct Prepared {
     pub(super) source: Source,
     pub(super) cluster: Uuid,
     pub(super) old: OldCluster,
-    /// The newest known state of the same cluster and its slot, if that is later than `source`.
+    /// The newest known state of the same team and its slot, if that is later than `source`.
     pub(super) later: Option<(PathBuf, u64)>,
     /// Whether one of the two states is known to have the cluster's last revocations.
     pub(super) is_current: bool,
@@ -48,10 +48,12 @@ pub(super) async fn first_usable(
         if one.needs_key() && keys.is_none() {
             keys = Some(keygen::ask_for_key(&one.to_string()).await?);
         }
+        // The error may be that of a wrong key, and nobody would see the warning in time.
+        let may_skip = asks && !(one.needs_key() && args.yes);
         let (name, cluster) = (one.to_string(), one.cluster);
         output.line(&format!("Reading {name} …"))?;
         match Box::pin(prepare(one, args, keys.as_ref(), asks, output)).await {
-            Err(error) if asks && left.peek().is_some_and(|next| next.cluster == cluster) => {
+            Err(error) if may_skip && left.peek().is_some_and(|next| next.cluster == cluster) => {
                 output.line(&format!("WARNING: cannot restore {name}: {error:#}"))?;
             }
             result => return result,

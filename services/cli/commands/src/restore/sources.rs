@@ -102,8 +102,9 @@ pub(super) async fn find(location: &Path, args: &RestoreArgs) -> anyhow::Result<
             location.display()
         );
     }
-    if found.is_empty() && !is_bucket(location) {
-        // Says what it lacks.
+    let has = |name| location.join(name).try_exists().unwrap_or(true);
+    if found.is_empty() && !is_bucket(location) && Backup::FILES.into_iter().any(has) {
+        // Says what the backup lacks, or that this user may not read it.
         StoredBackup::open(location)?;
     }
     ensure!(
@@ -182,10 +183,35 @@ fn in_directory(directory: &Path) -> Vec<Found> {
 pub(super) fn newest_first(mut found: Vec<Found>, own: Option<Uuid>) -> Vec<Found> {
     let most_recent = found.iter().max_by_key(|one| one.time_ms);
     let cluster = own.or(most_recent.map(|one| one.cluster));
+    let archived = current_archive(&found).map(|(_, slot)| slot);
     found.sort_by_key(|one| {
-        let slot = (Some(one.cluster) == cluster).then_some(one.slot);
-        let is_replica = matches!(one.kind, Kind::Replica(_));
-        Reverse((slot, is_replica && slot.is_some(), one.time_ms))
+        let (slot, rank) = match &one.kind {
+            // The archive lacks only the last moments, whereas damage may have cost anything.
+            Kind::Replica(survivor) if survivor.report().is_state_damaged => {
+                (one.slot.min(archived.unwrap_or(u64::MAX)), 0)
+            }
+            Kind::Replica(_) => (one.slot, 2),
+            _ => (one.slot, 1),
+        };
+        Reverse((
+            (Some(one.cluster) == cluster).then_some((slot, rank)),
+            one.time_ms,
+        ))
     });
     found
+}
+
+/// The cluster and the last slot of an archive that was being written until recently.
+pub(super) fn current_archive(found: &[Found]) -> Option<(Uuid, u64)> {
+    let mut archives = found
+        .iter()
+        .filter(|one| matches!(one.kind, Kind::Archive(_)));
+    archives
+        .find(|one| is_recent(one.time_ms))
+        .map(|one| (one.cluster, one.slot))
+}
+
+/// An archive that ends earlier may have stopped before its cluster did, and so lack revocations.
+pub(super) fn is_recent(end_ms: u64) -> bool {
+    ops::clock::now_ms().saturating_sub(end_ms) < 3600 * 1000
 }

@@ -48,7 +48,7 @@ pub fn time_ms(state: &Path) -> Result<u64, Error> {
 pub struct Changes {
     /// Revokes all sessions, tokens, invitations and password links, and suspends bots and webhooks.
     pub end_sessions: bool,
-    /// A later state of the same cluster, in the current format. What it has revoked is revoked again.
+    /// A later state of the same team, in the current format. What it has revoked is revoked again.
     pub later: Option<PathBuf>,
     /// If set, the audit log records the restore at this time, and ids and slots continue in a new range.
     pub restored_ms: Option<u64>,
@@ -126,7 +126,12 @@ fn remove_cluster(
     job_lease::forget_cluster(&transaction, now_ms, changes.replaces.as_deref())?;
     if let Some(restored_ms) = changes.restored_ms {
         audit::record_restore(&transaction, &applied, restored_ms)?;
-        applied.slot = restores::begin(&transaction, restored, time_ms, restored_ms)?;
+        applied.slot = restores::begin(
+            &transaction,
+            later.unwrap_or(&transaction),
+            time_ms,
+            restored_ms,
+        )?;
     }
     for file in &changes.deleted_files {
         forget_file(&transaction, *file)?;

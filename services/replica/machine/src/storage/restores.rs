@@ -18,22 +18,30 @@ const SKIPPED_SHARE: u64 = 256;
 /// How far a client's clock may be behind.
 const CLOCK_ERROR_MS: u64 = 24 * 3600 * 1000;
 
-/// Records a restore at the time `at_ms` of the state at `slot` and `from_ms`. Returns the first new slot.
+/// Records a restore at the time `at_ms` of a state from `from_ms`. `latest` is the team's latest known state. Returns
+/// the first new slot.
 pub(crate) fn begin(
     connection: &Connection,
-    slot: Slot,
+    latest: &Connection,
     from_ms: u64,
     at_ms: u64,
 ) -> rusqlite::Result<Slot> {
-    let highest: Option<i64> = connection.value(
+    let highest = |query| -> rusqlite::Result<u64> {
+        let of = |state: &Connection| state.value::<Option<i64>>(query, []);
+        Ok(of(connection)?.max(of(latest)?).map_or(0, from_sql))
+    };
+    let highest_id = highest(
         "SELECT max(id) FROM (SELECT max(id) AS id FROM accounts
            UNION ALL SELECT max(id) FROM rooms WHERE id < 4294967295
            UNION ALL SELECT max(id) FROM user_groups UNION ALL SELECT max(id) FROM invitations
            UNION ALL SELECT max(id) FROM providers UNION ALL SELECT max(first_id) FROM restores)",
-        [],
     )?;
-    let first_id = skip(highest.map_or(0, from_sql), RoomId::CLUSTER.0, at_ms);
-    let first_slot = skip(slot.0, SLOTS_END, at_ms);
+    let first_id = skip(highest_id, RoomId::CLUSTER.0, at_ms);
+    let first_slot = skip(
+        highest("SELECT slot FROM applied WHERE id = 1")?,
+        SLOTS_END,
+        at_ms,
+    );
     connection.run(
         "INSERT INTO restores (slot, from_ms, at_ms, first_id, accounts) VALUES (?1, ?2, ?3, ?4, ?5)",
         [first_slot, from_ms, at_ms, first_id, accounts(connection)?].map(to_sql),

@@ -68,37 +68,20 @@ impl Catalog {
         })
     }
 
-    /// Drops the clusters from which the newest one was restored, unless the target is before it.
-    pub(crate) fn keep_successor(&mut self, target: Target) {
-        let lineage = |history: &History| {
-            history
-                .bases
-                .last()
-                .map(|base| (base.origin_ms, base.generation))
-        };
-        let Some(newest) = self
+    /// Whether each cluster was restored from the one that was active before it, unlike a reinstallation.
+    pub(crate) fn is_one_lineage(&self) -> bool {
+        let bases = self
             .histories
-            .last()
-            .filter(|one| target.includes(one.oldest))
-        else {
-            return;
-        };
-        let (id, (origin_ms, generation)) = (
-            newest.timeline.cluster_id,
-            lineage(newest).unwrap_or_default(),
-        );
-        self.histories.retain(|history| {
-            let is_earlier =
-                lineage(history).is_some_and(|other| other.0 == origin_ms && other.1 < generation);
-            history.timeline.cluster_id == id || !is_earlier
-        });
+            .iter()
+            .filter_map(|history| history.bases.last());
+        bases.is_sorted_by(|earlier, later| {
+            earlier.origin_ms == later.origin_ms && earlier.generation <= later.generation
+        })
     }
 
     /// Never chooses between clusters, because the newest one may be a drill or an empty reinstallation.
-    /// Among the timelines of one cluster, it chooses the latest one that reaches back to the target.
     pub(crate) fn choose(&self, target: Target) -> anyhow::Result<&History> {
-        let newest = self.newest()?;
-        let cluster_id = newest.timeline.cluster_id;
+        let cluster_id = self.newest()?.timeline.cluster_id;
         ensure!(
             self.histories
                 .iter()
@@ -107,6 +90,12 @@ impl Catalog {
              Choose one:{}",
             choices(&self.histories)
         );
+        self.covering(target)
+    }
+
+    /// The latest timeline that reaches back to the target.
+    pub(crate) fn covering(&self, target: Target) -> anyhow::Result<&History> {
+        let newest = self.newest()?;
         let covering = self
             .histories
             .iter()

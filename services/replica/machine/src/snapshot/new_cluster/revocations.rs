@@ -25,6 +25,10 @@ use crate::storage::sql::Sql as _;
 use crate::storage::statements::HotStatements;
 use crate::storage::{clock, encoded};
 
+/// These users stay deactivated. They keep their sign-in methods, so that an admin can undo a wrong erasure.
+const ERASED: &str =
+    "SELECT user FROM later.erased_accounts JOIN main.accounts ON id = user AND role <> 6";
+
 /// For a state whose later revocations are unknown. Integrations cannot sign in again, so they are suspended until an
 /// admin adopts the bot or reactivates the webhook's account.
 pub(super) fn end_all(connection: &Connection, slot: Slot) -> Result<(), StorageError> {
@@ -147,7 +151,7 @@ impl Context<'_> {
             ("tickets", "user, hashes"),
         ] {
             self.connection.execute_batch(&format!(
-                "DELETE FROM main.{table} WHERE ({columns}) NOT IN (SELECT {columns} FROM later.{table})"
+                "DELETE FROM main.{table} WHERE ({columns}) NOT IN (SELECT {columns} FROM later.{table}) AND user NOT IN ({ERASED})"
             ))?;
         }
         // The provider accepts only the newest refresh token.
@@ -170,7 +174,10 @@ impl Context<'_> {
     /// the states.
     fn repeat_sign_in_changes(&mut self, later: &Connection) -> Result<(), StorageError> {
         let query = "SELECT a.id, a.password <> b.password FROM main.accounts a JOIN later.accounts b USING (id)";
-        for [user, is_changed] in ids(self.connection, query)? {
+        for [user, is_changed] in ids(
+            self.connection,
+            &format!("{query} WHERE id NOT IN ({ERASED})"),
+        )? {
             let user = UserId(user);
             let (old, new) = (
                 factors::of(self.connection, user)?,
