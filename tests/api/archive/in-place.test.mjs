@@ -7,7 +7,7 @@ import path from "node:path";
 import { test } from "node:test";
 
 import { GENERAL } from "../../support/client.mjs";
-import { PASSWORD } from "../../support/credentials.mjs";
+import { newSecret, PASSWORD } from "../../support/credentials.mjs";
 import { Team } from "../../support/team.mjs";
 import { until } from "../../support/waiting.mjs";
 import { Archive } from "./archive.mjs";
@@ -148,4 +148,18 @@ test("one replica keeps the sessions if a current archive ends no later", async 
   await lose("r1", "r2");
   await team.run("restore", ...key, "--yes").output();
   assert.equal((await owner.texts("general")).at(-1), "the last one");
+});
+
+test("an erased account gets its password back, unless the user had changed it", async () => {
+  const secret = newSecret();
+  await owner.ok("POST", "/invitations", { secret, role: "member", uses: 2 });
+  const users = [await team.visitor().signUp("Ida", secret), await team.visitor().signUp("Eve", secret)];
+  const backup = team.path("before-the-erasures");
+  await team.run("backup", backup).output();
+  await users[1].ok("POST", "/me/password", { current: PASSWORD, password: `new ${PASSWORD}` });
+  for (const { id } of users) await owner.ok("POST", `/people/${id}/erase`, { messages: true });
+  await team.run("restore", backup, "--yes").output();
+  for (const { id } of users) await owner.ok("PATCH", `/people/${id}`, { active: true });
+  assert.equal(await team.visitor().signIn("Ida", PASSWORD), "signed_in");
+  assert.notEqual(await team.visitor().signIn("Eve", PASSWORD), "signed_in");
 });

@@ -15,10 +15,18 @@ import { Archive } from "./archive.mjs";
 const FIXTURES = path.join(import.meta.dirname, "../../scenarios/fixtures");
 const sha256 = (content) => createHash("sha256").update(content).digest("hex");
 
-/** Makes a release's backup the archive's only base backup. Its database stays as the release wrote it. */
-async function replaceBase(archive, backup) {
+/**
+ * Makes a release's backup the archive's only base backup. Its database stays as the release wrote it, except for the
+ * `slot`, because the restore has skipped some.
+ */
+async function replaceBase(archive, backup, slot) {
   const [timeline] = (await archive.names())[0].split("/");
-  const manifest = JSON.parse(await readFile(path.join(backup, "backup.json")));
+  const state = path.join(backup, "state.db");
+  const script =
+    "import sqlite3, sys; c = sqlite3.connect(sys.argv[1]); c.execute(sys.argv[2]); c.commit(); c.close()";
+  execFileSync("python3", ["-c", script, state, `UPDATE applied SET slot = ${slot}`]);
+  const written = JSON.parse(await readFile(path.join(backup, "backup.json")));
+  const manifest = { ...written, slot, sha256: sha256(await readFile(state)) };
   const json = JSON.stringify({ ...manifest, cluster_id: timeline.slice(0, 36) });
   await writeFile(path.join(backup, "backup.json"), json);
   await writeFile(
@@ -31,8 +39,7 @@ async function replaceBase(archive, backup) {
   const folder = path.join(archive.folder, timeline);
   for (const kind of ["base", "log"]) await rm(path.join(folder, kind), { recursive: true, force: true });
   await mkdir(path.join(folder, "base"));
-  const slot = String(manifest.slot).padStart(12, "0");
-  const name = `${slot}-${manifest.timestamp_ms}-${Date.now()}-0-1-${sha256(base).slice(0, 32)}.age`;
+  const name = `${String(slot).padStart(12, "0")}-${manifest.timestamp_ms}-${Date.now()}-0-1-${sha256(base).slice(0, 32)}.age`;
   await writeFile(path.join(folder, "base", name), base);
   return `${timeline}/base/${name}`;
 }
@@ -43,8 +50,11 @@ for (const format of [7, 14, 20]) {
     t.after(() => rm(fixture, { recursive: true }));
     execFileSync("tar", ["-xzf", path.join(FIXTURES, `state${format}-log2.tar.gz`), "-C", fixture]);
     const backup = path.join(fixture, "backup");
-    const prepare = (cluster) =>
-      cluster.ctl("restore", backup, "--replicas", "1", "--port", String(cluster.port));
+    let firstSlot;
+    const prepare = async (cluster) => {
+      const options = ["--keep-access", "--replicas", "1", "--port", String(cluster.port)];
+      firstSlot = Number(/first slot (\d+)/.exec(await cluster.ctl("restore", backup, ...options))[1]);
+    };
     const team = await Team.start({ t, owner: null, prepare });
     const { people } = JSON.parse(await readFile(path.join(fixture, "seen.json")));
     const anna = await team.withToken(people[0].token);
@@ -56,7 +66,7 @@ for (const format of [7, 14, 20]) {
       return /archived_slot\D+[1-9]/.test(log) && log.includes("window_ms");
     });
     await archive.stop();
-    const base = await replaceBase(archive, backup);
+    const base = await replaceBase(archive, backup, firstSlot - 1);
     archive.start();
     const general = await anna.room("general");
     const file = await anna.upload("new.txt", Buffer.from("new"));

@@ -36,7 +36,12 @@ async function metric(name) {
 }
 
 test("lags from the start if the bucket is unreachable", async () => {
-  assert.deepEqual(await backups(), { last_backup_ms: null, restore_tested_ms: null, archive: null });
+  assert.deepEqual(await backups(), {
+    last_backup_ms: null,
+    off_site_ms: null,
+    restore_tested_ms: null,
+    archive: null,
+  });
   const env = {
     // An unused port in this cluster's range.
     AWS_ENDPOINT_URL: `http://127.0.0.1:${cluster.port + 16}`,

@@ -39,6 +39,7 @@ test("a waiting direct message does not reach whoever starts the next conversati
   await openDirect(ben, "not in the backup");
   await ann.enter("dan");
   await ann.enter("ben");
+  const withBen = ann.page.url();
 
   await cluster.ctl("down");
   await ann.page.context().setOffline(true);
@@ -62,5 +63,6 @@ test("a waiting direct message does not reach whoever starts the next conversati
   await ann.send("for cat");
   await expect.poll(() => directTexts(cat)).toEqual(["from cat", "for cat"]);
   // Its conversation is gone, but she can still copy it.
-  await expect(ann.page.getByText("for ben")).toBeVisible();
+  await ann.page.goto(withBen);
+  await expect(ann.id("unsent-text")).toHaveText("for ben");
 });

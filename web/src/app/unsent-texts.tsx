@@ -1,4 +1,4 @@
-// The drafts for a room that the user is not in, to read and to copy.
+// The drafts and unsent messages for a room that the user is not in, to read and to copy.
 
 import { useState } from "preact/hooks";
 
@@ -12,7 +12,8 @@ import { useWorkspace } from "../ui/use-workspace.ts";
 import "./unsent-texts.css";
 
 export function UnsentTexts({ room }: { room: RoomId }) {
-  const { drafts } = useWorkspace().storage;
+  const { storage, outbox } = useWorkspace();
+  const { drafts } = storage;
   const [found] = useState(() => {
     const threads = [...drafts.replies.peek()].filter((thread) => thread.startsWith(`${room}.`));
     const edited = editing.peek();
@@ -22,19 +23,22 @@ export function UnsentTexts({ room }: { room: RoomId }) {
       ...(edited?.room === room ? [`${room}.${edited.seq}.edit`] : []),
     ].map((place) => drafts.open(place));
   });
-  return found
-    .filter(({ text }) => text.value !== "")
+  const messages = outbox.value
+    .filter(({ stored, seq }) => stored.room === room && seq === undefined)
+    .map(({ stored }) => ({ key: stored.cid, text: stored.body }));
+  return [...messages, ...found.map(({ key, text }) => ({ key, text: text.value }))]
+    .filter(({ text }) => text !== "")
     .map(({ key, text }) => (
       <figure key={key} class="unsent-text">
         <figcaption>{panelWords.value.lostRoom.draft}</figcaption>
-        <blockquote dir={directionOf(text.value ?? "")} data-testid="unsent-text">
-          {text.value}
+        <blockquote dir={directionOf(text)} data-testid="unsent-text">
+          {text}
         </blockquote>
         <button
           type="button"
           class="button"
           data-testid="copy-unsent-text"
-          onClick={() => void copy(text.value)}
+          onClick={() => void copy(text)}
         >
           {words.value.failed.copy}
         </button>

@@ -11,6 +11,7 @@ mod in_place;
 pub(crate) mod new_cluster;
 mod prepared;
 mod sources;
+mod space;
 mod undone;
 
 use std::process::ExitCode;
@@ -55,6 +56,9 @@ async fn into_new_directories(args: &RestoreArgs, output: &mut Output) -> anyhow
         args.confirm(output).await?;
     }
     let mut new = NewCluster::new(&args.new, &prepared.old)?;
+    if let Some(data) = &args.new.data {
+        space::fit(&mut prepared.source, data, new.replicas())?;
+    }
     // Compose and Kubernetes go on archiving by themselves. A new data directory may well be a test copy.
     let replaces = args.new.data.is_none() && !args.test_copy;
     prepared.source.changes.replaces = replaces.then(|| prepared.cluster.to_string());

@@ -2,13 +2,12 @@
 //!
 //! Must hold: before the operator has confirmed, nothing changes, and only a server that does not work is stopped.
 
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
-use archive::{Access, CONTENT_DIRECTORY, Source};
+use archive::Access;
 use cluster_client::args::{ClusterArgs, DataArgs};
-use cluster_client::backup::{daily, disk};
+use cluster_client::backup::daily;
 use cluster_client::local::plan::{Plan, REPLICAS_MAX};
 use cluster_client::local::roster;
 use cluster_client::local::server_file::Local;
@@ -16,20 +15,16 @@ use cluster_client::local::settings::{ARCHIVE_TO, COPY_TO};
 use cluster_client::local::state::{Lock, State, elsewhere};
 use cluster_client::status::view::View;
 use cluster_client::status::{Services, collect};
-use cluster_client::terminal::{Output, bytes};
+use cluster_client::terminal::Output;
 use supervisor::replace;
 
 use super::args::{RecoveryArgs, RestoreArgs};
-use super::from_replica;
 use super::new_cluster::{NewCluster, NewClusterArgs};
 use super::prepared::{self, Prepared};
 use super::sources::{self, Found, Kind};
-use crate::backup::size::bytes_below;
+use super::{from_replica, space};
 use crate::interrupt::interruptible;
 use crate::package;
-
-/// The space that an empty log reserves.
-const LOG_BYTES: u64 = 17 << 20;
 
 pub(super) async fn run(
     args: &RestoreArgs,
@@ -144,7 +139,7 @@ impl Server<'_> {
             .is_some_and(|(cluster, slot)| cluster == prepared.cluster && slot <= prepared.slot());
         let (old, given) = (self.plan.as_ref(), &args.new);
         let plan = Plan::new(given.port, given.base_port, given.replicas, None, old);
-        self.fit_on_disk(&mut prepared.source, plan.replicas.into())?;
+        space::fit(&mut prepared.source, self.data, plan.replicas.into())?;
         if !has_quorum {
             self.stop(output).await?;
             self.add_local_revocations(&mut prepared, args, false)?;
@@ -192,33 +187,6 @@ impl Server<'_> {
 
     fn states(&self) -> impl Iterator<Item = PathBuf> {
         self.replicas().map(|directory| directory.join("state.db"))
-    }
-
-    /// A server that had one replica may lack the space for a copy of the files in each of three.
-    fn fit_on_disk(&self, source: &mut Source, replicas: u64) -> anyhow::Result<()> {
-        let absolute = std::path::absolute(self.data)?;
-        let existing = absolute
-            .ancestors()
-            .find(|path| path.exists())
-            .unwrap_or(&absolute);
-        let Some((free, reserve)) = disk::free_and_reserve(existing) else {
-            return Ok(());
-        };
-        let files = bytes_below(&source.files.join(CONTENT_DIRECTORY)).unwrap_or(0);
-        // A state is copied once more while it is prepared, and gets a search index.
-        let states = (replicas + 1) * (source.manifest.length + LOG_BYTES) + reserve;
-        source.shares_files = free < states + replicas * files;
-        let is_same_disk = source.files.metadata()?.dev() == existing.metadata()?.dev();
-        let needed = states + if is_same_disk { 0 } else { files };
-        ensure!(
-            free >= needed,
-            "the restored cluster needs {} beside the old one, but the disk with {} has {}: free some space, or \
-             enlarge it",
-            bytes(needed),
-            self.data.display(),
-            bytes(free)
-        );
-        Ok(())
     }
 
     async fn stop(&self, output: &mut Output) -> anyhow::Result<()> {

@@ -89,6 +89,10 @@ impl NewCluster {
         Self::new(args, &any).map(drop)
     }
 
+    pub(crate) fn replicas(&self) -> u64 {
+        self.plan.voters.len() as u64
+    }
+
     pub(crate) fn create(
         &self,
         mut source: Source,

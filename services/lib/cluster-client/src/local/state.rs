@@ -234,8 +234,11 @@ impl State {
 
     /// The processes that run, with their process ids. `data` must be absolute.
     pub fn running(&self, data: &Path) -> Vec<Process> {
+        // Only the roster says whether there is one.
+        let archiver = Process::from(PlannedProcess::archiver());
         let process = |(name, pid)| {
-            let found = self.processes.iter().find(|one| one.name == name)?;
+            let mut known = self.processes.iter().chain([&archiver]);
+            let found = known.find(|one| one.name == name)?;
             Some(Process {
                 pid: Some(pid),
                 ..found.clone()

@@ -2,6 +2,8 @@
 //!
 //! Must hold: nothing here grants access. What a later state has added, such as a new password, may be an intruder's.
 
+use std::collections::HashSet;
+
 use paxos::ids::{Slot, Timestamp};
 use proto::v1::{
     AuditAction, AuditRecord, BotState, Factors, HourlyLimits, RemovedEvent, TeamChanges,
@@ -24,10 +26,6 @@ use crate::storage::cache::Cache;
 use crate::storage::sql::Sql as _;
 use crate::storage::statements::HotStatements;
 use crate::storage::{clock, encoded};
-
-/// These users stay deactivated. They keep their sign-in methods, so that an admin can undo a wrong erasure.
-const ERASED: &str =
-    "SELECT user FROM later.erased_accounts JOIN main.accounts ON id = user AND role <> 6";
 
 /// For a state whose later revocations are unknown. Integrations cannot sign in again, so they are suspended until an
 /// admin adopts the bot or reactivates the webhook's account.
@@ -84,14 +82,73 @@ pub(super) fn repeat(
         CommandError::Storage(error) => error,
         CommandError::Refused(why) => StorageError::Damaged(format!("cannot revoke: {why:?}")),
     })?;
-    context.repeat_sign_outs()?;
-    context.repeat_sign_in_changes(later)?;
-    context.repeat_removals(later, restored)?;
+    let entries = audit_entries(later, restored)?;
+    let erased = erased_unchanged(connection, &entries)?;
+    context.repeat_sign_outs(&erased)?;
+    context.repeat_sign_in_changes(later, &erased)?;
+    context.repeat_removals(later, &entries)?;
     repeat_restrictions(connection, later)?;
     let last = context.slot;
     drop(context);
     cache.flush(connection)?;
     Ok(last)
+}
+
+/// The entries after the slot `restored`, each with its author.
+fn audit_entries(later: &Connection, restored: Slot) -> rusqlite::Result<Vec<(u64, AuditRecord)>> {
+    let entries = later.rows(
+        "SELECT author, record FROM audit WHERE id > ?1",
+        params![EventId::last_of(restored).to_sql()],
+        |row| Ok(Some(from_sql(row.get(0)?)).zip(encoded::decode(row.get_ref(1)?).ok())),
+    )?;
+    Ok(entries.into_iter().flatten().collect())
+}
+
+/// The erased users who did not change how they sign in before, as an SQL list. They stay deactivated, but keep their
+/// sign-in methods, so that an admin can undo a wrong erasure.
+fn erased_unchanged(
+    connection: &Connection,
+    entries: &[(u64, AuditRecord)],
+) -> rusqlite::Result<String> {
+    use AuditAction::{
+        AccessRevoked, AddressChanged, PasswordChanged, PasswordLinkCreated, PasswordLinkUsed,
+        PasswordReset, ProviderUnlinked, RecoveryCodesReplaced, SecondFactorAdded,
+        SecondFactorCleared, SecondFactorRemoved,
+    };
+    let changed: HashSet<u64> = entries
+        .iter()
+        .filter(|(_, record)| {
+            matches!(
+                record.action(),
+                AccessRevoked
+                    | AddressChanged
+                    | PasswordChanged
+                    | PasswordLinkCreated
+                    | PasswordLinkUsed
+                    | PasswordReset
+                    | ProviderUnlinked
+                    | RecoveryCodesReplaced
+                    | SecondFactorAdded
+                    | SecondFactorCleared
+                    | SecondFactorRemoved
+            )
+        })
+        .map(|(author, record)| {
+            if record.user == 0 {
+                *author
+            } else {
+                record.user
+            }
+        })
+        .collect();
+    let query =
+        "SELECT user FROM later.erased_accounts JOIN main.accounts ON id = user AND role <> 6";
+    let erased = ids::<1>(connection, query)?.concat().into_iter();
+    let unchanged = erased.filter(|user| !changed.contains(user));
+    Ok(unchanged
+        .map(|user| user.to_string())
+        .collect::<Vec<_>>()
+        .join(","))
 }
 
 fn ids<const N: usize>(connection: &Connection, query: &str) -> rusqlite::Result<Vec<[u64; N]>> {
@@ -126,7 +183,7 @@ impl Context<'_> {
         Ok(())
     }
 
-    fn repeat_sign_outs(&mut self) -> Result<(), StorageError> {
+    fn repeat_sign_outs(&mut self, erased: &str) -> Result<(), StorageError> {
         let query = "SELECT user, token_hash FROM main.sessions
              WHERE token_hash NOT IN (SELECT token_hash FROM later.sessions)";
         let ended: Vec<(i64, Vec<u8>)> = self
@@ -151,7 +208,7 @@ impl Context<'_> {
             ("tickets", "user, hashes"),
         ] {
             self.connection.execute_batch(&format!(
-                "DELETE FROM main.{table} WHERE ({columns}) NOT IN (SELECT {columns} FROM later.{table}) AND user NOT IN ({ERASED})"
+                "DELETE FROM main.{table} WHERE ({columns}) NOT IN (SELECT {columns} FROM later.{table}) AND user NOT IN ({erased})"
             ))?;
         }
         // The provider accepts only the newest refresh token.
@@ -172,11 +229,15 @@ impl Context<'_> {
 
     /// A password ends if it was changed, or if it would now work without the second factor that guards it in one of
     /// the states.
-    fn repeat_sign_in_changes(&mut self, later: &Connection) -> Result<(), StorageError> {
+    fn repeat_sign_in_changes(
+        &mut self,
+        later: &Connection,
+        erased: &str,
+    ) -> Result<(), StorageError> {
         let query = "SELECT a.id, a.password <> b.password FROM main.accounts a JOIN later.accounts b USING (id)";
         for [user, is_changed] in ids(
             self.connection,
-            &format!("{query} WHERE id NOT IN ({ERASED})"),
+            &format!("{query} WHERE id NOT IN ({erased})"),
         )? {
             let user = UserId(user);
             let (old, new) = (
@@ -201,7 +262,11 @@ impl Context<'_> {
     }
 
     /// Deleting a room or a group, or erasing an account, also ends memberships. A restore is meant to undo that.
-    fn repeat_removals(&mut self, later: &Connection, restored: Slot) -> Result<(), StorageError> {
+    fn repeat_removals(
+        &mut self,
+        later: &Connection,
+        entries: &[(u64, AuditRecord)],
+    ) -> Result<(), StorageError> {
         let query = "SELECT a.id FROM main.rooms a JOIN later.rooms b USING (id)
              WHERE a.kind = 1 AND b.kind = 2 AND b.name_folded NOT LIKE '+!%'";
         let mut private: Vec<u64> = ids::<1>(self.connection, query)?.concat();
@@ -212,13 +277,8 @@ impl Context<'_> {
                AND NOT EXISTS (SELECT 1 FROM later.members WHERE room = m.room AND user = m.user)";
         let mut removed: Vec<[u64; 2]> = ids(self.connection, query)?;
         // Only the audit log knows what happened to a room before it was deleted.
-        let entries: Vec<Option<AuditRecord>> = later.rows(
-            "SELECT record FROM audit WHERE id > ?1",
-            params![EventId::last_of(restored).to_sql()],
-            |row| Ok(encoded::decode(row.get_ref(0)?).ok()),
-        )?;
         let is_deleted = "SELECT 1 FROM rooms WHERE id = ?1 AND name_folded LIKE '+!%'";
-        for record in entries.into_iter().flatten() {
+        for (_, record) in entries {
             match record.action() {
                 _ if !later.exists(is_deleted, [RoomId(record.room)])? => {}
                 AuditAction::MemberRemoved => removed.push([record.room, record.user]),
