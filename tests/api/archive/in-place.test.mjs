@@ -158,7 +158,7 @@ test("an erased account gets its password back, unless the user had changed it",
   await team.run("backup", backup).output();
   await users[1].ok("POST", "/me/password", { current: PASSWORD, password: `new ${PASSWORD}` });
   for (const { id } of users) await owner.ok("POST", `/people/${id}/erase`, { messages: true });
-  await team.run("restore", backup, "--yes").output();
+  await team.run("restore", backup, ...key, "--yes").output();
   for (const { id } of users) await owner.ok("PATCH", `/people/${id}`, { active: true });
   assert.equal(await team.visitor().signIn("Ida", PASSWORD), "signed_in");
   assert.notEqual(await team.visitor().signIn("Eve", PASSWORD), "signed_in");

@@ -15,6 +15,18 @@ import { Archive } from "./archive.mjs";
 const FIXTURES = path.join(import.meta.dirname, "../../scenarios/fixtures");
 const sha256 = (content) => createHash("sha256").update(content).digest("hex");
 
+// Node.js 20 has no SQLite. The row's checksum is that of `storage/checksum.rs`.
+const SET_SLOT = `
+import sqlite3, struct, sys, zlib
+state, slot = sqlite3.connect(sys.argv[1]), int(sys.argv[2])
+number = lambda value: struct.pack("<Bq", 1, value)
+blob = lambda value: struct.pack("<Bq", 3, len(value)) + value
+chain, time = state.execute("SELECT chain, timestamp FROM applied").fetchone()
+[crc] = struct.unpack("i", struct.pack("I", zlib.crc32(number(slot) + blob(chain) + number(time) + bytes(1))))
+state.execute("UPDATE applied SET slot = ?, configuration = NULL, crc = ?", (slot, crc))
+state.commit()
+state.close()`;
+
 /**
  * Makes a release's backup the archive's only base backup. Its database stays as the release wrote it, except for the
  * `slot`, because the restore has skipped some.
@@ -22,9 +34,7 @@ const sha256 = (content) => createHash("sha256").update(content).digest("hex");
 async function replaceBase(archive, backup, slot) {
   const [timeline] = (await archive.names())[0].split("/");
   const state = path.join(backup, "state.db");
-  const script =
-    "import sqlite3, sys; c = sqlite3.connect(sys.argv[1]); c.execute(sys.argv[2]); c.commit(); c.close()";
-  execFileSync("python3", ["-c", script, state, `UPDATE applied SET slot = ${slot}`]);
+  execFileSync("python3", ["-c", SET_SLOT, state, String(slot)]);
   const written = JSON.parse(await readFile(path.join(backup, "backup.json")));
   const manifest = { ...written, slot, sha256: sha256(await readFile(state)) };
   const json = JSON.stringify({ ...manifest, cluster_id: timeline.slice(0, 36) });
