@@ -182,7 +182,10 @@ def uses_every_value():
         "gateway": {**service, "service": {"type": "LoadBalancer"}, "settings": {"public_tls": "/mine"}},
         "replica": {**service, "storage": storage},
         "membership": service,
-        "backups": {**own, "s3": {"url": "s3://a/b", "endpoint": "http://minio.storage:9000", "unencrypted": True}},
+        "backups": {
+            **own,
+            "s3": {"url": "s3://a/b", "endpoint": "http://minio.storage:9000", "unencrypted": True},
+        },
     }
     objects = chart(values=values, namespace="1234")
     check.schemas("all values", objects)
@@ -228,7 +231,9 @@ def leaves_the_user_to_the_platform():
 
 def opens_the_port_of_the_bucket():
     for endpoint, port in (("", 443), ("http://minio", 80), ("https://[fd00::1]:9000/", 9000)):
-        objects = chart(values={"backups": {"recipients": KEYS, "s3": {"url": "s3://a/b", "endpoint": endpoint}}})
+        objects = chart(
+            values={"backups": {"recipients": KEYS, "s3": {"url": "s3://a/b", "endpoint": endpoint}}}
+        )
         (rule,) = objects["NetworkPolicy", "backup-bucket"]["spec"]["egress"]
         assert rule["ports"] == [{"protocol": "TCP", "port": port}], endpoint
 
@@ -249,7 +254,9 @@ def archives_with_the_backup_settings_while_backups_are_off():
         "tolerations": [{"key": "chat", "operator": "Exists"}],
         "serviceAccountName": "mine",
     }
-    objects = chart("--set=tls.source=none,archive.window=30d,archive.keepMonthly=0", values={**ARCHIVING, "backups": own})
+    objects = chart(
+        "--set=tls.source=none,archive.window=30d,archive.keepMonthly=0", values={**ARCHIVING, "backups": own}
+    )
     pod = pod_of(objects["Deployment", "archiver"])
     (container,) = pod["containers"]
     given = {one["name"]: one["value"] for one in container["env"]}

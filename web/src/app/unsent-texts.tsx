@@ -34,12 +34,7 @@ export function UnsentTexts({ room }: { room: RoomId }) {
         <blockquote dir={directionOf(text)} data-testid="unsent-text">
           {text}
         </blockquote>
-        <button
-          type="button"
-          class="button"
-          data-testid="copy-unsent-text"
-          onClick={() => void copy(text)}
-        >
+        <button type="button" class="button" data-testid="copy-unsent-text" onClick={() => void copy(text)}>
           {words.value.failed.copy}
         </button>
       </figure>
