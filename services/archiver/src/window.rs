@@ -34,7 +34,7 @@ impl Options {
     pub(crate) fn schedule(self, remembered: Option<(u64, u32)>, bases: &[BaseName]) -> Schedule {
         let (remembered_ms, monthly) = remembered.unzip();
         let is_default = self.window.is_none() && bases.is_empty();
-        let monthly = self.monthly.unwrap_or(match monthly {
+        let monthly = self.monthly.unwrap_or_else(|| match monthly {
             _ if self.shorten_to.is_some() => 0,
             None if is_default => DEFAULT_MONTHLY,
             monthly => monthly.unwrap_or(0),

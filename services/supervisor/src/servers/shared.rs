@@ -171,7 +171,7 @@ impl Shared {
                 .and_then(|peer| peer.report.as_ref());
             report.is_some_and(|report| report.archives)
         };
-        able.iter().find(archives).or(able.first()).cloned()
+        able.iter().find(archives).or_else(|| able.first()).cloned()
     }
 
     /// The host at which this server reaches `server`.

@@ -76,8 +76,8 @@ test("a restore lists what it undoes, records itself, and expects an archiver", 
   await archived(last);
 
   const { restored, output, owner } = await restore("--to-slot", String(point.slot));
-  assert.match(output, /undoes these audited changes.*\n.*\n\d+ +\S+ +Owner +deactivated +Ben\n/);
-  assert.match(output, /IDs .* will be assigned again/);
+  assert.match(output, /audited changes came later.*\n.*\n\d+ +\S+ +Owner +deactivated +Ben\n/);
+  assert.match(output, /stays revoked/);
   assert.ok(output.includes(`--archive-to ${location} --recipient ${recipient}`), output);
   const [entry] = (await owner.ok("GET", "/audit")).entries;
   const { ts } = (await owner.messages(room)).at(-1);

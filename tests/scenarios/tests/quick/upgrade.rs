@@ -77,6 +77,7 @@ async fn restores(directory: TempDir, mut seen: Seen) -> Result<()> {
     let backup = directory.path().join(upgrade::BACKUP);
     let manifest: Value = serde_json::from_slice(&std::fs::read(backup.join("backup.json"))?)?;
     people::forget_after(&mut seen, manifest["slot"].as_u64().context("a slot")?);
+    people::forget_missing_audit_entry(&mut seen, &backup)?;
     seen.expect_audit_entry("cluster_restored");
     let mut cluster = Cluster::start_from(restore(&backup).await?, 1).await?;
     let _outside = uses_everything(&mut cluster, &seen).await?;

@@ -1,5 +1,7 @@
 //! The people of a fixture come back: they see what they saw, sign in and write.
 
+use std::path::Path;
+
 use anyhow::{Context, Result, ensure};
 use scenarios::upgrade::{self, Person, Seen, says_all};
 use scenarios::{Client, Reply};
@@ -31,6 +33,23 @@ pub(super) fn forget_after(seen: &mut Seen, slot: u64) {
             !events.is_empty()
         });
     }
+}
+
+/// A follower can deliver the backup before it has applied the backup's own audit entry, which is recorded without an id.
+pub(super) fn forget_missing_audit_entry(seen: &mut Seen, backup: &Path) -> Result<()> {
+    for (path, then) in seen.people.iter_mut().flat_map(|one| &mut one.answers) {
+        if path.starts_with("/api/v1/audit")
+            && let Some(Value::Array(entries)) = then.get_mut("entries")
+            && entries.first().is_some_and(|entry| entry["id"].is_null())
+        {
+            let uri = format!("file:{}?immutable=1", backup.join("state.db").display());
+            let stored: i64 = rusqlite::Connection::open(uri)?.query_row("SELECT count(*) FROM audit", [], |row| row.get(0))?;
+            if usize::try_from(stored)? < entries.len() {
+                entries.remove(0);
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The stored sessions get the same answers, histories and files.
