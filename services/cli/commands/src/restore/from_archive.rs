@@ -35,7 +35,7 @@ pub(super) async fn prepare(
     let work = WorkDirectory::create(args.work.as_deref())?.outside(location)?;
     let mut recovery = Recovery {
         history,
-        identities: &identities,
+        identities,
         work: work.path(),
     };
     output.line(&format!("Replaying timeline {}.", history.timeline))?;

@@ -302,7 +302,7 @@ impl Server<'_> {
         let known = prepared
             .later
             .as_ref()
-            .map_or(prepared.slot(), |(_, slot)| *slot);
+            .map_or_else(|| prepared.slot(), |(_, slot)| *slot);
         if let Kind::Replica(survivor) = newest.kind
             && (newest.slot > known || newest.cluster != prepared.cluster)
         {

@@ -182,7 +182,7 @@ fn in_directory(directory: &Path) -> Vec<Found> {
 /// Orders the states of the cluster `own` first, or else those of the most recent cluster.
 pub(super) fn newest_first(mut found: Vec<Found>, own: Option<Uuid>) -> Vec<Found> {
     let most_recent = found.iter().max_by_key(|one| one.time_ms);
-    let cluster = own.or(most_recent.map(|one| one.cluster));
+    let cluster = own.or_else(|| most_recent.map(|one| one.cluster));
     let archived = current_archive(&found).map(|(_, slot)| slot);
     found.sort_by_key(|one| {
         let (slot, rank) = match &one.kind {
