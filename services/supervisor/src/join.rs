@@ -194,8 +194,10 @@ async fn enter(
         listening_authority: listening.clone().unwrap_or_default(),
     };
     let response = tokio::select! {
-        response = Box::pin(ask_to_join(address, token.pin, request)) => response?,
+        // The port must be open before the request is sent.
+        biased;
         Err(error) = announce(&plan, &own), if listening.is_none() => return Err(error),
+        response = Box::pin(ask_to_join(address, token.pin, request)) => response?,
     };
     for name in &response.replaced {
         output.line(&format!("  replaced {name}, which did not respond"))?;

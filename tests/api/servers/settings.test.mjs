@@ -104,7 +104,9 @@ test("a backup uses the stored keys, and its restore has the settings but does n
   assert.ok(!(await readdir(backup)).includes("state.db"));
 
   const restored = await LoopbackServer.create("restored");
-  await restored.run("restore", backup, "--identity", key, "--port", String(restored.port)).output();
+  await restored
+    .run("restore", backup, "--identity", key, "--keep-access", "--port", String(restored.port))
+    .output();
   await restored.run("up").output();
   assert.equal(await sendsEmail(restored.client(ann)), true);
   assert.match(await settings(restored), /archive_to +- .*backup_recipients +age1/s);

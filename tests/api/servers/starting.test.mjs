@@ -102,7 +102,7 @@ test("a directory that has lost its replicas starts no empty cluster", async () 
   const server = await LoopbackServer.local("lost", { options: ONE });
   const ann = await server.signUpOwner("Ann");
   const rejects = async () => {
-    assert.match(await up(server).error(), /had a cluster.*restore a backup/);
+    assert.match(await up(server).error(), /had a cluster.*chatterbox restore/);
     assert.ok(!existsSync(path.join(server.data, "r1")));
   };
   const [replica, elsewhere] = ["r1", "unmounted"].map((name) => path.join(server.data, name));
