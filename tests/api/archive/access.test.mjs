@@ -12,6 +12,7 @@ const team = await Team.start();
 const { owner } = team;
 const archive = new Archive(team);
 archive.start();
+await archive.archived();
 
 // What exists at the restore point.
 const [ann, ben, cat] = [await team.signUp("Ann"), await team.signUp("Ben"), await team.signUp("Cat")];
