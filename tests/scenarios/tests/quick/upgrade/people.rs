@@ -43,7 +43,11 @@ pub(super) fn forget_missing_audit_entry(seen: &mut Seen, backup: &Path) -> Resu
             && entries.first().is_some_and(|entry| entry["id"].is_null())
         {
             let uri = format!("file:{}?immutable=1", backup.join("state.db").display());
-            let stored: i64 = rusqlite::Connection::open(uri)?.query_row("SELECT count(*) FROM audit", [], |row| row.get(0))?;
+            let stored: i64 = rusqlite::Connection::open(uri)?.query_row(
+                "SELECT count(*) FROM audit",
+                [],
+                |row| row.get(0),
+            )?;
             if usize::try_from(stored)? < entries.len() {
                 entries.remove(0);
             }
