@@ -84,7 +84,7 @@ pub(crate) enum Successor {
 }
 
 /// Adds the settings that the replicas in `data` have to those of `local`, as after a restore. If the domain shows that
-/// the original is running, this is a copy in any case. Returns what it is.
+/// the original is running, this is a copy in any case. Returns whether it replaces the original.
 pub(crate) async fn restore(
     data: &Path,
     local: &mut Local,

@@ -13,7 +13,7 @@ use crate::survivor::read_genesis;
 use crate::{Backup, Error, Manifest, PartialFiles, chunk_path};
 
 /// Makes a backup that the version of the replica in `directory` can restore. Its files are hard links if possible.
-/// Those that the replica does not have on its disk are listed as lost.
+/// Files that are missing from the replica's disk are listed as lost.
 ///
 /// # Errors
 /// When the replica is running or damaged; when a disk fails.

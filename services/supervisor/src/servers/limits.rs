@@ -42,7 +42,7 @@ pub(crate) const RENEWAL_INFO_AGE_MAX: Duration = Duration::from_hours(12);
 /// The shortest time between two requests for it, except for a short-lived certificate. After failures, it doubles
 /// up to about five hours.
 pub(crate) const RENEWAL_INFO_AGE_MIN: Duration = Duration::from_mins(10);
-/// A start has enough to do.
+/// Keeps the first backup from slowing down the start.
 pub(crate) const FIRST_BACKUP_AFTER: Duration = Duration::from_secs(60);
 /// How often a server checks whether its daily backup is due, and whether old ones must make room.
 pub(crate) const BACKUP_CHECK_INTERVAL: Duration = Duration::from_mins(10);

@@ -1,4 +1,4 @@
-//! Who can sign in to a restored cluster.
+//! Counts the accounts that can sign in to a restored cluster.
 
 use std::path::Path;
 
@@ -16,7 +16,7 @@ use crate::storage::sql::Sql as _;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Access {
     pub accounts: u64,
-    /// Those without a password, a passkey or a usable identity provider.
+    /// Accounts without a password, a passkey or a usable identity provider.
     pub without_sign_in: u64,
     pub owners_with_sign_in: u64,
 }
