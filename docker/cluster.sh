@@ -82,18 +82,21 @@ need() {
 
 # --- The trial --------------------------------------------------------------------------------
 
-# choose_trial EXPOSURE: sets `trial`. EXPOSURE says why other computers may reach the gateway, or is
+# choose_trial CLUSTER EXPOSURE: sets `trial`. EXPOSURE says why other computers may reach the gateway, or is
 # empty. A trial lets every request for the host name localhost sign up, and any client can send that name.
 choose_trial() {
     wanted=$(setting CHATTERBOX_TRIAL)
     trial=0
+    # A new shell must not open a cluster that its operator has closed.
+    closed=docker/.remembered/$1.closed
     case $wanted in
-        0 | false) ;;
+        0 | false) mkdir -p "${closed%/*}" && touch "$closed" ;;
         1 | true)
-            [ -z "$1" ] || fail "CHATTERBOX_TRIAL=$wanted would let strangers sign up, because $1. Unset CHATTERBOX_TRIAL"
+            [ -z "$2" ] || fail "CHATTERBOX_TRIAL=$wanted would let strangers sign up, because $2. Unset CHATTERBOX_TRIAL"
+            rm -f "$closed"
             trial=1
             ;;
-        "") [ -n "$1" ] || [ "$BUILD" = release ] || trial=1 ;;
+        "") [ -n "$2" ] || [ "$BUILD" = release ] || [ -f "$closed" ] || trial=1 ;;
         *) fail "CHATTERBOX_TRIAL is '$wanted'; it must be 0 or 1" ;;
     esac
 }
@@ -252,7 +255,8 @@ wait_healthy() {
 refuse_lost_volumes() {
     volumes=$(docker volume ls -q)
     print "$volumes" | grep -q -x -e "${PROJECT}_membership" -e "${PROJECT}_started" || return 0
-    print "$volumes" | grep -q -x -e "${PROJECT}_replica-[0-9]*" -e "${PROJECT}_standby" ||
+    # The standby's volume does not count: Compose v1 creates it even if there is no standby.
+    print "$volumes" | grep -q -x "${PROJECT}_replica-[0-9]*" ||
         fail "the Compose project $PROJECT had a cluster, but the volumes of all its replicas are missing.
   To restore a backup, see docs/operate/restore.md#docker-compose
   To start an empty cluster, first run: make down && docker volume rm --force ${PROJECT}_started ${PROJECT}_membership"
@@ -284,7 +288,7 @@ check_compose() {
     esac
     refuse_lost_volumes
     exposure=$(compose_exposure)
-    choose_trial "$exposure"
+    choose_trial "$PROJECT" "$exposure"
 }
 
 # running SERVICE: prints the id of its container.
@@ -358,7 +362,7 @@ check_local() {
         fail "build tools are missing. Install them, or install Docker so that 'make up' can build in a container"
     [ "$MODE" = local ] || [ -z "$PUBLISH$CERTIFICATE" ] ||
         fail "CHATTERBOX_PUBLISH and CHATTERBOX_CERTIFICATE need Docker Compose. To start without them: make up MODE=local"
-    choose_trial "$(local_exposure)"
+    choose_trial "local-${DATA##*/}" "$(local_exposure)"
     # With data, the port may belong to this very cluster.
     [ -d "$DATA" ] || node -e 'require("node:net").createServer().on("error", () => process.exit(1))
         .listen(Number(process.argv[1]), "127.0.0.1", () => process.exit(0))' -- "$PORT" 2>/dev/null ||

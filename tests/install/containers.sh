@@ -255,15 +255,25 @@ check_trial() {
     holds "$(MODE=compose COMPOSE_PROJECT_NAME=$PROJECT docker/cluster.sh demo)" "Open http://localhost:$PORT"
 }
 
-# Each start is closed although the one before was a trial. CARGO_PROFILE saves the release build.
+# up_with VARIABLE=VALUE…: CARGO_PROFILE saves the release build.
+up_with() {
+    CARGO_PROFILE=quick ${MAKE:-make} --no-print-directory up MODE=compose PORT="$PORT" COMPOSE_PROJECT_NAME="$PROJECT" "$@"
+}
+
+# Each start is closed although the one before was a trial. Leaving a variable out does not open it again.
 forget_trial() {
-    for variable in BUILD=release CHATTERBOX_TRIAL=0 CHATTERBOX_GATEWAY_TRUSTED_PROXIES=10.0.0.1; do
-        CARGO_PROFILE=quick ${MAKE:-make} --no-print-directory up MODE=compose PORT="$PORT" \
-            COMPOSE_PROJECT_NAME="$PROJECT" "$variable"
-        answers sign_up_closed locally
-        up "$PORT" "$PROJECT"
+    up_with BUILD=release
+    answers sign_up_closed locally
+    for variable in CHATTERBOX_TRIAL=0 CHATTERBOX_GATEWAY_TRUSTED_PROXIES=10.0.0.1; do
+        up_with CHATTERBOX_TRIAL=1
         answers member locally
+        up_with "$variable"
+        answers sign_up_closed locally
+        up_with
+        answers sign_up_closed locally
     done
+    up_with CHATTERBOX_GATEWAY_TRUSTED_PROXIES=
+    answers member locally
     CHATTERBOX_TRIAL=1 PORT=$PORT compose "$PROJECT" up -d --no-build
     curl -fsS --retry 30 --retry-all-errors --retry-delay 1 "http://127.0.0.1:$PORT/health/ready"
     answers sign_up_closed locally
