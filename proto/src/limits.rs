@@ -149,6 +149,10 @@ pub const IMPORT_KEYS_REQUESTED_MAX: usize = 1000;
 
 /// The source of an import or the hash of an export, in the audit log.
 pub const TRANSFER_DETAIL_CHARS_MAX: usize = 64;
+/// The people that an export can select, and the rooms.
+pub const EXPORT_SELECTED_MAX: usize = 100;
+/// The selection of an export, in the audit log. Both lists of ids fit.
+pub const SELECTION_DETAIL_CHARS_MAX: usize = 5000;
 
 /// A hundred years.
 pub const RETENTION_DAYS_MAX: u32 = 36_500;

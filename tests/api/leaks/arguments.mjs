@@ -174,6 +174,7 @@ const slack = ({ view, room, ts, file, author, team, scheduled }) => ({
 const SPECIAL = {
   "GET /people": ({ author }) => [{}, { ids: `${author.id}` }, { q: " " }, { page_size: 500 }],
   "GET /rooms": ({ room }) => [{}, { ids: `${room}` }],
+  "GET /export/messages": ({ room }) => [{ rooms: `${room}` }],
   "GET /legal-holds/rooms": ({ room, author }) => [{ after: room - 1 }, { person: author.id }],
   "GET /files/{id}": (scene) => [
     {},

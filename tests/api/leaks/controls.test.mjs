@@ -18,6 +18,7 @@ const VISIBLE = {
   "GET /admin/rooms": "name topic",
   "GET /apps/{id}/home": "view",
   "GET /export": "author blocks file filename message name reply topic",
+  "GET /export/messages": "author blocks file filename message name original reply topic",
   "GET /files/{id}": "file filename previewimage scheduledfile",
   "GET /files/{id}/{name}": "file filename",
   "GET /later": "draft message preview scheduled",

@@ -8,6 +8,7 @@ import { describe, test } from "node:test";
 
 import { until } from "../../support/waiting.mjs";
 import { ROUNDS } from "./losses.mjs";
+import { PERSONAL } from "./markers.mjs";
 import { phasesOf, probe } from "./probes.mjs";
 import { isAccepted } from "./readers.mjs";
 import { Scene } from "./scene.mjs";
@@ -135,6 +136,12 @@ async function play(t, { witnesses, change, losses }) {
 
   await probeAll(team, scenes);
   for (const { loss, markers } of scenes) {
+    if (loss.keptBy) {
+      const isKept = ({ reader, channel }) => reader === "session" && channel === loss.keptBy;
+      for (const kind of ["original", "message", "file"])
+        assert.ok(markers.has({ channel: loss.keptBy, kind }), `${loss.name}: "${kind}" was not kept`);
+      markers.sightings = markers.sightings.filter((one) => !isKept(one) || PERSONAL.includes(one.kind));
+    }
     const leaks = markers.report(loss.hidden);
     await t.test(loss.name, () => assert.ok(leaks.length === 0, `markers leaked:\n${leaks.join("\n")}`));
   }

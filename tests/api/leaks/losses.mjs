@@ -31,6 +31,7 @@ import { addProvider, advance, queueImport } from "./setup.mjs";
  *   The bot starts with every permission.
  * @property {string[]} hidden the kinds of markers that they must no longer get
  * @property {string} [shownBy] the operation that shows such a marker before the loss, if the history does not
+ * @property {string} [keptBy] the one channel through which the reader's session must still get the messages
  * @property {string} [role] of that person. An admin is also the creator of the webhook.
  * @property {boolean} [isOutsider] the person has access through the role, without being in the room
  * @property {boolean} [isPublic]
@@ -491,6 +492,29 @@ export const ROUNDS = [
         async lose(scene) {
           for (const seq of scene.messages) await scene.request({ t: "delete", seq }, scene.authorSocket);
           await scene.request({ t: "take_away", seq: scene.blocks.seq });
+        },
+      },
+      {
+        name: "deletion under a legal hold",
+        role: "owner",
+        readers: ALL,
+        hidden: [...MESSAGES, ...BLOCKS, ...PERSONAL],
+        keptBy: "GET /export/messages",
+        async lose(scene) {
+          await scene.team.owner.ok("PUT", `/legal-holds/rooms/${scene.room}`, { hold: true });
+          for (const seq of scene.messages) await scene.request({ t: "delete", seq }, scene.authorSocket);
+          await scene.request({ t: "take_away", seq: scene.blocks.seq });
+        },
+      },
+      {
+        name: "erasure of the author under a legal hold",
+        role: "admin",
+        readers: ALL,
+        hidden: [...MESSAGES, ...PERSONAL, "author"],
+        async lose(scene) {
+          await scene.team.owner.ok("PUT", `/legal-holds/rooms/${scene.room}`, { hold: true });
+          await scene.team.owner.ok("POST", `/people/${scene.author.id}/erase`, { messages: true });
+          await messagesExpired(scene);
         },
       },
       {

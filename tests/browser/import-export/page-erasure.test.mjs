@@ -74,7 +74,6 @@ test("an admin deletes the rooms of an account that was erased earlier, after a 
   await expect(olga.id("erase-keep")).toHaveCount(0);
   await olga.id("erase-purge").check();
   await expect(olga.id("erase-purge-warning")).toContainText("Other people's messages");
-  await expect(olga.id("erase-hold-hint")).toContainText("stay visible until the hold is lifted");
   await checkScreen(olga.page, "erase-rooms", SIZES);
   await olga.id("erase-confirm").click();
   await olga.id("open-audit").click();

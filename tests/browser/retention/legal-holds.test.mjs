@@ -1,10 +1,12 @@
-// An owner places and lifts legal holds on people, and on rooms that the owner is not in.
+// An owner places and lifts legal holds on people, and on rooms that the owner is not in, and exports what they cover.
 
+import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
+import { readZip } from "../../support/exports/archive.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
-import { closeDialog, importSlack, makeAdmin, SIZES } from "../src/import-export.mjs";
+import { closeDialog, downloaded, importSlack, makeAdmin, SIZES } from "../src/import-export.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -58,6 +60,29 @@ test("holds a person, and shows which conversations that covers", async () => {
   await checkScreen(olga.page, "legal-holds", SIZES);
 });
 
+test("exports the messages of a person in a room, and records the selection", async () => {
+  await olga.id("open-export").click();
+  await olga.id("export-add-person").click();
+  await choose("Hanna");
+  await olga.id("export-add-room").click();
+  await olga.id("hold-find-room").fill("merg");
+  await checkScreen(olga.page, "export-find-room", SIZES);
+  await olga.id("export-choose-room").click();
+  await olga.id("export-from").fill("2000-01-02");
+  await olga.id("export-to").fill("2000-01-01");
+  await olga.id("export-messages-start").click();
+  await olga.id("export-messages").getByText("The first day can't be after the last day.").waitFor();
+  await olga.id("export-to").fill("");
+  const { bytes } = await downloaded(olga, () => olga.id("export-messages-start").click());
+  await checkScreen(olga.page, "export-messages", SIZES);
+  const table = String((await readZip(bytes)).get("messages.csv"));
+  assert.deepEqual([table.includes("A secret"), table.includes("Another secret")], [true, false]);
+  await olga.id("open-audit").click();
+  await olga.id("audit-action").selectOption("messages_selected");
+  await expect(olga.id("audit-entry")).toHaveText([/Olga started an export of selected.*from=2000-01-02/]);
+  await olga.id("open-holds").click();
+});
+
 test("warns before it lifts a hold, and records every change", async () => {
   for (const [list, subject] of [
     ["held-people", "Hanna"],
@@ -84,4 +109,6 @@ test("an admin learns neither the room nor the person", async () => {
   await ben.id("open-audit").click();
   await ben.id("audit-action").selectOption("legal_hold_lifted");
   await expect(ben.id("audit-entry")).toHaveText([/Olga lifted the legal hold on a private room/]);
+  await ben.id("audit-action").selectOption("messages_selected");
+  await expect(ben.id("audit-entry")).toHaveText([/Olga started an export of selected messages(?!.*people=)/]);
 });

@@ -43,16 +43,17 @@ before(async () => {
   await expect(ben.message("An old question").getByTestId("thread-link")).toContainText("2 replies");
 });
 
-test("puts a room on hold", async () => {
+test("gives a room a longer period", async () => {
   await olga.id("open-retention").click();
   await expect(rule(olga, "Whole team")).toContainText("Keep forever");
   await olga.id("retention-room").selectOption({ label: "#contracts" });
   await olga.id("retention-add").click();
-  await olga.id("retention-hold").check();
+  await olga.id("retention-days").check();
+  await olga.id("retention-day-count").fill("3650");
   await olga.id("retention-preview").press("Enter");
   await expect(olga.id("retention-due")).toHaveText("No messages are old enough to be deleted yet.");
   await olga.id("retention-save").press("Enter");
-  await expect(rule(olga, "#contracts")).toContainText("Legal hold");
+  await expect(rule(olga, "#contracts")).toContainText("Delete after 3,650 days");
   await expect(olga.id("retention-rules")).toBeFocused();
   await checkScreen(olga.page, "retention", SIZES);
 });
@@ -113,7 +114,7 @@ test("the audit log and the list of jobs tell of it, and an admin only reads the
   await olga.id("audit-action").selectOption("retention_changed");
   await expect(olga.id("audit-entry")).toHaveText([
     /Olga set messages to be deleted after 30 days/,
-    /Olga put #contracts on legal hold/,
+    /Olga set messages in #contracts to be deleted after 3,650 days/,
   ]);
   await olga.id("open-delivery").click();
   await expect(olga.id("job-retention")).toContainText("Retention");
@@ -127,22 +128,7 @@ test("the audit log and the list of jobs tell of it, and an admin only reads the
   await expect(ben.id("retention-change").or(ben.id("retention-add"))).toHaveCount(0);
 });
 
-test("a new retention period keeps the hold of a room", async () => {
-  await olga.id("open-retention").click();
-  await rule(olga, "#contracts").getByTestId("retention-change").click();
-  await olga.id("retention-hold-stays").waitFor();
-  await olga.id("retention-days").check();
-  await olga.id("retention-day-count").fill("3650");
-  await olga.id("retention-preview").click();
-  await olga.id("retention-save").click();
-  await expect(rule(olga, "#contracts")).toContainText(/Legal hold.*After the hold: delete after 3,650 days/);
-});
-
 test("a room without its own rule follows the team again", async () => {
-  await olga.id("open-holds").click();
-  await olga.id("hold-lift").click();
-  await olga.id("confirm").click();
-  await expect(olga.id("hold-lift")).toHaveCount(0);
   await olga.id("open-retention").click();
   await rule(olga, "#contracts").getByTestId("retention-change").click();
   await olga.id("retention-none").check();

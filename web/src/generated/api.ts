@@ -176,7 +176,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "huddles_changed" | "bot_adopted" | "setup_link_created" | "exported_room" | "exported_audit" | "private_rooms_listed" | "backup_started" | "archive_started" | "log_read" | "server_joined" | "server_removed" | "replica_joined" | "replica_removed" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "access_suspended" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "huddles_changed" | "bot_adopted" | "setup_link_created" | "exported_room" | "messages_selected" | "exported_selection" | "exported_audit" | "private_rooms_listed" | "backup_started" | "archive_started" | "log_read" | "server_joined" | "server_removed" | "replica_joined" | "replica_removed" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "access_suspended" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -1189,7 +1189,7 @@ export interface components {
         EraseAccount: {
             /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description Also deletes the account's messages and files, except in rooms under legal hold. */
+            /** @description Also deletes the account's messages and files. */
             messages?: boolean;
             /** @description Also deletes the rooms, direct conversations and custom emoji that the account created, with  everyone's messages in those rooms. Not allowed for the caller's own account. */
             rooms?: boolean;
@@ -1499,6 +1499,8 @@ export interface components {
         };
         /** @description A room that an owner can put on legal hold, even without being a member. */
         HoldRoom: {
+            /** @description Whether the room is deleted. It is listed as long as a hold covers it. */
+            deleted?: boolean;
             /** @description Whether the room has a legal hold of its own. */
             hold: boolean;
             id: components["schemas"]["RoomId"];
@@ -3196,7 +3198,7 @@ export interface components {
             days: number;
             /** @description The number of messages older than the retention period. */
             due: number;
-            /** @description Whether the room is under legal hold, so that nothing in it expires. */
+            /** @description Whether the room is under legal hold, which keeps its expired messages for an export. */
             hold: boolean;
             id: components["schemas"]["RoomId"];
             /** @description The room name. For direct messages, the members' names. */

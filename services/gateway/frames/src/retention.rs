@@ -37,7 +37,7 @@ pub struct RoomRetention {
     pub name: String,
     /// The retention period in days. 0 uses the team's policy.
     pub days: u32,
-    /// Whether the room is under legal hold, so that nothing in it expires.
+    /// Whether the room is under legal hold, which keeps its expired messages for an export.
     pub hold: bool,
     /// The number of messages older than the retention period.
     pub due: u64,
@@ -72,7 +72,7 @@ pub struct SetRoomRetention {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct EraseAccount {
     pub cid: Cid,
-    /// Also deletes the account's messages and files, except in rooms under legal hold.
+    /// Also deletes the account's messages and files.
     #[serde(default)]
     pub messages: bool,
     /// Also deletes the rooms, direct conversations and custom emoji that the account created, with
@@ -133,4 +133,7 @@ pub struct HoldRoom {
     pub hold: bool,
     /// Whether a legal hold on a person covers the room.
     pub person_hold: bool,
+    /// Whether the room is deleted. It is listed as long as a hold covers it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub deleted: bool,
 }

@@ -7,7 +7,7 @@ pub fn quoted(cell: &str) -> String {
 }
 
 /// What a person wrote. An apostrophe keeps a spreadsheet from calculating. It is also needed after a
-/// semicolon: a German Excel begins a cell there.
+/// semicolon or a line break: a German Excel begins a cell there.
 pub fn text(written: &str) -> String {
     let mut safe = String::with_capacity(written.len());
     let mut begins = true;
@@ -16,7 +16,8 @@ pub fn text(written: &str) -> String {
         if begins && is_formula {
             safe.push('\'');
         }
-        begins = matches!(letter, ';' | ',' | '"' | '\t') || begins && letter.is_whitespace();
+        begins = matches!(letter, ';' | ',' | '"' | '\t' | '\n' | '\r')
+            || begins && letter.is_whitespace();
         safe.push(letter);
     }
     safe
@@ -36,6 +37,7 @@ mod tests {
             ("＝1", "'＝1"),
             (" =1", " '=1"),
             ("Ann;=1", "Ann;'=1"),
+            ("Ann\n=1", "Ann\n'=1"),
             ("Ann\"=1", "Ann\"'=1"),
         ] {
             assert_eq!(text(written), safe);

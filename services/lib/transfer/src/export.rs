@@ -1,4 +1,4 @@
-//! Writes the chat, a room or one person's data, as of one slot and while the chat goes on.
+//! Writes the chat, a room, selected messages or one person's data, as of one slot and while the chat goes on.
 //!
 //! Must hold: every room is read up to the head that it had in one outline. Only a deletion reaches back, because
 //! its text is gone.
@@ -9,11 +9,13 @@ mod markdown;
 mod messages;
 mod own;
 pub(crate) mod packer;
+mod selection;
 mod slugs;
 
 pub use bulk::{Exported, Team};
 pub use html::{room, room_for_operator};
 pub use own::Own;
+pub use selection::{Selected, Wanted};
 
 /// The `generator` of our exports.
 pub(crate) const GENERATOR: &str = "chatterbox";

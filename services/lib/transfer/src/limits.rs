@@ -42,3 +42,6 @@ pub(crate) const THREAD_LINE_BYTES_MAX: usize = VALUE_BYTES_MAX / 2;
 pub(crate) const EMBEDDED_PICTURE_BYTES_MAX: u64 = 2 << 20;
 /// A cluster without a majority for this long ends an import or an export.
 pub const OUTAGE_MAX: Duration = Duration::from_secs(120);
+
+/// In an export of selected messages, a room continues on another page after this much HTML.
+pub(crate) const HTML_PAGE_BYTES: usize = 2 << 20;

@@ -14,6 +14,7 @@ use rusqlite::Connection;
 
 use crate::features::administration::last_activity;
 use crate::features::cluster::nodes;
+use crate::features::retention::holds;
 use crate::features::sessions::revocation;
 use crate::features::{grant_sources, sign_in};
 use crate::model::applied::{Answer, AppliedEntry, Registered};
@@ -116,6 +117,7 @@ pub(crate) fn apply_entry(
                 Rule::RECORDED_REVOCATION,
                 Rule::DEPENDENT_GRANTS,
                 Rule::CONFIRMED_GRANTS,
+                Rule::HIDDEN_VERSIONS,
             ];
             if converting.into_iter().any(starts) && does_its_part()? {
                 if starts(Rule::UNICODE_FOLDING) {
@@ -131,6 +133,9 @@ pub(crate) fn apply_entry(
                     grant_sources::adopt_earlier_state(connection, rules)?;
                     // A bot whose admin has already left is suspended now.
                     team_changes.sessions = true;
+                }
+                if starts(Rule::HIDDEN_VERSIONS) {
+                    holds::resume_stopped_deletions(connection)?;
                 }
                 if starts(Rule::CONFIRMED_GRANTS) {
                     sign_in::confirmations::adopt_earlier_state(connection, timestamp.0)?;

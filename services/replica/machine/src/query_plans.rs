@@ -305,6 +305,16 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "one page of the events in which an import looks for deleted messages",
     ),
     (
+        "SELECT 1 FROM held_accounts UNION",
+        "SCAN held_accounts",
+        "takes the first row",
+    ),
+    (
+        "SELECT min(seq), max(seq) FROM (",
+        "topics_by_room",
+        "an export reads the topics of a room once",
+    ),
+    (
         "SELECT 1 FROM room_retention",
         "SCAN room_retention",
         "up to the first room with a time, past those that are only on hold",

@@ -9,6 +9,7 @@ pub(crate) mod authorization;
 pub(crate) mod blocking;
 pub(crate) mod context;
 pub(crate) mod events;
+pub(crate) mod holds;
 pub(crate) mod hourly_limits;
 pub(crate) mod job_lease;
 pub(crate) mod reader;

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { readZip } from "../../../support/exports/archive.mjs";
 import { MattermostExport } from "../../../support/exports/mattermost.mjs";
 import { SlackExport } from "../../../support/exports/slack.mjs";
 import { importAndCheck, runExport, runImport } from "../../../support/exports/steps.mjs";
@@ -129,18 +130,17 @@ test("text that was removed here does not return in another part of its message"
   assert.equal(await initialsIn("shifting"), "ax");
 });
 
-test("a legal hold postpones updates, including the new parts of a long message", async () => {
+test("a legal hold lets an import update texts, and keeps the earlier ones", async () => {
   const slack = new SlackExport("held");
   const author = slack.user("Holden");
   const room = slack.channel("held-texts", [author]);
   const [first, second] = ["a", "b"].map((letters) => slack.post(room, author, longText(letters)));
   await runImport(team, slack);
-  const policy = `/rooms/${(await owner.room("held-texts")).id}/retention`;
-  await owner.ok("PUT", policy, { days: 0, hold: true });
+  const { id } = await owner.room("held-texts");
+  await owner.ok("PUT", `/legal-holds/rooms/${id}`, { hold: true });
   [first.text, second.text] = ["x", "yz"].map(longText);
-  assert.equal((await importAndCheck(team, slack)).updated_texts, 0);
-  assert.equal(await initialsIn("held-texts"), "ab");
-  await owner.ok("PUT", policy, { days: 0, hold: false });
   await importAndCheck(team, slack);
   assert.equal(await initialsIn("held-texts"), "xyz");
+  const zip = await readZip((await owner.send("GET", `/export/messages?rooms=${id}`)).bytes);
+  assert.match(String(zip.get("messages.csv")), /"sent",.*"true","a.*"replaced",.*"false","x/s);
 });

@@ -70,7 +70,8 @@ pub(super) async fn start_huddle(base: &str, people: &[(Client, Account)]) -> Re
     Ok(())
 }
 
-/// Ben blocks `stranger` and hides their conversation, and the owner puts Ben under legal hold.
+/// Ben blocks `stranger` and hides their conversation, and the owner puts Ben under legal hold, which keeps the
+/// message that he then deletes.
 pub(super) async fn restrict(
     base: &str,
     people: &[(Client, Account)],
@@ -92,6 +93,10 @@ pub(super) async fn restrict(
     ] {
         ask(base, token, "PUT", &path, json!({field: true})).await?;
     }
+    let seq = post(base, ben, json!({"body": "A regrettable remark"})).await?;
+    socket
+        .change(json!({"t": "delete", "room": 1, "seq": seq}))
+        .await?;
     Ok(())
 }
 

@@ -38,6 +38,8 @@ pub(crate) enum Goal {
     Expired,
     /// A step has deleted a room of an erased account.
     Purged,
+    /// A text was removed under a legal hold, and exported afterwards.
+    Hidden,
     /// The queries have run on a state with packed events.
     Packed,
     FindingAccepted,
@@ -74,6 +76,7 @@ impl Coverage {
             Goal::LeaseTakenOver,
             Goal::Expired,
             Goal::Purged,
+            Goal::Hidden,
             Goal::Packed,
             Goal::FindingAccepted,
             Goal::SkippedStepRefused,

@@ -20,7 +20,8 @@
 //! | `second-factor` | An account with a second factor gets no session without it. |
 //! | `as-granted` | Each person has the role and the state that accepted commands gave; no provider demotes an owner. |
 //! | `key-once` | An imported message is stored once. |
-//! | `as-due` | Retention and erasure delete what is due, and nothing that is on hold. |
+//! | `as-due` | Retention and erasure delete exactly what is due. |
+//! | `preserved` | An owner can export everything that a legal hold covers, whatever commands follow. |
 //! | `unread` | A room's unread count matches its messages. |
 //! | `erased` | An erased account keeps no personal details. |
 //!

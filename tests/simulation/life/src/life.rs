@@ -10,6 +10,7 @@ use proto::v1::command::Body;
 use proto::v1::{Batch, ExpireMessages};
 
 use crate::coverage::{Coverage, Goal};
+use crate::oracle::preserved::{self, Preserved};
 use crate::oracle::retries::Answers;
 use crate::oracle::{accepted, commands, history, queries, sign_in};
 use crate::origin::Origin;
@@ -29,6 +30,7 @@ pub(crate) struct Life {
     pub(crate) replica: Replica,
     pub(crate) team: Team,
     answers: Answers,
+    preserved: Preserved,
     coverage: Coverage,
 }
 
@@ -45,6 +47,7 @@ impl Life {
             replica,
             team,
             answers: Answers::default(),
+            preserved: Preserved::default(),
             coverage,
         })
     }
@@ -60,6 +63,7 @@ impl Life {
             Step::Propose(proposal) => self.propose(proposal)?,
             Step::Inspect { seed } => {
                 queries::inspect(&mut self.replica, &self.team, &mut self.coverage, *seed)?;
+                self.check_preserved()?;
             }
             Step::CheckForDamage => self.replica.check_for_damage()?,
             Step::Restart => self.replica = self.replica.restart()?,
@@ -74,6 +78,7 @@ impl Life {
     }
 
     pub(crate) fn end(mut self) -> Checked<Report> {
+        self.check_preserved()?;
         let digest = self.replica.digest()?;
         Ok(Report {
             digest,
@@ -94,13 +99,27 @@ impl Life {
         let applied = self.replica.append(kind, proposal.at_ms, payload)?;
         if let Content::Batch(batch) = &proposal.content {
             self.judge(batch, &applied)?;
+            self.preserved.learn(&self.team, batch, &applied.effects);
         }
         self.team.learn_effects(&applied.effects);
         if let Content::Batch(batch) = &proposal.content {
             self.follow_purges(batch)?;
+            if preserved::changes_holds(batch) {
+                self.check_preserved()?;
+            }
         }
         if proposal.commits {
             self.replica.commit()?;
+        }
+        Ok(())
+    }
+
+    fn check_preserved(&mut self) -> Checked {
+        if self
+            .preserved
+            .check(&self.team, &mut self.replica.reader()?)?
+        {
+            self.coverage.reach(Goal::Hidden);
         }
         Ok(())
     }

@@ -3,8 +3,9 @@
 use proto::v1::command::Body;
 use proto::v1::proof::First;
 use proto::v1::{
-    Batch, Command, CreateAccount, CreateHook, CreateRoom, DeleteHook, ExpireMessages, Nonce,
-    PostMessage, Proof, Role, SetPassword, SetRole, StartSession,
+    Batch, Command, CreateAccount, CreateHook, CreateRoom, DeleteHook, DeleteMessage,
+    ExpireMessages, Nonce, PostMessage, Proof, Role, SetPassword, SetRetention, SetRole,
+    StartSession,
 };
 
 use crate::life::Life;
@@ -145,6 +146,32 @@ fn reports_a_wrong_count_a_missed_expiry_and_what_remains_of_an_erased_account()
     assert_eq!(violated_with(|_| {}, &much_later), None);
     let has_rule = |life: &mut Life| life.team.history.rules.entry(0).or_default().days = 1;
     assert_eq!(violated_with(has_rule, &much_later), Some("as-due"));
+}
+
+#[test]
+fn reports_that_the_rules_of_1_1_lose_a_message_under_a_hold() {
+    let hold = SetRetention {
+        room: 2,
+        hold: true,
+        ..Default::default()
+    };
+    let delete = DeleteMessage { room: 2, seq: 3 };
+    for (version, violated) in [(14, Some("preserved")), (15, None)] {
+        let commands = vec![sign_up(1), create_private_room(2), post(3, 2)];
+        let mut life =
+            Life::after(Origin::Empty, &[batch_of_version(version, 1024, commands)]).unwrap();
+        life.team.version = 15;
+        let steps = [
+            batch_of_version(version, 1025, vec![command(4, 1, Body::SetRetention(hold))]),
+            batch_of_version(
+                version,
+                1026,
+                vec![command(5, 1, Body::DeleteMessage(delete))],
+            ),
+        ];
+        let ended = steps.iter().try_fold(life, Life::take).and_then(Life::end);
+        assert_eq!(ended.err().map(|violation| violation.invariant), violated);
+    }
 }
 
 #[test]

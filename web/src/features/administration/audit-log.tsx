@@ -95,6 +95,9 @@ function Entry({ entry }: { entry: AuditEntry }) {
       {entry.action === "bot_permissions_changed" && (
         <span class="hint audit-reason">{describePermissions(entry.detail?.split(" "))}</span>
       )}
+      {entry.action === "messages_selected" && entry.detail && (
+        <span class="hint audit-reason">{entry.detail}</span>
+      )}
       {entry.action === "bot_urls_changed" && entry.detail && (
         <span class="hint audit-reason">{entry.detail.replaceAll(" ", ", ")}</span>
       )}

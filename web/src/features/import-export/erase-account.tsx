@@ -60,12 +60,6 @@ export function EraseAccount({ person, close }: EraseAccountProps): VNode {
           {text.purgeWarning}
         </p>
       )}
-      {/* Shown whether or not a hold exists, because only owners may know who is on hold. */}
-      {!isOwn && (messages.value === "remove" || messages.value === "purge") && (
-        <p class="hint" data-testid="erase-hold-hint">
-          {text.holdHint}
-        </p>
-      )}
       <Failure of={failure} />
       <ConfirmActions
         action={person.erased ? text.contentAction : text.action}

@@ -1,8 +1,9 @@
-// Downloads the whole chat.
+// Downloads the whole chat, and offers owners the export of selected messages.
 
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 
+import { ExportMessages } from "../retention/export-messages.tsx";
 import { teamExport } from "./http.ts";
 import { importExportWords } from "./texts/words.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";
@@ -29,8 +30,9 @@ export function Export(): VNode {
       },
     );
   };
-  return (
-    <form class="data-page" onSubmit={submit}>
+  const team = (
+    <form class="dialog-part" onSubmit={submit}>
+      <h4>{text.title}</h4>
       <p class="hint">{text.lead}</p>
       {isOwner ? (
         <CheckField
@@ -50,5 +52,11 @@ export function Export(): VNode {
       </SubmitButton>
       <Failure of={failure} />
     </form>
+  );
+  return (
+    <div class="data-page">
+      {team}
+      {isOwner && <ExportMessages />}
+    </div>
   );
 }

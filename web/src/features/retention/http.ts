@@ -1,4 +1,4 @@
-// The requests for retention policies and legal holds.
+// The requests for retention policies, legal holds and the export of selected messages.
 
 import { get, request, withBody } from "../../core/http/api.ts";
 import type { RoomId } from "../../core/protocol/event.ts";
@@ -9,8 +9,6 @@ export interface RetentionRule {
   room: RoomId | undefined;
   /** 0: for ever, or for a room as long as the team says. */
   days: number;
-  /** A request with false leaves the room's hold unchanged. Only `setHold` lifts a hold. */
-  hold: boolean;
 }
 
 export function retention(): Promise<RetentionAnswer> {
@@ -18,13 +16,13 @@ export function retention(): Promise<RetentionAnswer> {
 }
 
 /** What would be due with this rule. */
-export function previewRetention({ room, days, hold }: RetentionRule): Promise<RetentionAnswer> {
-  return get(`api/v1/retention?days=${days}&room=${room ?? 0}${hold ? "&hold=true" : ""}`);
+export function previewRetention({ room, days }: RetentionRule): Promise<RetentionAnswer> {
+  return get(`api/v1/retention?days=${days}&room=${room ?? 0}`);
 }
 
-export async function setRetention({ room, days, hold }: RetentionRule, cid: string): Promise<void> {
-  if (room === undefined) await request("api/v1/retention", withBody("PUT", { cid, days }));
-  else await request(`api/v1/rooms/${room}/retention`, withBody("PUT", { cid, days, ...(hold && { hold }) }));
+export async function setRetention({ room, days }: RetentionRule, cid: string): Promise<void> {
+  const path = room === undefined ? "api/v1/retention" : `api/v1/rooms/${room}/retention`;
+  await request(path, withBody("PUT", { cid, days }));
 }
 
 export function heldPeople(after = 0): Promise<HeldPeopleAnswer> {
@@ -52,4 +50,11 @@ export async function setHold(
   cid: string,
 ): Promise<void> {
   await request(`api/v1/legal-holds/${list}/${id}`, withBody("PUT", { cid, hold }));
+}
+
+/** Returns the address of an export of selected messages once the gateway is ready to send it. */
+export async function messageExport(selection: Record<string, string>): Promise<string> {
+  const address = `api/v1/export/messages?${new URLSearchParams(selection)}`;
+  await get(`${address}&probe=true`);
+  return address;
 }

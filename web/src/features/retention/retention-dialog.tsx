@@ -7,7 +7,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { previewRetention, type RetentionRule, setRetention } from "./http.ts";
 import { language } from "../../core/i18n/language.ts";
 import { retentionWords } from "./texts/words.ts";
-import { DAYS_MAX, type Due, dueIn, kindOf, type RuleKind, ruleOf } from "./retention-rule.ts";
+import { DAYS_MAX, type Due, dueIn, type RuleKind, ruleOf } from "./retention-rule.ts";
 import { newCid } from "../../core/store/session.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { RoomId } from "../../core/protocol/event.ts";
@@ -40,20 +40,18 @@ interface RuleDialogProps {
 
 export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProps): VNode {
   const text = retentionWords.value.retention;
-  const kind = useSignal(kindOf({ days: before.days, hold: false }));
+  const kind = useSignal<RuleKind>(before.days > 0 ? "days" : "none");
   const typed = useSignal(before.days > 0 ? String(before.days) : "");
   const daysFailure = useSignal<string | undefined>(undefined);
   const previewed = useSignal<{ rule: RetentionRule; due: Due } | undefined>(undefined);
   const { busy, failure, send } = useRequest();
   const rule = ruleOf(before, kind.value, typed.value);
-  const isCurrent = previewed.value?.rule.days === rule?.days && previewed.value?.rule.hold === rule?.hold;
-  const preview = isCurrent ? previewed.value : undefined;
+  const preview = previewed.value?.rule.days === rule?.days ? previewed.value : undefined;
   const isRoom = before.room !== undefined;
   const options: [RuleKind, string][] = [
     ["none", isRoom ? text.asTeam : text.forEver],
     ["days", text.afterDays],
   ];
-  if (isRoom && !before.hold) options.push(["hold", text.hold]);
 
   const showPreview = (event: SubmitEvent): void => {
     event.preventDefault();
@@ -80,11 +78,6 @@ export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProp
   const deletes = preview !== undefined && (preview.due.total > 0 || preview.due.hasMore);
   return (
     <Dialog title={text.title(title)} close={close}>
-      {before.hold && (
-        <p class="hint" data-testid="retention-hold-stays">
-          {text.holdStays}
-        </p>
-      )}
       <form noValidate onSubmit={showPreview}>
         <Choices legend={text.rule} testid="retention" options={options} chosen={kind} />
         {kind.value === "days" && (

@@ -9,19 +9,13 @@ import type { RoomId } from "../../core/protocol/event.ts";
 export const DAYS_MAX = 36_500;
 
 /** `none`: for ever, or for a room as long as the team says. */
-export type RuleKind = "none" | "days" | "hold";
+export type RuleKind = "none" | "days";
 
-export function kindOf({ days, hold }: Pick<RetentionRule, "days" | "hold">): RuleKind {
-  if (hold) return "hold";
-  return days > 0 ? "days" : "none";
-}
-
-/** Undefined if `typed` is no number of days. A hold keeps the room's days for the time after it. */
-export function ruleOf(before: RetentionRule, kind: RuleKind, typed: string): RetentionRule | undefined {
-  const { room } = before;
-  if (kind !== "days") return { room, days: kind === "hold" ? before.days : 0, hold: kind === "hold" };
+/** Undefined if `typed` is no number of days. */
+export function ruleOf({ room }: RetentionRule, kind: RuleKind, typed: string): RetentionRule | undefined {
+  if (kind === "none") return { room, days: 0 };
   const days = /^\d+$/.test(typed.trim()) ? Number(typed) : 0;
-  return days >= 1 && days <= DAYS_MAX ? { room, days, hold: false } : undefined;
+  return days >= 1 && days <= DAYS_MAX ? { room, days } : undefined;
 }
 
 export interface Due {

@@ -8,7 +8,7 @@ import * as api from "../../core/http/api.ts";
 import { type RetentionRule, retention } from "./http.ts";
 import { language } from "../../core/i18n/language.ts";
 import { retentionWords } from "./texts/words.ts";
-import { dueIn, kindOf } from "./retention-rule.ts";
+import { dueIn } from "./retention-rule.ts";
 import { entered, SelectField } from "../../ui/field.tsx";
 import "../../ui/styles/data-pages.css";
 import "./retention.css";
@@ -35,16 +35,13 @@ export function Retention(): VNode {
   const isOwner = workspace.me.value.role === "owner";
   const { compare } = new Intl.Collator(language.value);
   const byTitle = (a: Subject, b: Subject): number => compare(a.title, b.title);
-  const team: Subject = { title: text.team, rule: { room: undefined, days: rules.days, hold: false } };
+  const team: Subject = { title: text.team, rule: { room: undefined, days: rules.days } };
   const withRule = rules.rooms
-    .filter((room) => kindOf(room) !== "none")
-    .map((room) => ({
-      title: titleOf(workspace, room),
-      rule: { room: room.id, days: room.days, hold: room.hold },
-    }));
+    .filter((room) => room.days > 0)
+    .map((room) => ({ title: titleOf(workspace, room), rule: { room: room.id, days: room.days } }));
   const others = (rooms.found.value ?? [])
     .filter(({ id }) => !withRule.some(({ rule }) => rule.room === id) && !workspace.room(id)?.is_system)
-    .map((room) => ({ title: titleOf(workspace, room), rule: { room: room.id, days: 0, hold: false } }))
+    .map((room) => ({ title: titleOf(workspace, room), rule: { room: room.id, days: 0 } }))
     .sort(byTitle);
   const due = dueIn(rules, undefined).total;
   const add = (event: SubmitEvent): void => {
@@ -63,7 +60,10 @@ export function Retention(): VNode {
         {[team, ...withRule.sort(byTitle)].map((subject) => (
           <li key={subject.rule.room ?? "team"} data-subject={subject.title}>
             <span class="browse-name">
-              <bdi>{subject.title}</bdi> <span class="browse-members">{ruleText(subject.rule)}</span>
+              <bdi>{subject.title}</bdi>{" "}
+              <span class="browse-members">
+                {subject.rule.days > 0 ? text.after(subject.rule.days) : text.forEver}
+              </span>
             </span>
             {isOwner && (
               <button
@@ -114,10 +114,4 @@ export function Retention(): VNode {
       )}
     </div>
   );
-}
-
-function ruleText(rule: RetentionRule): string {
-  const text = retentionWords.value.retention;
-  if (rule.hold && rule.days > 0) return `${text.hold} · ${text.afterHold(rule.days)}`;
-  return { none: text.forEver, days: text.after(rule.days), hold: text.hold }[kindOf(rule)];
 }

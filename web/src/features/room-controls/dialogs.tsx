@@ -48,10 +48,7 @@ export function MakePrivateDialog({ room, onClose, onDone }: RoomActionProps) {
 
 export function DeleteRoomDialog({ room, onClose, onDone }: RoomActionProps) {
   const text = controlWords.value.delete;
-  const { busy, failure, send, refuse } = useRequest({
-    bad_request: text.mismatch,
-    forbidden: text.forbidden,
-  });
+  const { busy, failure, send, refuse } = useRequest({ bad_request: text.mismatch });
   const { id, name } = room;
   const deleteRoom = async () => {
     await request(`api/v1/rooms/${id}/delete`, withBody("POST", { cid: newCid(), name }));

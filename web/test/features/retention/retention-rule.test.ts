@@ -3,26 +3,20 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { dueIn, kindOf, ruleOf } from "../../../src/features/retention/retention-rule.ts";
+import { dueIn, ruleOf } from "../../../src/features/retention/retention-rule.ts";
 
-const BEFORE = { room: 4, days: 90, hold: false };
+const BEFORE = { room: 4, days: 90 };
 
 test("takes only whole days within the limit", () => {
-  assert.deepEqual(ruleOf(BEFORE, "days", " 30 "), { room: 4, days: 30, hold: false });
+  assert.deepEqual(ruleOf(BEFORE, "days", " 30 "), { room: 4, days: 30 });
   assert.equal(ruleOf(BEFORE, "days", "36500")?.days, 36_500);
   // 1.000 is a thousand in German, and must not become one day.
   for (const typed of ["", "0", "-1", "1.000", "1,5", "1e3", "0x10", "36501", "a week"])
     assert.equal(ruleOf(BEFORE, "days", typed), undefined, typed);
 });
 
-test("keeps the days of a room during a hold, and ignores the field of another choice", () => {
-  assert.deepEqual(ruleOf(BEFORE, "hold", "x"), { room: 4, days: 90, hold: true });
-  assert.deepEqual(ruleOf(BEFORE, "none", "30"), { room: 4, days: 0, hold: false });
-  assert.deepEqual([BEFORE, { days: 90, hold: true }, { days: 0, hold: false }].map(kindOf), [
-    "days",
-    "hold",
-    "none",
-  ]);
+test("ignores the days of another choice", () => {
+  assert.deepEqual(ruleOf(BEFORE, "none", "30"), { room: 4, days: 0 });
 });
 
 test("counts all rooms for the team, also unseen ones, and one room for its own rule", () => {

@@ -1,18 +1,20 @@
-//! Downloads of the whole chat, of one's own data, and of a room.
+//! Downloads of the whole chat, of selected messages, of one's own data, and of a room.
 
+use std::collections::BTreeSet;
 use std::io::{self, BufWriter, Write};
 
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
+use jiff::tz::TimeZone;
 use proto::Reason;
 use proto::v1::record_transfer::Kind;
 use serde::Deserialize;
 use serde_json::json;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, SemaphorePermit};
-use transfer::export::{self, Own, Team};
+use transfer::export::{self, Own, Selected, Team, Wanted};
 
 use super::link::{ADMINS, EVERYONE, Link, OWNERS};
 use super::{Pieces, Transfers, api_error, streamed};
@@ -40,6 +42,9 @@ pub fn routes() -> Routes<Transfers> {
         get "/api/v1/export" => team, "export",
             "Export the team's messages and files in Mattermost's bulk format",
             |op| op.responds(200, "A ZIP archive", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
+        get "/api/v1/export/messages" => selected, "exportMessages",
+            "Export the messages of chosen people, rooms and dates, with every kept version (owners only)",
+            |op| op.responds(200, "A ZIP archive", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
         get "/api/v1/me/export" => own, "exportOwnData", "Export your profile, messages and files",
             |op| op.without(&["private"]).responds(200, "A ZIP archive", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
         get "/api/v1/rooms/{id}/export" => room, "exportRoom", "Export a room as an HTML page",
@@ -63,6 +68,83 @@ struct ExportParams {
 struct RoomParams {
     /// The language of the labels in the HTML export: `en` or `de`.
     language: String,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+struct SelectionParams {
+    /// The ids of up to 100 authors, separated by commas. Omit it for everyone.
+    people: String,
+    /// Also includes everyone else's messages in the rooms that these people are in, or have left while on legal hold.
+    conversations: bool,
+    /// The ids of up to 100 rooms, separated by commas. Omit it for all rooms.
+    rooms: String,
+    /// The first day, such as `2026-03-01`.
+    from: String,
+    /// The last day, which is included.
+    to: String,
+    /// The IANA time zone of these days and of the times in the export. The default is UTC.
+    time_zone: String,
+    /// Checks the selection and whether the caller can download it, without starting the export.
+    probe: bool,
+}
+
+impl SelectionParams {
+    fn wanted(&self) -> Result<Wanted, Error> {
+        let invalid =
+            |name: &str, expected: &str| Error::bad_request(format!("{name}: must be {expected}"));
+        let ids = |name: &str, list: &str| {
+            let ids = list.split_terminator(',').map(|id| id.trim().parse());
+            let ids: Result<BTreeSet<u64>, _> = ids.collect();
+            ids.map(Vec::from_iter)
+                .map_err(|_| invalid(name, "ids, separated by commas"))
+        };
+        let day = |name: &str, day: &str| {
+            let day = (!day.is_empty()).then(|| jiff::civil::Date::strptime("%Y-%m-%d", day));
+            day.transpose()
+                .map_err(|_| invalid(name, "a date such as 2026-03-01"))
+        };
+        let time_zone = match self.time_zone.as_str() {
+            "" => Some(TimeZone::UTC),
+            name => TimeZone::get(name).ok().filter(|zone| !zone.is_unknown()),
+        };
+        Ok(Wanted {
+            people: ids("people", &self.people)?,
+            rooms: ids("rooms", &self.rooms)?,
+            from: day("from", &self.from)?,
+            to: day("to", &self.to)?,
+            time_zone: time_zone
+                .ok_or_else(|| invalid("time_zone", "a name such as Europe/Berlin"))?,
+            conversations: self.conversations,
+        })
+    }
+}
+
+async fn selected(
+    State(transfers): State<Transfers>,
+    headers: HeaderMap,
+    Admin(owner): Admin,
+    client: ClientAddress,
+    Params(params): Params<SelectionParams>,
+) -> Result<Response, Error> {
+    require_own_page(&headers)?;
+    let link = Link::open(&transfers, &owner, client, OWNERS).await?;
+    let wanted = params.wanted()?;
+    transfers.auth.require_confirmed(&owner).await?;
+    let (selected, link) = blocking(link, |link| Selected::find(link, wanted)).await?;
+    if params.probe {
+        return transfers.probe(&owner).await;
+    }
+    let begin = move |link: &Link| {
+        selected.record(link)?;
+        Ok(("chatterbox-messages.zip".to_owned(), selected))
+    };
+    transfers
+        .download(&owner, link, ZIP, begin, |selected, link, out| {
+            selected.write(link, out)
+        })
+        .await
 }
 
 async fn team(
@@ -219,12 +301,9 @@ impl Transfers {
         write: impl FnOnce(T, &Link, &mut dyn Write) -> Result<(), transfer::Error> + Send + 'static,
     ) -> Result<Response, Error> {
         let place = self.place(caller).await?;
-        let begun =
-            tokio::task::spawn_blocking(move || begin(&link).map(|begun| (begun, link, place)))
-                .await;
-        let ((name, begun), link, place) = begun
-            .map_err(|_| Error::internal("the export failed"))?
-            .map_err(api_error)?;
+        // The place stays taken while the thread runs, even if the client is gone.
+        let (((name, begun), place), link) =
+            blocking(link, |link| Ok((begin(link)?, place))).await?;
         let (pieces, mut response) = streamed(media_type);
         if let Ok(value) = HeaderValue::try_from(disposition(&name, false)) {
             response
@@ -245,6 +324,16 @@ impl Transfers {
         });
         Ok(response)
     }
+}
+
+/// Runs `work` on a thread that may block, and gives the link back.
+async fn blocking<T: Send + 'static>(
+    link: Link,
+    work: impl FnOnce(&Link) -> Result<T, transfer::Error> + Send + 'static,
+) -> Result<(T, Link), Error> {
+    let done = tokio::task::spawn_blocking(move || Ok((work(&link)?, link))).await;
+    done.map_err(|_| Error::internal("the export failed"))?
+        .map_err(api_error)
 }
 
 /// No other website may start an export, which costs much and is in the audit log. A download has no `Origin`.

@@ -22,9 +22,11 @@ use proto::v1::record_transfer::Kind;
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
 const STYLE: &str = ":root{color-scheme:light dark}\
     body{font:16px/1.45 system-ui,sans-serif;max-width:50rem;margin:auto;padding:1rem;overflow-wrap:anywhere}\
-    article{margin:1rem 0}article article,blockquote{margin-left:.5rem;padding-left:.75rem;border-left:2px solid #8888}\
+    article{margin:1rem 0}article article,.change,blockquote{margin-left:.5rem;padding-left:.75rem;border-left:2px solid #8888}\
     p,ul,ol,pre{margin:.25rem 0}pre{overflow:auto;padding:.5rem;background:#8882}small{opacity:.75}\
     img{display:block;max-width:100%;max-height:24rem}td,th{padding:0 .5rem;text-align:start}";
+
+pub(super) const END: &str = "</main></body></html>";
 
 struct Words {
     language: &'static str,
@@ -72,18 +74,15 @@ pub fn room(
     } else {
         &ENGLISH
     };
-    let title = escaped(&if room.kind() == RoomKind::Direct {
+    let title = if room.kind() == RoomKind::Direct {
         people_of(outline, room)
     } else {
         format!("#{}", room.name)
-    });
+    };
     writeln!(
         out,
-        "<!doctype html>\n<html lang=\"{}\"><head><meta charset=\"utf-8\">\
-         <meta http-equiv=\"Content-Security-Policy\" content=\"{POLICY}\"><meta name=\"referrer\" content=\"no-referrer\">\
-         <meta name=\"viewport\" content=\"width=device-width\"><title>{title}</title><style>{STYLE}</style></head>\n\
-         <body><main><h1>{title}</h1><p dir=\"auto\">{}</p><p><small>{} {}</small></p>",
-        words.language,
+        "{}<p dir=\"auto\">{}</p><p><small>{} {}</small></p>",
+        head(&title, words.language),
         escaped(&room.topic),
         words.saved,
         shown_time(outline.at_ms)
@@ -116,7 +115,28 @@ pub fn room(
             .out
             .write_all(if is_open { b"</article>\n" } else { b"" })?)
     })?;
-    Ok(writeln!(page.out, "</main></body></html>")?)
+    Ok(writeln!(page.out, "{END}")?)
+}
+
+/// The start of a page, up to its heading. [`END`] closes it.
+pub(super) fn head(title: &str, language: &str) -> String {
+    let title = escaped(title);
+    format!(
+        "<!doctype html>\n<html lang=\"{language}\"><head><meta charset=\"utf-8\">\
+         <meta http-equiv=\"Content-Security-Policy\" content=\"{POLICY}\"><meta name=\"referrer\" content=\"no-referrer\">\
+         <meta name=\"viewport\" content=\"width=device-width\"><title>{title}</title><style>{STYLE}</style></head>\n\
+         <body><main><h1>{title}</h1>"
+    )
+}
+
+/// A message's text, in its writing direction.
+pub(super) fn text(body: &str) -> String {
+    // `auto` goes by the first letter, which is Latin in an Arabic sentence that starts with "API".
+    let direction = match is_right_to_left(body) {
+        true => "rtl",
+        false => "auto",
+    };
+    format!("<div dir=\"{direction}\">{}</div>", rendered(body))
 }
 
 /// As [`room`], and with entries in the audit log, because an operator is no member. Their hash is that of the page.
@@ -165,16 +185,11 @@ impl Page<'_> {
             .filter(|(has, _)| *has)
             .flat_map(|(_, mark)| [" · ", mark])
             .collect();
-        // `auto` goes by the first letter, which is Latin in an Arabic sentence that starts with "API".
-        let direction = match is_right_to_left(&message.body) {
-            true => "rtl",
-            false => "auto",
-        };
         write!(
             self.out,
-            "<article><header><b><bdi>{author}</bdi></b> <small>{}{marks}</small></header><div dir=\"{direction}\">{}</div>",
+            "<article><header><b><bdi>{author}</bdi></b> <small>{}{marks}</small></header>{}",
             shown_time(message.at_ms),
-            rendered(&message.body)
+            text(&message.body)
         )?;
         for file in &message.files {
             self.picture(file)?;
@@ -251,7 +266,7 @@ fn shown_time(at_ms: u64) -> String {
     )
 }
 
-fn escaped(text: &str) -> String {
+pub(super) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('<', "&lt;")
         .replace('>', "&gt;")

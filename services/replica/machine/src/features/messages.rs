@@ -2,7 +2,7 @@
 
 pub(crate) mod commands;
 pub(crate) mod deletions;
-mod erasure;
+pub(crate) mod erasure;
 mod first_message;
 pub(crate) mod history;
 pub(crate) mod message_states;

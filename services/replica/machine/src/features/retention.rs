@@ -3,10 +3,11 @@
 mod commands;
 mod deleted_rooms;
 mod erased_accounts;
-mod hold_lists;
+pub(crate) mod hold_lists;
 pub(crate) mod holds;
 mod packing;
 mod purges;
 mod queries;
+mod releases;
 pub(crate) mod rows;
 mod traces;

@@ -8,3 +8,4 @@ mod local_changes;
 mod messages;
 mod outline;
 mod queries;
+mod selection;

@@ -167,6 +167,8 @@ impl Rule {
     pub(crate) const CID_CONFLICTS: Self = Self(15);
     /// The archive's settings store its monthly base backups and the clusters that a restore has replaced.
     pub(crate) const ARCHIVE_RETENTION: Self = Self(15);
+    /// A legal hold keeps a hidden version of what is deleted or replaced, instead of stopping bulk deletions.
+    pub(crate) const HIDDEN_VERSIONS: Self = Self(15);
 }
 
 /// All rules up to a batch version.

@@ -27,7 +27,7 @@ enum Repair {
 }
 
 /// The tables whose rows may be lost without an operator, and what makes the loss safe. The repairs run in this order.
-const SAFE: [(&str, Repair); 14] = [
+const SAFE: [(&str, Repair); 15] = [
     (
         "account_addresses audit clock clock_corrections discarded_texts emoji former_names group_members
          hidden_rooms hooks hourly_counts huddles imported_names imported_runs jobs last_activity
@@ -108,6 +108,7 @@ const SAFE: [(&str, Repair); 14] = [
              ON CONFLICT DO UPDATE SET hold = 1",
         ),
     ),
+    ("hold_release", Repair::Sql("INSERT OR REPLACE INTO hold_release VALUES (1, 0)")),
     (
         "invitation_addresses invitation_parents invitation_terms",
         Repair::Sql("UPDATE invitations SET uses_left = 0"),

@@ -11,6 +11,7 @@ use crate::model::error::{Error, StorageError};
 use crate::model::ids::{EventId, RoomId, Seq, UserId, next, to_sql};
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
+use crate::shared::holds::Keep;
 use crate::storage::fingerprints;
 use crate::storage::sql::Sql as _;
 use crate::storage::{event_kind, event_rows, lookup};
@@ -78,9 +79,10 @@ impl Context<'_> {
         &self,
         room: RoomId,
         seq: Seq,
+        keep: Keep,
         change: impl FnOnce(&mut proto::v1::MessageEvent),
     ) -> Result<(), StorageError> {
-        self.rewrite_event(self.event_id_at(room, seq)?, |kind| {
+        self.rewrite_event(self.event_id_at(room, seq)?, keep, |kind| {
             if let room_event::Kind::Message(message) = kind {
                 change(message);
             }
@@ -92,15 +94,16 @@ impl Context<'_> {
         self.connection.value(query, rusqlite::params![room, seq])
     }
 
+    /// The only way to change a stored event. `keep` is [`Self::keep_in`] unless the change loses nothing.
     pub(crate) fn rewrite_event(
         &self,
         eid: i64,
+        keep: Keep,
         change: impl FnOnce(&mut room_event::Kind),
     ) -> Result<(), StorageError> {
-        let query = format!("{} WHERE e.eid = ?1", event_rows::ROOM_EVENT_COLUMNS);
-        let mut statement = self.connection.prepare_cached(&query)?;
-        let (id, mut event) =
-            statement.query_row([eid], |row| Ok(event_rows::room_event(row)))??;
+        let (id, mut event) = lookup::unerased_event(self.connection, eid)?;
+        let author = UserId(event.author);
+        let before = keep.covers(self.connection, author)?.then(|| event.clone());
         if let Some(kind) = &mut event.kind {
             let is_live = |kind: &room_event::Kind| matches!(kind, room_event::Kind::Message(message) if !message.deleted);
             let was_live = is_live(kind);
@@ -108,6 +111,13 @@ impl Context<'_> {
             if was_live == is_live(kind) {
                 fingerprints::note_rewritten_event(self.connection, self.slot)?;
             }
+        }
+        if let Some(before) = before.filter(|before| *before != event) {
+            let message = match &before.kind {
+                Some(room_event::Kind::Message(_)) | None => None,
+                Some(kind) => event_kind::of_room_event(kind).1,
+            };
+            self.store_hidden(Seq(message.unwrap_or(before.seq)), author, &before)?;
         }
         let mut update = self
             .connection

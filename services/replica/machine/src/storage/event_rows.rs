@@ -139,14 +139,20 @@ pub(crate) fn write_user_event(
 
 /// Reads a row with [`ROOM_EVENT_COLUMNS`].
 pub(crate) fn room_event(row: &Row<'_>) -> Result<(EventId, RoomEvent), StorageError> {
+    let (id, mut event) = unerased_room_event(row)?;
+    // Edits and reactions of a deleted message are erased gradually (erasure.rs), so blank them here.
+    if let (Some(kind), Some(true)) = (&mut event.kind, row.get(11)?) {
+        erase_change(kind);
+    }
+    Ok((id, event))
+}
+
+pub(super) fn unerased_room_event(row: &Row<'_>) -> Result<(EventId, RoomEvent), StorageError> {
     checksum::require_intact(row, ROOM_EVENT_VALUES)?;
     let id = EventId::from_sql(row.get(0)?);
     let mut event: RoomEvent = decode(row.get_ref(8)?)?;
-    match &mut event.kind {
-        None => return Err(unknown_kind(id)),
-        // Edits and reactions of a deleted message are erased gradually (erasure.rs), so blank them here.
-        Some(kind) if row.get::<_, Option<bool>>(11)? == Some(true) => erase_change(kind),
-        Some(_) => {}
+    if event.kind.is_none() {
+        return Err(unknown_kind(id));
     }
     event.room = from_sql(row.get(1)?);
     event.seq = from_sql(row.get(2)?);

@@ -36,6 +36,17 @@ pub(crate) fn row_at(
     found.next()?.map(event_rows::room_event).transpose()
 }
 
+/// The event as it is stored, even if it is an edit or a reaction that waits for its erasure.
+pub(crate) fn unerased_event(
+    connection: &Connection,
+    eid: i64,
+) -> Result<(EventId, RoomEvent), StorageError> {
+    let query = format!("{} WHERE e.eid = ?1", event_rows::ROOM_EVENT_COLUMNS);
+    connection.row(&query, [eid], |row| {
+        Ok(event_rows::unerased_room_event(row))
+    })?
+}
+
 /// When a huddle started. `None`: the message is missing, deleted or not a huddle.
 pub(crate) fn huddle_start_ms(
     connection: &Connection,

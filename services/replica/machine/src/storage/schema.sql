@@ -603,6 +603,9 @@ CREATE INDEX events_by_target ON events (room, reply_to, kind, seq) WHERE reply_
 -- Messages that are not deleted, with everything that the unread count needs (read_markers.rs).
 CREATE INDEX messages_by_room ON events (room, seq, author) WHERE kind = 1 AND deleted = 0;
 
+-- The topics of a room, for exports (transfer/selection.rs).
+CREATE INDEX topics_by_room ON events (room, seq, author) WHERE kind = 41;
+
 -- Who replied to a message (threads.rs).
 CREATE INDEX replies_by_author ON events (room, reply_to, author)
     WHERE kind = 1 AND reply_to IS NOT NULL;
@@ -842,7 +845,7 @@ CREATE TABLE imported_runs (
 CREATE TABLE room_retention (
     room INTEGER PRIMARY KEY,
     days INTEGER NOT NULL, -- 0: use the team's policy
-    hold INTEGER NOT NULL  -- 1: nothing expires
+    hold INTEGER NOT NULL  -- 2: on legal hold; 1: on a hold from before batch version 15, which also stops expiry
 ) STRICT;
 
 -- Erased accounts, and the progress of removing their data (erased_accounts.rs).
@@ -946,6 +949,28 @@ CREATE TABLE held_rooms (
 ) STRICT, WITHOUT ROWID;
 
 CREATE INDEX held_rooms_by_user ON held_rooms (user);
+
+-- Events as they were before they were deleted or replaced under a legal hold (shared/holds.rs). A row with the
+-- message 0 has the name of the erased account `seq` instead.
+CREATE TABLE hidden_versions (
+    id      INTEGER PRIMARY KEY,
+    room    INTEGER NOT NULL,
+    message INTEGER NOT NULL, -- the message that the event changes, or else its own `seq`
+    seq     INTEGER NOT NULL,
+    author  INTEGER NOT NULL, -- a hold on this account keeps the row
+    ts      INTEGER NOT NULL, -- as in `events`
+    event   BLOB    NOT NULL  -- `RoomEvent`, encoded
+) STRICT;
+
+CREATE INDEX hidden_by_message ON hidden_versions (room, message, seq);
+
+CREATE INDEX hidden_by_time ON hidden_versions (room, ts, seq) WHERE seq = message;
+
+-- Has a row from the lifting of a hold until all hidden versions are examined (retention/releases.rs).
+CREATE TABLE hold_release (
+    id    INTEGER PRIMARY KEY CHECK (id = 1),
+    after INTEGER NOT NULL -- the versions up to this id are examined
+) STRICT;
 
 -- Erased accounts whose rooms are still being deleted (retention/purges.rs).
 CREATE TABLE room_purges (

@@ -45,7 +45,7 @@ impl Draw<'_> {
 
     pub(super) fn record_transfer(&mut self) -> (u64, Body) {
         let record = v1::RecordTransfer {
-            kind: self.variant(&[0, 1, 2, 3, 4, 5, 6, 7]),
+            kind: self.variant(&[0, 1, 2, 3, 4, 5, 6, 7, 11, 12]),
             detail: self.word(&["", "slack", "slack", "a\nb"]),
             ..Default::default()
         };

@@ -61,7 +61,10 @@ pub(crate) fn check_expiry(
     expired.retain(is_certain);
     let is_due = |message: &&Message| match step.room {
         0 if team.rooms[&message.room].is_deleted => true,
-        0 => !team.is_held(message.room) && goes_with_an_account(team, message),
+        0 => {
+            !(team.version < 15 && team.is_held(message.room))
+                && goes_with_an_account(team, message)
+        }
         room => message.room == room && team.is_due(message, now_ms),
     };
     let due: BTreeSet<_> = kept(team)
@@ -88,7 +91,7 @@ fn goes_with_an_account(team: &Team, message: &Message) -> bool {
         && members.iter().any(|user| erased.contains_key(user));
     is_reminder
         || erased.get(&message.author) == Some(&true)
-            && !team.history.is_account_held(message.author)
+            && !(team.version < 15 && team.history.is_account_held(message.author))
 }
 
 /// No event reports that a step has marked rooms as deleted, so this finds them in the outline. Holds are
@@ -106,7 +109,9 @@ pub(crate) fn purged_rooms(team: &Team, reader: &mut Reader, is_alone: bool) -> 
             continue;
         }
         let is_covered = team.is_held(id) && !team.history.uncertain.contains(&id);
-        let is_held = is_alone && (is_covered || team.history.is_account_held(room.creator));
+        let is_held = team.version < 15
+            && is_alone
+            && (is_covered || team.history.is_account_held(room.creator));
         let may =
             team.history.purged.contains(&room.creator) && id != RoomId::GENERAL.0 && !is_held;
         require(may, "as-due", || {

@@ -531,7 +531,8 @@ impl Inspection<'_> {
         };
         allow(self.team.is(user, Account::is_owner), user, "holds", &page)?;
         for one in &page.rooms {
-            let is_right = !self.team.rooms[&one.room].is_deleted
+            let is_right = self.team.rooms[&one.room].is_deleted == one.deleted
+                && (!one.deleted || one.hold || one.person_hold)
                 && (self.team.history.uncertain.contains(&one.room)
                     || self.team.is_held(one.room) == (one.hold || one.person_hold));
             require(is_right, "as-due", || {

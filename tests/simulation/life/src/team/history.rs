@@ -25,6 +25,8 @@ pub(crate) struct History {
     pub(crate) purged: BTreeSet<u64>,
     /// Rooms whose period or hold depends on the order of commands and departures within one entry.
     pub(crate) uncertain: BTreeSet<u64>,
+    /// The rooms whose own hold is from before batch version 15, and stops expiry.
+    frozen: BTreeSet<u64>,
     held: BTreeMap<u64, PersonHold>,
     /// The accounts that an import has created.
     created: BTreeSet<u64>,
@@ -68,7 +70,9 @@ impl Team {
     pub(crate) fn is_due(&self, message: &Message, now_ms: u64) -> bool {
         let rules = [message.room, 0].map(|room| self.history.rules.get(&room));
         let rule = rules.into_iter().flatten().find(|rule| rule.days > 0);
-        !self.is_held(message.room)
+        let is_stopped = self.history.frozen.contains(&message.room)
+            || self.version < 15 && self.is_held(message.room);
+        !is_stopped
             && rule.is_some_and(|rule| message.at_ms + u64::from(rule.days) * DAY_MS < now_ms)
     }
 
@@ -101,6 +105,11 @@ impl Team {
                 // two entries.
                 self.history.uncertain.insert(rule.room);
             }
+            if !rule.hold {
+                self.history.frozen.remove(&rule.room);
+            } else if self.version < 15 {
+                self.history.frozen.insert(rule.room);
+            }
             self.history.rules.insert(rule.room, rule);
         }
     }
@@ -124,6 +133,9 @@ impl Team {
                     && new.retention_of != 0
                     && let Some(rule) = self.history.rules.get(&new.retention_of).copied()
                 {
+                    if self.history.frozen.contains(&new.retention_of) {
+                        self.history.frozen.insert(changed.room);
+                    }
                     self.history.rules.insert(
                         changed.room,
                         SetRetention {

@@ -276,7 +276,9 @@ impl Team {
     }
 
     pub(crate) fn learn_room_deletion(&mut self, id: u64, name: &str) {
-        self.history.rules.remove(&id);
+        if let Some(rule) = self.history.rules.get_mut(&id) {
+            rule.days = 0;
+        }
         let room = self.rooms.entry(id).or_default();
         if room.kind == RoomKind::Public {
             self.places.add(name, Place::Audit);
@@ -415,8 +417,12 @@ impl Team {
             }
             Some(user_event::Kind::Left(room)) => {
                 self.history.learn_departure(event.user, *room, event.slot);
-                let room = self.rooms.entry(*room).or_default();
-                room.members.remove(&event.user);
+                let left = self.rooms.entry(*room).or_default();
+                left.members.remove(&event.user);
+                // Earlier rules did not extend a hold to a deleted room.
+                if left.is_deleted && self.version < 15 {
+                    self.history.uncertain.insert(*room);
+                }
             }
             _ => {}
         }

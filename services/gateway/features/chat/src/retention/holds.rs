@@ -114,6 +114,7 @@ async fn rooms(
         members: room.members,
         hold: room.hold,
         person_hold: room.person_hold,
+        deleted: room.deleted,
     };
     Ok(Json(HoldRoomsAnswer {
         rooms: page.rooms.into_iter().map(room).collect(),

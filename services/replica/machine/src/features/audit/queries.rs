@@ -53,15 +53,19 @@ pub(super) fn entries_before(
     while (entries.len() as i64) < limit
         && let Some(row) = rows.next()?
     {
-        let record: AuditRecord = encoded::decode(row.get_ref(4)?)?;
+        let mut record: AuditRecord = encoded::decode(row.get_ref(4)?)?;
         let is_hold = matches!(
             record.action(),
             AuditAction::LegalHoldPlaced | AuditAction::LegalHoldLifted
         );
-        // Only owners and operators may learn who is under legal hold, because it could be the admin who
-        // asks.
-        if is_hold && record.user != 0 && !is_owner && caller != NO_ONE {
+        // Only owners and operators may learn who is on hold or whose messages were exported, because it could be
+        // the admin who asks.
+        let is_admin = !is_owner && caller != NO_ONE;
+        if is_admin && is_hold && record.user != 0 {
             continue;
+        }
+        if is_admin && record.action() == AuditAction::MessagesSelected {
+            record.detail.clear();
         }
         let mut entry = AuditEntry {
             id: from_sql(row.get(0)?),

@@ -8,6 +8,8 @@
 //! diverge.
 //! Tests: tests/suite/features/files.rs.
 
+use std::collections::BTreeSet;
+
 use proto::v1::{AppendFile, CreateFile, DeleteFile, File, FileChunk, FileCreated, outcome};
 use rusqlite::{Connection, Row, params};
 
@@ -240,12 +242,27 @@ impl Context<'_> {
     }
 
     pub(crate) fn delete_files_of(&mut self, room: RoomId, seq: Seq) -> Result<(), StorageError> {
-        let files = self.connection.rows(
+        self.remove_files(self.files_of(room, seq)?)
+    }
+
+    /// Takes a message's files away from its readers and from their owner's quota. They still count for the total.
+    pub(crate) fn hide_files_of(&mut self, room: RoomId, seq: Seq) -> rusqlite::Result<()> {
+        for file in self.files_of(room, seq)? {
+            change_file_usage(self.connection, file.owner, -file.size.cast_signed())?;
+            change_file_usage(self.connection, EVERYONE, file.size.cast_signed())?;
+            self.place_file(file.id, Place::Hidden)?;
+            self.connection
+                .run("UPDATE files SET owner = 0 WHERE id = ?1", [file.id])?;
+        }
+        Ok(())
+    }
+
+    fn files_of(&self, room: RoomId, seq: Seq) -> rusqlite::Result<Vec<Deleted>> {
+        self.connection.rows(
             "SELECT id, owner, size FROM files WHERE room = ?1 AND seq = ?2 AND room > 0",
             params![room, seq],
             Deleted::from_row,
-        )?;
-        self.remove_files(files)
+        )
     }
 
     /// Deletes uploads that have waited too long for their message. Runs after the commands of each
@@ -332,7 +349,7 @@ pub(crate) fn forget_file(connection: &Connection, id: FileId) -> rusqlite::Resu
 }
 
 fn change_file_usage(connection: &Connection, owner: UserId, bytes: i64) -> rusqlite::Result<()> {
-    for user in [owner, EVERYONE] {
+    for user in BTreeSet::from([owner, EVERYONE]) {
         connection.run(
             "INSERT INTO file_usage (user, bytes) VALUES (?1, ?2)
              ON CONFLICT (user) DO UPDATE SET bytes = bytes + excluded.bytes",

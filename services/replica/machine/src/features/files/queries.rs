@@ -168,6 +168,7 @@ fn readable_file(
         },
         // Everyone may read the logo, because the sign-in page shows it.
         Place::Logo => true,
+        Place::Hidden => false,
         Place::Emoji => reader_role(connection, user, Read::Emoji)?.is_some(),
     };
     if !may_read {

@@ -19,6 +19,8 @@ pub(crate) enum Place {
     Logo,
     /// The image of a link preview. It is not listed among the room's files.
     LinkPreview(RoomId),
+    /// A file of a deleted message, which a legal hold keeps. It has no owner and no readers.
+    Hidden,
 }
 
 impl Place {
@@ -30,6 +32,7 @@ impl Place {
             -2 => Self::Emoji,
             -3 => Self::LinkPreview(RoomId(from_sql(seq))),
             -4 => Self::Logo,
+            -5 => Self::Hidden,
             room => Self::Message(RoomId(from_sql(room))),
         }
     }
@@ -43,6 +46,7 @@ impl Place {
             Self::Emoji => (-2, 0),
             Self::LinkPreview(room) => (-3, to_sql(room.0)),
             Self::Logo => (-4, 0),
+            Self::Hidden => (-5, 0),
         }
     }
 }

@@ -14,6 +14,7 @@ use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::shared::authorization::require_gateway;
 use crate::shared::context::Context;
+use crate::shared::holds::Keep;
 use crate::storage::lookup;
 
 /// For bots, exports and clients that cannot show huddles. It has no words, so it suits every language.
@@ -87,7 +88,7 @@ impl Context<'_> {
                 ended_ms: started_ms.max(self.timestamp.0.saturating_sub(command.empty_ms)),
                 answered: running.caller == 0,
             });
-            self.rewrite_message(room, seq, |message| message.huddle = huddle)?;
+            self.rewrite_message(room, seq, Keep::Nothing, |message| message.huddle = huddle)?;
             // The documented event for a huddle's change is the removal of a reaction without an emoji.
             let ended = room_event::Kind::ReactionRemoved(ReactionEvent {
                 target: seq.0,

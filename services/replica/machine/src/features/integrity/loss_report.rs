@@ -132,6 +132,7 @@ fn describe_file(connection: &Connection, file: FileId) -> rusqlite::Result<Opti
         Place::Upload => "an upload that was not posted".to_owned(),
         Place::Profile => "a profile photo".to_owned(),
         Place::Emoji => "a custom emoji".to_owned(),
+        Place::Hidden => "a file of a deleted message".to_owned(),
         Place::Logo => "the team logo".to_owned(),
     };
     // `{:?}` quotes the name and escapes control characters.

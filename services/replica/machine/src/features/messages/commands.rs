@@ -25,12 +25,13 @@ use crate::features::{audit, link_previews, mentions, polls};
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::fold::same_emoji;
-use crate::model::ids::{RoomId, Seq, UserId, from_sql, next};
+use crate::model::ids::{NO_ONE, RoomId, Seq, UserId, from_sql, next};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::model::rules::Rule;
 use crate::permissions::limit_per_person;
 use crate::shared::context::Context;
+use crate::shared::holds::Keep;
 use crate::shared::hourly_limits::Counted;
 use crate::storage::sql::Sql as _;
 use crate::storage::{import_runs, lookup, losses, restores};
@@ -345,24 +346,44 @@ impl Context<'_> {
 
     fn make_tombstone(&mut self, by: UserId, target: &Target) -> Result<Answer, CommandError> {
         let (room, seq) = (target.room, target.seq);
-        self.erase_texts(room, seq)?;
+        let keep = self.keep_in(room)?;
+        self.erase_texts(target, keep, |_| ())?;
         let deleted = DeletedEvent {
             target: seq.0,
             expired: Vec::new(),
         };
         let rev = self.emit_room_event(room, by, room_event::Kind::Deleted(deleted))?;
-        self.delete_belongings(target, rev)?;
+        self.delete_belongings(target, rev, by, keep)?;
         Ok(Answer::room_changed(room))
     }
 
     /// Deletes a message's files, previews, votes, mentions, reactions and pin, but not its texts. `rev` is the
-    /// event that reports the deletion.
+    /// event that reports the deletion. `by` is 0 for retention, an erasure or the deletion of the room.
     pub(crate) fn delete_belongings(
         &mut self,
         target: &Target,
         rev: Seq,
+        by: UserId,
+        keep: Keep,
     ) -> Result<(), CommandError> {
         let (room, seq) = (target.room, target.seq);
+        if keep.covers(self.connection, target.author)? {
+            let deletion = RoomEvent {
+                room: room.0,
+                seq: rev.0,
+                slot: self.slot.0,
+                timestamp_ms: self.timestamp.0,
+                author: by.0,
+                author_name: match by {
+                    NO_ONE => String::new(),
+                    by => self.author_name(by)?,
+                },
+                kind: Some(room_event::Kind::Deleted(DeletedEvent::default())),
+                ..RoomEvent::default()
+            };
+            self.store_hidden(seq, target.author, &deletion)?;
+            self.hide_files_of(room, seq)?;
+        }
         self.delete_files_of(room, seq)?;
         self.delete_link_previews(room, seq)?;
         PollId { room, seq }.delete(self.connection)?;

@@ -6,37 +6,98 @@
 //! erases at most [`limits::ERASED_EDITS_PER_ENTRY`] edits and reactions of queued messages.
 //!
 //! Must hold: no read returns the text of an edit whose message is in `texts_to_forget` (event_rows.rs,
-//! search/document.rs), and no erased text stays in a free part of the file (open.rs).
+//! search/document.rs) except an owner's export under a legal hold, and no erased text stays in a free part of
+//! the file (open.rs).
 //! Tests: tests/suite/commands/limits.rs, tests/suite/storage/erasure.rs.
 
-use proto::v1::MessageEvent;
-use rusqlite::params;
+use proto::v1::{MessageEvent, RoomEvent, room_event};
+use rusqlite::{Connection, params};
 
+use crate::features::messages::commands::Target;
 use crate::features::messages::streams;
+use crate::features::polls::{self, rows::PollId};
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, Seq, to_sql};
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
-use crate::storage::event_kind::room_event_kind;
+use crate::shared::holds::Keep;
+use crate::storage::event_kind::room_event_kind::{EDITED, REACTION_ADDED, REACTION_REMOVED};
 use crate::storage::sql::Sql as _;
-use crate::storage::{event_rows, losses};
+use crate::storage::{event_rows, lookup, losses};
+
+/// The kinds of events that are erased with their message.
+pub(crate) const CHANGES: [i64; 3] = [EDITED, REACTION_ADDED, REACTION_REMOVED];
+
+/// The text in the place of a lost one, so that no export is silently incomplete.
+const LOST_TEXT: &str = "(This message was lost because of disk damage on the server.)";
+
+/// Gives a poll its result as its text, and a lost message or edit a text that says so.
+pub(crate) fn write_out(
+    connection: &Connection,
+    event: &mut RoomEvent,
+) -> Result<(), StorageError> {
+    let (room, seq) = (RoomId(event.room), Seq(event.seq));
+    match &mut event.kind {
+        Some(room_event::Kind::Message(message)) => {
+            if let Some(poll) = &message.poll {
+                message.body = polls::queries::result_text(connection, PollId { room, seq }, poll)?;
+            }
+            if message.deleted && losses::is_lost_message(connection, room, seq)? {
+                (message.body, message.deleted) = (LOST_TEXT.to_owned(), false);
+            }
+        }
+        Some(room_event::Kind::Edited(edit))
+            if edit.body.is_empty() && losses::is_lost(connection, room, seq)? =>
+        {
+            LOST_TEXT.clone_into(&mut edit.body);
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+/// The `eid` and `seq` of a message's events of these kinds whose `seq` is above `after`. A `limit` of -1 means all.
+pub(crate) fn changes_after(
+    connection: &Connection,
+    (room, message): (RoomId, Seq),
+    kinds: &[i64],
+    after: i64,
+    limit: i64,
+) -> rusqlite::Result<Vec<(i64, i64)>> {
+    let mut changes: Vec<(i64, i64)> = Vec::new();
+    for kind in kinds {
+        changes.extend(connection.rows(
+            "SELECT eid, seq FROM events
+             WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
+            params![room, message, kind, after, limit],
+            |row| Ok((row.get::<_, i64>(0)?, row.get::<_, i64>(1)?)),
+        )?);
+    }
+    changes.sort_unstable();
+    changes.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+    Ok(changes)
+}
 
 impl Context<'_> {
     /// Erases a message's text, blocks and stream, and queues its edits and reactions for erasure.
-    pub(crate) fn erase_texts(&mut self, room: RoomId, seq: Seq) -> Result<(), StorageError> {
-        self.erase_texts_and(room, seq, |_| ())
-    }
-
-    /// Like [`Self::erase_texts`]. `mark` changes what remains of the message.
-    pub(crate) fn erase_texts_and(
+    /// `mark` changes what remains of the message.
+    pub(crate) fn erase_texts(
         &mut self,
-        room: RoomId,
-        seq: Seq,
+        target: &Target,
+        keep: Keep,
         mark: impl FnOnce(&mut MessageEvent),
     ) -> Result<(), StorageError> {
+        let (room, seq) = (target.room, target.seq);
+        if keep.covers(self.connection, target.author)?
+            && let Some(mut event) = lookup::event_at(self.connection, room, seq)?
+        {
+            // The hidden version is the text as it is exported, because the votes of a poll are deleted.
+            write_out(self.connection, &mut event)?;
+            self.store_hidden(seq, target.author, &event)?;
+        }
         let mut was_lost = false;
-        self.rewrite_message(room, seq, |message| {
+        self.rewrite_message(room, seq, Keep::Nothing, |message| {
             // Only the placeholder of a lost message is deleted a second time.
             was_lost = message.deleted;
             message.body.clear();
@@ -55,7 +116,7 @@ impl Context<'_> {
         if !self.rules.has(Rule::GRADUAL_ERASURE) {
             // The first release erases all edits at once.
             for (edit, _) in self.changes_after(room, seq, 0, -1)? {
-                self.rewrite_event(edit, event_rows::erase_change)?;
+                self.rewrite_event(edit, keep, event_rows::erase_change)?;
             }
             return Ok(());
         }
@@ -84,8 +145,9 @@ impl Context<'_> {
             };
             let message = (RoomId(room.cast_unsigned()), Seq(seq.cast_unsigned()));
             let edits = self.changes_after(message.0, message.1, after, left as i64)?;
+            let keep = self.keep_in(message.0)?;
             for (edit, _) in &edits {
-                self.rewrite_event(*edit, event_rows::erase_change)?;
+                self.rewrite_event(*edit, keep, event_rows::erase_change)?;
             }
             match edits.last() {
                 Some((_, last)) if edits.len() == left => {
@@ -109,8 +171,6 @@ impl Context<'_> {
         Ok(())
     }
 
-    /// The `eid` and `seq` of a message's edits and reactions whose `seq` is above `after`. A `limit` of -1
-    /// means all.
     fn changes_after(
         &self,
         room: RoomId,
@@ -118,23 +178,11 @@ impl Context<'_> {
         after: i64,
         limit: i64,
     ) -> rusqlite::Result<Vec<(i64, i64)>> {
-        use room_event_kind::{EDITED, REACTION_ADDED, REACTION_REMOVED};
-        let kinds: &[i64] = match self.rules.has(Rule::COMPLETE_DELETION) {
-            true => &[EDITED, REACTION_ADDED, REACTION_REMOVED],
-            false => &[EDITED],
+        let kinds = match self.rules.has(Rule::COMPLETE_DELETION) {
+            true => &CHANGES[..],
+            false => &CHANGES[..1],
         };
-        let mut changes: Vec<(i64, i64)> = Vec::new();
-        for kind in kinds {
-            changes.extend(self.connection.rows(
-                "SELECT eid, seq FROM events
-                 WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
-                params![room, seq, kind, after, limit],
-                |row| Ok((row.get::<_, i64>(0)?, row.get::<_, i64>(1)?)),
-            )?);
-        }
-        changes.sort_unstable();
-        changes.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
-        Ok(changes)
+        changes_after(self.connection, (room, seq), kinds, after, limit)
     }
 
     /// Records the deletion of a text that has no event, such as a reminder or a scheduled message,

@@ -17,7 +17,7 @@ use crate::features::{audit, settings};
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, UserId};
+use crate::model::ids::{NO_ONE, RoomId, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
 use crate::shared::authorization::require_gateway;
@@ -159,13 +159,16 @@ impl Context<'_> {
         if was_held && !rule.hold {
             self.resume_after_hold()?;
         }
-        self.connection
-            .run("DELETE FROM room_retention WHERE room = ?1", [room])?;
-        if rule != RoomRule::default() {
-            self.connection.run(
-                "INSERT INTO room_retention (room, days, hold) VALUES (?1, ?2, ?3)",
-                params![room, rule.days, rule.hold],
-            )?;
+        // A hold that stays keeps its kind (schema.sql).
+        let kind = 1 + u8::from(self.rules.has(Rule::HIDDEN_VERSIONS));
+        self.connection.run(
+            "INSERT INTO room_retention (room, days, hold) VALUES (?1, ?2, ?3)
+             ON CONFLICT (room) DO UPDATE SET days = ?2, hold = iif(hold > 0 AND ?3 > 0, hold, ?3)",
+            params![room, rule.days, if rule.hold { kind } else { 0 }],
+        )?;
+        if rule == RoomRule::default() {
+            self.connection
+                .run("DELETE FROM room_retention WHERE room = ?1", [room])?;
         }
         Ok(was_held != rule.hold)
     }
@@ -183,12 +186,14 @@ impl Context<'_> {
         };
         if room == RoomId(0) {
             // Room 0 stands for all other background work. Texts queued for erasure count as work,
-            // because the cleanup after this entry erases some (messages/erasure.rs).
+            // because the cleanup after this entry erases some (messages/erasure.rs). The release follows
+            // the erasures, because it would delete the names that they still need.
             let has_work = self.sync_group_rooms(self.effects.len())?
                 || self.continue_purge()?
                 || self.continue_room_deletion()?
                 || self.erase_next_traces()?
                 || self.cache.has_texts_to_forget(self.connection)?
+                || self.continue_release()?
                 || self.pack_next_threads()?;
             return Ok(answer(has_work));
         }
@@ -202,7 +207,13 @@ impl Context<'_> {
     pub(crate) fn due_before_ms(&self, room: RoomId) -> Result<u64, StorageError> {
         let team_days = settings::rows::read(self.connection)?.retention_days;
         let rule = RoomRule::of(self.connection, room)?;
-        Ok(rule.due_before_ms(self.connection, room, team_days, self.confirmed_ms)?)
+        Ok(rule.due_before_ms(
+            self.connection,
+            self.rules,
+            room,
+            team_days,
+            self.confirmed_ms,
+        )?)
     }
 
     /// Deletes the messages, with one event for each room.
@@ -217,16 +228,17 @@ impl Context<'_> {
             };
             let rev =
                 self.emit_room_event(room, first.author, room_event::Kind::Deleted(deleted))?;
+            let keep = self.keep_in(room)?;
             for target in &targets {
                 let none_before = !self.connection.exists(
                     "SELECT 1 FROM events INDEXED BY messages_by_room
                      WHERE room = ?1 AND seq < ?2 AND kind = 1 AND deleted = 0",
                     params![room, target.seq],
                 )?;
-                self.erase_texts_and(room, target.seq, |message| {
+                self.erase_texts(target, keep, |message| {
                     (message.expired, message.none_before) = (true, none_before);
                 })?;
-                self.delete_belongings(target, rev)?;
+                self.delete_belongings(target, rev, NO_ONE, keep)?;
             }
         }
         Ok(())

@@ -11,7 +11,6 @@ use rusqlite::{Connection, params};
 
 use crate::features::audit;
 use crate::features::retention::commands::Portion;
-use crate::features::retention::holds;
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
@@ -21,6 +20,7 @@ use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
+use crate::shared::holds;
 use crate::storage::sql::Sql as _;
 
 /// The members that one step removes. Each removal emits an event, and one event is reserved for
@@ -42,7 +42,7 @@ impl Context<'_> {
         if room == RoomId::GENERAL {
             return Err(CommandRefusal::GeneralStaysPublic.into());
         }
-        let is_held = holds::is_held(self.connection, room)?;
+        let is_held = holds::stops_deletion(self.connection, self.rules, room)?;
         let state = self.cache.known_room(self.connection, room)?;
         let is_confirmed = state.name == command.name;
         // A request with a wrong name deletes nothing, so it must not reveal whether a member is on hold.
@@ -83,7 +83,8 @@ impl Context<'_> {
             "DELETE FROM outgoing_hooks WHERE room = ?1",
             "DELETE FROM room_controls WHERE room = ?1",
             "DELETE FROM followed_groups WHERE room = ?1",
-            "DELETE FROM room_retention WHERE room = ?1",
+            "DELETE FROM room_retention WHERE room = ?1 AND hold = 0",
+            "UPDATE room_retention SET days = 0 WHERE room = ?1",
             "INSERT INTO room_deletions (room) VALUES (?1)",
         ] {
             self.connection.run(statement, [room])?;
@@ -165,6 +166,9 @@ impl Context<'_> {
             "DELETE FROM saved_messages WHERE user = ?1 AND room = ?2",
             params![user, room],
         )?;
+        if self.rules.has(Rule::HIDDEN_VERSIONS) {
+            self.extend_hold(room, user)?;
+        }
         self.end_membership(room, user)
     }
 }

@@ -10,14 +10,14 @@ use rusqlite::{Connection, params};
 use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::audit;
-use crate::features::retention::holds;
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
-use crate::model::ids::{FileId, UserId, from_sql, to_sql};
+use crate::model::ids::{FileId, RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
 use crate::names::{self, Name, free};
 use crate::shared::context::Context;
+use crate::shared::holds;
 use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
 
@@ -86,9 +86,7 @@ impl Context<'_> {
         }
         self.require_confirmed(author, &command.session)?;
         self.require_other_owner(user)?;
-        // Users under legal hold cannot erase themselves, which would remove their name from the
-        // evidence. The error does not mention the hold.
-        if user == author && holds::is_account_held(self.connection, user)? {
+        if user == author && holds::stops_erasure(self.connection, self.rules, user)? {
             return Err(CommandRefusal::OwnErasureBlocked.into());
         }
         let query = "SELECT 1 FROM service_accounts WHERE user = ?1";
@@ -123,6 +121,13 @@ impl Context<'_> {
     ) -> Result<(), CommandError> {
         let wanted = format!("Former member {}", user.0);
         let name = free::person(self.connection, &wanted, self.rules, |_| false)?;
+        // The scan of the account's messages (traces.rs) decides for which rooms the name stays.
+        let query =
+            "SELECT 1 FROM held_accounts UNION ALL SELECT 1 FROM room_retention WHERE hold > 0";
+        if self.rules.has(Rule::HIDDEN_VERSIONS) && self.connection.exists(query, [])? {
+            let name = self.author_name(user)?;
+            self.store_hidden_name(RoomId(0), user, &name)?;
+        }
         self.delete_picture_and_uploads(user)?;
         for statement in PERSONAL_ROWS {
             self.connection.run(statement, [user])?;

@@ -4,15 +4,15 @@
 //! contain messages, files or topics.
 //! Tests: tests/suite/features/retention/holds.rs.
 
-use proto::v1::{HeldAccount, HoldRoom, HoldRoomFilter, HoldsPage, ListHolds};
+use proto::v1::{HeldAccount, HoldRoom, HoldRoomFilter, HoldsPage, ListHolds, room_event};
 use rusqlite::{Connection, params};
 
-use crate::features::retention::rows::is_held_for_a_person;
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::fold::fold_for_search;
-use crate::model::ids::{RoomId, from_sql, to_sql, to_sql_saturating};
+use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::model::room_kind;
+use crate::shared::holds::{self, is_held_for_a_person};
 use crate::storage::sql::Sql as _;
 
 pub(super) fn read(
@@ -46,19 +46,20 @@ fn accounts(
     connection: &Connection,
     after: i64,
     limit: usize,
-) -> rusqlite::Result<Vec<HeldAccount>> {
-    connection.rows(
-        "SELECT h.user, a.name, h.since_ms FROM held_accounts h CROSS JOIN accounts a ON a.id = h.user
-         WHERE h.user > ?1 ORDER BY h.user LIMIT ?2",
+) -> Result<Vec<HeldAccount>, StorageError> {
+    let held: Vec<(i64, i64)> = connection.rows(
+        "SELECT user, since_ms FROM held_accounts WHERE user > ?1 ORDER BY user LIMIT ?2",
         [after, limit as i64],
-        |row| {
-            Ok(HeldAccount {
-                user: from_sql(row.get(0)?),
-                name: row.get(1)?,
-                since_ms: from_sql(row.get(2)?),
-            })
-        },
-    )
+        |row| row.try_into(),
+    )?;
+    let account = |(user, since_ms)| {
+        Ok(HeldAccount {
+            user: from_sql(user),
+            name: person_name(connection, UserId(from_sql(user)))?,
+            since_ms: from_sql(since_ms),
+        })
+    };
+    held.into_iter().map(account).collect()
 }
 
 fn rooms(
@@ -71,8 +72,8 @@ fn rooms(
     let mut statement = connection.prepare_cached(
         "SELECT r.id, r.name, r.kind, r.name_folded, r.members, ifnull(t.hold, 0)
          FROM rooms r LEFT JOIN room_retention t ON t.room = r.id
-         WHERE r.id > ?1 AND r.id < 4294967295 AND r.name_folded NOT LIKE '+!%'
-           AND (NOT ?2 OR t.hold = 1)
+         WHERE r.id > ?1 AND r.id < 4294967295
+           AND (NOT ?2 OR t.hold > 0)
            AND (?3 = 0 OR EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?3)
                        OR EXISTS (SELECT 1 FROM held_rooms WHERE room = r.id AND user = ?3))
          ORDER BY r.id",
@@ -89,13 +90,14 @@ fn rooms(
             continue;
         }
         let room = RoomId(from_sql(row.get(0)?));
-        let people = room_kind::people_of(kind, &row.get::<_, String>(3)?)?;
+        let deleted = room_kind::is_deleted(&row.get::<_, String>(3)?);
+        if deleted && !holds::is_held(connection, room)? {
+            continue;
+        }
         rooms.push(HoldRoom {
             room: room.0,
-            name: match is_direct {
-                true => current_names(connection, &people)?,
-                false => name,
-            },
+            name: room_name(connection, room)?,
+            deleted,
             kind: room_kind::to_wire(kind)?.into(),
             members: from_sql(row.get(4)?),
             hold: row.get(5)?,
@@ -105,8 +107,27 @@ fn rooms(
     Ok(rooms)
 }
 
-/// The members' current names. A direct room's stored name has the names from when it was created.
-fn current_names(connection: &Connection, people: &[u64]) -> rusqlite::Result<String> {
+/// The account's name. For an erased account on hold, the name that it had.
+pub(crate) fn person_name(connection: &Connection, user: UserId) -> Result<String, StorageError> {
+    match holds::hidden_name(connection, RoomId(0), user)? {
+        Some(name) => Ok(name),
+        None => Ok(connection.value("SELECT name FROM accounts WHERE id = ?1", [user])?),
+    }
+}
+
+/// The room's name. For a direct room, its members' current names, or the names from before an erasure under a hold.
+pub(crate) fn room_name(connection: &Connection, room: RoomId) -> Result<String, StorageError> {
+    let first = holds::first_version(connection, room, Seq(1), Seq(1))?;
+    if let Some(room_event::Kind::Created(created)) = first.and_then(|event| event.kind) {
+        return Ok(created.name);
+    }
+    let query = "SELECT name, kind, name_folded FROM rooms WHERE id = ?1";
+    let (name, kind, key): (String, i64, String) =
+        connection.row(query, [room], |row| row.try_into())?;
+    let people = room_kind::people_of(kind, &key)?;
+    if people.is_empty() {
+        return Ok(name);
+    }
     let query = "SELECT name FROM accounts WHERE id = ?1";
     let names = people
         .iter()

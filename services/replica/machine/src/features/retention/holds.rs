@@ -1,30 +1,34 @@
-//! Legal holds, on a room or on all conversations of an account.
-//!
-//! A hold on an account covers the rooms that it is in, and those that it leaves during the hold
-//! (`held_rooms`). Everything that deletes messages in bulk must ask [`is_held`] or
-//! [`RoomRule::due_before_ms`] first. Tests:
-//! tests/suite/features/retention/holds.rs.
+//! Places and lifts legal holds, on a room or on all conversations of an account. shared/holds.rs applies them.
+//! Tests: tests/suite/features/retention/holds.rs.
 
 use proto::v1::{AuditAction, AuditRecord};
 use rusqlite::{Connection, params};
 
 use crate::features::audit;
-use crate::features::retention::rows::{RoomRule, is_held_for_a_person};
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, UserId, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
+use crate::model::rules::Rule;
 use crate::shared::context::Context;
+use crate::shared::holds::{is_account_held, is_held};
 use crate::storage::sql::Sql as _;
 
-/// Whether a hold of either kind covers the room.
-pub(crate) fn is_held(connection: &Connection, room: RoomId) -> rusqlite::Result<bool> {
-    Ok(RoomRule::of(connection, room)?.hold || is_held_for_a_person(connection, room)?)
-}
-
-pub(super) fn is_account_held(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
-    connection.exists("SELECT 1 FROM held_accounts WHERE user = ?1", [user])
+/// Makes account erasures and room purges revisit what a hold stopped before `Rule::HIDDEN_VERSIONS`.
+pub(crate) fn resume_stopped_deletions(connection: &Connection) -> rusqlite::Result<()> {
+    connection.run(
+        "UPDATE erased_accounts
+         SET after_event = min(ifnull(after_event, held_event), held_event - 1), held_event = NULL
+         WHERE held_event IS NOT NULL",
+        [],
+    )?;
+    connection.run(
+        "UPDATE room_purges
+         SET after_room = min(ifnull(after_room, held_room), held_room - 1), held_room = NULL
+         WHERE held_room IS NOT NULL",
+        [],
+    )
 }
 
 impl Context<'_> {
@@ -57,21 +61,21 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    /// Accepts any room that is not deleted, because an owner need not be in a room to hold it.
+    /// An owner need not be in a room to hold it. A deleted room is accepted while a hold covers it.
     pub(super) fn require_holdable(&mut self, room: RoomId) -> Result<(), CommandError> {
         if !self.cache.has_room(self.connection, room)?
             || room_kind::is_deleted(&self.cache.known_room(self.connection, room)?.key)
+                && !(self.rules.has(Rule::HIDDEN_VERSIONS) && is_held(self.connection, room)?)
         {
             return Err(CommandRefusal::NoSuchRoom.into());
         }
         Ok(())
     }
 
-    /// Makes account erasures and room purges (purges.rs) revisit what they skipped because of a
-    /// hold. They skip it again if another hold still applies.
+    /// Completes the deletions that no other hold covers.
     pub(super) fn resume_after_hold(&self) -> rusqlite::Result<()> {
-        self.resume_erasures_after_hold()?;
-        self.resume_purges_after_hold()
+        resume_stopped_deletions(self.connection)?;
+        self.start_release()
     }
 
     pub(super) fn record_hold(

@@ -6,11 +6,11 @@
 
 use rusqlite::{Connection, params};
 
-use crate::features::retention::holds;
 use crate::limits;
 use crate::model::error::CommandError;
 use crate::model::ids::{FileId, RoomId, UserId, from_sql, to_sql};
 use crate::shared::context::Context;
+use crate::shared::holds;
 use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
 
@@ -29,15 +29,6 @@ impl Context<'_> {
         self.connection.run(
             "INSERT OR REPLACE INTO room_purges (user, after_room, held_room) VALUES (?1, ?2, NULL)",
             params![user, RoomId::GENERAL],
-        )
-    }
-
-    pub(super) fn resume_purges_after_hold(&self) -> rusqlite::Result<()> {
-        self.connection.run(
-            "UPDATE room_purges
-             SET after_room = min(ifnull(after_room, held_room), held_room - 1), held_room = NULL
-             WHERE held_room IS NOT NULL",
-            [],
         )
     }
 
@@ -87,10 +78,9 @@ impl Context<'_> {
             |row| Ok(RoomId(from_sql(row.get(0)?))),
         )?;
         let mut held = None;
-        // A hold on this account also protects its messages in rooms that it left before the hold.
-        let is_account_held = holds::is_account_held(self.connection, user)?;
+        let is_account_held = holds::stops_erasure(self.connection, self.rules, user)?;
         for room in &rooms {
-            if is_account_held || holds::is_held(self.connection, *room)? {
+            if is_account_held || holds::stops_deletion(self.connection, self.rules, *room)? {
                 held = held.or(Some(*room));
                 continue;
             }

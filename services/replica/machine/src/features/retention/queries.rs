@@ -5,7 +5,9 @@ use proto::v1::{GetRetentionRequest, GetRetentionResponse, RoomRetention};
 use rusqlite::{Connection, params};
 
 use crate::features::retention::rows::{RoomRule, due};
-use crate::features::retention::{deleted_rooms, erased_accounts, hold_lists, packing, purges};
+use crate::features::retention::{
+    deleted_rooms, erased_accounts, hold_lists, packing, purges, releases,
+};
 use crate::features::rooms::group_sync;
 use crate::features::settings;
 use crate::limits;
@@ -15,6 +17,7 @@ use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::permissions::{Read, reader_role};
 use crate::shared::reader::{Reader, View};
+use crate::storage::active_rules;
 use crate::storage::sql::Sql as _;
 
 impl Reader {
@@ -75,9 +78,10 @@ fn due_rooms(
         let rooms = rooms(connection, request.after_room.unwrap_or(0), limit)?;
         let last = rooms.last().filter(|_| rooms.len() as i64 == limit);
         found.next_room = last.map_or(0, |(room, ..)| room.0);
+        let rules = active_rules::stored(connection)?;
         for (room, ..) in rooms {
             let rule = RoomRule::of(connection, room)?;
-            let before_ms = rule.due_before_ms(connection, room, days, now_ms)?;
+            let before_ms = rule.due_before_ms(connection, rules, room, days, now_ms)?;
             if !due(connection, room, before_ms, 1)?.is_empty() {
                 found.due_rooms.push(room.0);
             }
@@ -102,6 +106,7 @@ fn due_rooms(
     // team creates no entries.
     if is_packing_due == Some(true)
         || erased_accounts::are_unfinished(connection)?
+        || releases::position(connection)?.is_some()
         || connection.exists("SELECT 1 FROM texts_to_forget LIMIT 1", [])?
     {
         found.due_rooms.push(0);
@@ -121,6 +126,7 @@ fn counted(
         },
         ..GetRetentionResponse::default()
     };
+    let rules = active_rules::stored(connection)?;
     let mut left = limits::RETENTION_COUNTED_MAX;
     let (mut has_skipped, mut counted_rooms) = (false, 0);
     for (room, name, kind) in rooms(connection, 0, -1)? {
@@ -151,7 +157,7 @@ fn counted(
         let count = due(
             connection,
             room,
-            rule.due_before_ms(connection, room, found.days, request.now_ms)?,
+            rule.due_before_ms(connection, rules, room, found.days, request.now_ms)?,
             left,
         )?
         .len();

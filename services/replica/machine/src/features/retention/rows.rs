@@ -3,6 +3,8 @@
 use rusqlite::{Connection, params};
 
 use crate::model::ids::{RoomId, Seq, UserId, from_sql};
+use crate::model::rules::{Rule, Rules};
+use crate::shared::holds::is_held_for_a_person;
 use crate::storage::clock::Corrections;
 use crate::storage::sql::Sql as _;
 use crate::storage::{import_runs, losses};
@@ -34,32 +36,26 @@ impl RoomRule {
     pub(crate) fn due_before_ms(
         self,
         connection: &Connection,
+        rules: Rules,
         room: RoomId,
         team_days: u32,
         now_ms: u64,
     ) -> rusqlite::Result<u64> {
         let days = if self.days == 0 { team_days } else { self.days };
-        if days == 0 || self.hold || is_held_for_a_person(connection, room)? {
+        if days == 0 {
+            return Ok(0);
+        }
+        // Version 1.1 offered a room's hold as "no automatic deletion", so an upgrade must not empty such a room.
+        let query = "SELECT 1 FROM room_retention WHERE room = ?1 AND hold = 1";
+        let is_stopped = match rules.has(Rule::HIDDEN_VERSIONS) {
+            true => self.hold && connection.exists(query, [room])?,
+            false => self.hold || is_held_for_a_person(connection, room)?,
+        };
+        if is_stopped {
             return Ok(0);
         }
         Ok(now_ms.saturating_sub(u64::from(days) * DAY_MS))
     }
-}
-
-/// Whether an account under legal hold is in the room, or left it during the hold. The `BETWEEN` avoids
-/// reading the room's members when no account is held.
-pub(super) fn is_held_for_a_person(
-    connection: &Connection,
-    room: RoomId,
-) -> rusqlite::Result<bool> {
-    connection.exists(
-        "SELECT 1 FROM held_rooms WHERE room = ?1
-         UNION ALL
-         SELECT 1 FROM members m CROSS JOIN held_accounts h ON h.user = m.user
-         WHERE m.room = ?1 AND m.user BETWEEN (SELECT min(user) FROM held_accounts)
-                                          AND (SELECT max(user) FROM held_accounts)",
-        [room],
-    )
 }
 
 /// The first undeleted or lost messages written before `before_ms`, with their authors, ordered by `seq`.

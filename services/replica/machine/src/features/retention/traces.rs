@@ -5,20 +5,20 @@
 //! There is no index from an author to their messages, because it would slow down every new message. So the
 //! job scans all events since the account's creation, a bounded number per step.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use proto::v1::{TopicEvent, room_event, user_event};
 use rusqlite::params;
 
 use crate::features::messages::commands::Target;
 use crate::features::retention::commands::Portion;
-use crate::features::retention::holds;
 use crate::limits;
 use crate::model::error::{CommandError, StorageError};
 use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
+use crate::shared::holds;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
@@ -32,6 +32,8 @@ struct Found {
     named: Vec<(RoomId, Seq)>,
     /// The topics that the account has set, each with its room and `eid`.
     topics: Vec<(RoomId, i64, String)>,
+    /// The rooms in which the account has written.
+    rooms: BTreeSet<RoomId>,
     /// The `eid` of the first message or topic that was skipped because of a legal hold.
     held: Option<i64>,
     /// The `eid` of the last event that was read; `None` if the scan reached the end.
@@ -65,15 +67,6 @@ impl Context<'_> {
             None => self.erase_next_messages(user, messages, after_event)?,
         }
         Ok(true)
-    }
-
-    pub(super) fn resume_erasures_after_hold(&self) -> rusqlite::Result<()> {
-        self.connection.run(
-            "UPDATE erased_accounts
-             SET after_event = min(ifnull(after_event, held_event), held_event - 1), held_event = NULL
-             WHERE held_event IS NOT NULL",
-            [],
-        )
     }
 
     pub(super) fn erase_next_names(
@@ -132,7 +125,7 @@ impl Context<'_> {
             .clone_from(&name);
         Imported::Room.rename(self.connection, room.0, &name)?;
         let created = self.event_id_at(room, Seq(1))?;
-        self.rewrite_event(created, |kind| {
+        self.rewrite_event(created, self.keep_in(room)?, |kind| {
             if let room_event::Kind::Created(created) = kind {
                 created.name.clone_from(&name);
             }
@@ -168,7 +161,7 @@ impl Context<'_> {
         let name = self.author_name(user)?;
         let found = self.find_messages(user, &name, messages, after_event)?;
         for (room, seq) in &found.named {
-            self.rewrite_message(*room, *seq, |message| {
+            self.rewrite_message(*room, *seq, self.keep_in(*room)?, |message| {
                 message.shown_name.clone_from(&name);
                 message.shown_emoji.clear();
             })?;
@@ -179,6 +172,7 @@ impl Context<'_> {
         if !found.named.is_empty() || !found.topics.is_empty() {
             self.note_erased_names(user)?;
         }
+        self.keep_name(user, &found)?;
         self.expire(found.expired)?;
         Ok(self.connection.run(
             "UPDATE erased_accounts
@@ -186,6 +180,26 @@ impl Context<'_> {
              WHERE user = ?1",
             params![user, found.last, found.held],
         )?)
+    }
+
+    /// Keeps the account's hidden name for the held rooms in which it has written. After the scan, only a hold on the
+    /// account keeps the name for all rooms.
+    fn keep_name(&self, user: UserId, found: &Found) -> Result<(), StorageError> {
+        let Some(name) = holds::hidden_name(self.connection, RoomId(0), user)? else {
+            return Ok(());
+        };
+        for room in &found.rooms {
+            if holds::is_held(self.connection, *room)? {
+                self.store_hidden_name(*room, user, &name)?;
+            }
+        }
+        if found.last.is_none() && !holds::is_account_held(self.connection, user)? {
+            let statement =
+                "DELETE FROM hidden_versions WHERE room = 0 AND message = 0 AND seq = ?1";
+            self.connection.run(statement, [user])?;
+            self.note_erased_names(user)?;
+        }
+        Ok(())
     }
 
     /// Removes the topic from the room's history, and from the room if it is still the current one.
@@ -196,7 +210,7 @@ impl Context<'_> {
         eid: i64,
         topic: &str,
     ) -> Result<(), CommandError> {
-        self.rewrite_event(eid, |kind| {
+        self.rewrite_event(eid, self.keep_in(room)?, |kind| {
             if let room_event::Kind::Topic(event) = kind {
                 event.topic.clear();
             }
@@ -240,12 +254,13 @@ impl Context<'_> {
             room_event_kind::TOPIC
         ])?;
         let (mut found, mut held_rooms) = (Found::default(), BTreeMap::new());
-        // A hold on this account also protects its messages in rooms that it left before the hold.
-        let is_account_held = holds::is_account_held(self.connection, user)?;
+        let is_account_held = holds::stops_erasure(self.connection, self.rules, user)?;
         let mut is_held = |room| -> rusqlite::Result<bool> {
             let is_held = match held_rooms.get(&room) {
                 Some(is_held) => *is_held,
-                None => is_account_held || holds::is_held(self.connection, room)?,
+                None => {
+                    is_account_held || holds::stops_deletion(self.connection, self.rules, room)?
+                }
             };
             held_rooms.insert(room, is_held);
             Ok(is_held)
@@ -261,6 +276,9 @@ impl Context<'_> {
             }
             let (room, seq) = (RoomId(from_sql(row.get(2)?)), Seq(from_sql(row.get(3)?)));
             let author = UserId(from_sql(row.get(4)?));
+            if author == user {
+                found.rooms.insert(room);
+            }
             match event_rows::kind_of(row.get_ref(5)?)? {
                 Some(room_event::Kind::Message(message)) => {
                     if author == user

@@ -72,12 +72,7 @@ impl Context<'_> {
         event: room_event::Kind,
     ) -> Result<(), StorageError> {
         self.emit_room_event(room, user, event)?;
-        // Leaving must not end a legal hold (retention/holds.rs).
-        self.connection.run(
-            "INSERT OR IGNORE INTO held_rooms (room, user)
-             SELECT ?1, user FROM held_accounts WHERE user = ?2",
-            params![room, user],
-        )?;
+        self.extend_hold(room, user)?;
         self.suspend_bots_in(room, user)?;
         self.end_membership(room, user)
     }

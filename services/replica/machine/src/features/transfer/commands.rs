@@ -18,7 +18,6 @@ use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::audit;
 use crate::features::credentials::{addresses, identities};
-use crate::features::retention::rows::RoomRule;
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{NO_ONE, RoomId, UserId, from_sql, to_sql};
@@ -74,7 +73,11 @@ impl Context<'_> {
         author: UserId,
         command: RecordTransfer,
     ) -> Result<Answer, CommandError> {
-        let is_valid = is_line(&command.detail, limits::TRANSFER_DETAIL_CHARS_MAX);
+        let chars_max = match command.kind() {
+            Kind::Select => limits::SELECTION_DETAIL_CHARS_MAX,
+            _ => limits::TRANSFER_DETAIL_CHARS_MAX,
+        };
+        let is_valid = is_line(&command.detail, chars_max);
         let is_known = |kind| kind < Kind::ExportRoom || self.rules.has(Rule::AUDITED_COPIES);
         let kind = Kind::try_from(command.kind).ok();
         let kind = kind.filter(|kind| is_valid && is_known(*kind));
@@ -87,6 +90,8 @@ impl Context<'_> {
             Kind::ReadLog => AuditAction::LogRead,
             Kind::ServerJoined => AuditAction::ServerJoined,
             Kind::ServerRemoved => AuditAction::ServerRemoved,
+            Kind::Select => AuditAction::MessagesSelected,
+            Kind::ExportSelection => AuditAction::ExportedSelection,
             _ if command.detail.is_empty() => AuditAction::ExportStarted,
             Kind::ExportPublic => AuditAction::ExportedPublic,
             Kind::ExportAll => AuditAction::ExportedAll,
@@ -208,13 +213,10 @@ impl Context<'_> {
             let name = free::valid_room(&new.name, self.rules)?;
             let room = self.insert_room_at(creator, manager, at_ms, name, room_kind::PRIVATE)?;
             if self.rules.has(Rule::IMPORT_ACCESS) {
-                let policy = RoomRule::of(self.connection, RoomId(new.retention_of))?;
-                if policy != RoomRule::default() {
-                    self.connection.run(
-                        "INSERT INTO room_retention (room, days, hold) VALUES (?1, ?2, ?3)",
-                        params![room, policy.days, policy.hold],
-                    )?;
-                }
+                self.connection.run(
+                    "INSERT INTO room_retention (room, days, hold) SELECT ?1, days, hold FROM room_retention WHERE room = ?2",
+                    [room, RoomId(new.retention_of)],
+                )?;
             }
             room
         } else {

@@ -8,7 +8,6 @@ use proto::v1::{ImportCorrection, ImportCorrections, RoomEvent};
 use rusqlite::{Connection, params};
 
 use crate::features::messages::commands::Target;
-use crate::features::retention::holds;
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
@@ -17,6 +16,7 @@ use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
+use crate::shared::holds;
 use crate::shared::validation::is_line;
 use crate::storage::import_runs::Growing;
 use crate::storage::lookup;
@@ -42,9 +42,9 @@ impl Context<'_> {
         kind.filter(|kind| *kind != room_kind::SYSTEM)
             .ok_or(CommandRefusal::NoSuchRoom)?;
         let state = self.cache.known_room(self.connection, room)?;
-        // Skip a deleted room, and a room on legal hold: unlike an edit, a correction destroys the
-        // previous text.
-        if room_kind::is_deleted(&state.key) || holds::is_held(self.connection, room)? {
+        if room_kind::is_deleted(&state.key)
+            || holds::stops_deletion(self.connection, self.rules, room)?
+        {
             return Ok(Answer::room_changed(room));
         }
         let mut runs = Growing::at(self.connection, room, Seq(state.head))?;
@@ -83,12 +83,13 @@ impl Context<'_> {
         };
         // When correcting an edit, also correct the original message if it has the same text. It
         // usually does, because an export has only the last version.
+        let keep = self.keep_in(room)?;
         for seq in message
             .filter(|message| *message != seq)
             .into_iter()
             .chain([seq])
         {
-            self.rewrite_event(self.event_id_at(room, seq)?, |kind| match kind {
+            self.rewrite_event(self.event_id_at(room, seq)?, keep, |kind| match kind {
                 Kind::Message(message) if message.body == old => message.body.clone_from(&text),
                 Kind::Edited(edit) => edit.body.clone_from(&text),
                 Kind::Topic(topic) => topic.topic.clone_from(&text),

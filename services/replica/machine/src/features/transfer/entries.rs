@@ -26,6 +26,7 @@ use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
+use crate::shared::holds::Keep;
 use crate::shared::validation::is_line;
 use crate::storage::import_runs::Growing;
 use crate::storage::sql::Sql as _;
@@ -331,7 +332,7 @@ impl Context<'_> {
                     return Ok(None);
                 };
                 self.attach_files(room, target.seq, &files)?;
-                self.rewrite_message(room, target.seq, |message| {
+                self.rewrite_message(room, target.seq, Keep::Nothing, |message| {
                     message.missing_files.remove(at);
                     message.files.extend(files);
                 })?;

@@ -9,17 +9,14 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
-use crate::features::polls::{self, rows::PollId};
+use crate::features::messages::erasure::write_out;
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::fold::same_emoji;
 use crate::model::ids::{RoomId, Seq, from_sql, to_sql, to_sql_saturating};
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::sql::Sql as _;
-use crate::storage::{event_rows, lookup, losses};
-
-/// Exported in the place of a lost text, so that no export is silently incomplete.
-const LOST_TEXT: &str = "(This message was lost because of disk damage on the server.)";
+use crate::storage::{event_rows, lookup};
 
 pub(super) fn page(
     connection: &Connection,
@@ -108,9 +105,10 @@ pub(super) fn page(
 
 fn as_of(
     connection: &Connection,
-    event: RoomEvent,
+    mut event: RoomEvent,
     head: i64,
 ) -> Result<Option<ExportedMessage>, StorageError> {
+    write_out(connection, &mut event)?;
     let Some(room_event::Kind::Message(written)) = event.kind else {
         return Ok(None);
     };
@@ -128,14 +126,6 @@ fn as_of(
         missing_files: written.missing_files,
         ..ExportedMessage::default()
     };
-    let room_id = RoomId(event.room);
-    if message.deleted && losses::is_lost_message(connection, room_id, Seq(event.seq))? {
-        (message.body, message.deleted) = (LOST_TEXT.to_owned(), false);
-    }
-    if let Some(poll) = &written.poll {
-        let (room, seq) = (room_id, Seq(event.seq));
-        message.body = polls::queries::result_text(connection, PollId { room, seq }, poll)?;
-    }
     if !connection.exists(
         "SELECT 1 FROM message_states WHERE room = ?1 AND seq = ?2",
         [room, seq],
@@ -155,12 +145,12 @@ fn as_of(
     }
     message.pinned = last_of(room_event_kind::PINNED)? > last_of(room_event_kind::UNPINNED)?;
     if let Some(edit) = last_of(room_event_kind::EDITED)?
-        && let Some(edit) = lookup::event_at(connection, room_id, Seq(from_sql(edit)))?
-        && let Some(room_event::Kind::Edited(edited)) = edit.kind
+        && let Some(mut edit) =
+            lookup::event_at(connection, RoomId(event.room), Seq(from_sql(edit)))?
     {
-        (message.body, message.edited_ms) = (edited.body, edit.timestamp_ms);
-        if message.body.is_empty() && losses::is_lost(connection, room_id, Seq(edit.seq))? {
-            LOST_TEXT.clone_into(&mut message.body);
+        write_out(connection, &mut edit)?;
+        if let Some(room_event::Kind::Edited(edited)) = edit.kind {
+            (message.body, message.edited_ms) = (edited.body, edit.timestamp_ms);
         }
     }
     let query = format!(

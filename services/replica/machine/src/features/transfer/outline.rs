@@ -9,16 +9,16 @@ use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::bots::imported::token_issuers;
 use crate::features::credentials::{addresses, identities};
-use crate::features::retention::holds;
 use crate::features::settings;
 use crate::features::transfer::local_changes;
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::model::room_kind;
-use crate::storage::clock;
+use crate::shared::holds;
 use crate::storage::import_keys::Imported;
 use crate::storage::schema;
 use crate::storage::sql::Sql as _;
+use crate::storage::{active_rules, clock};
 
 pub(super) fn read(connection: &Connection, key_prefix: &str) -> Result<Outline, StorageError> {
     let applied = schema::read_applied(connection)?;
@@ -110,6 +110,7 @@ fn rooms(connection: &Connection) -> Result<Vec<OutlineRoom>, StorageError> {
             })
         },
     )?;
+    let rules = active_rules::stored(connection)?;
     for room in &mut rooms {
         room.kind = room_kind::to_wire(room.kind.into())?.into();
         let query = "SELECT user FROM members WHERE room = ?1 ORDER BY user";
@@ -117,7 +118,8 @@ fn rooms(connection: &Connection) -> Result<Vec<OutlineRoom>, StorageError> {
             connection.rows(query, [to_sql(room.room)], |row| row.get(0).map(from_sql))?;
         let query = "SELECT ifnull(max(last_ms), 0) FROM imported_runs WHERE room = ?1";
         room.imported_until_ms = from_sql(connection.value(query, [to_sql(room.room)])?);
-        room.hold = holds::is_held(connection, RoomId(room.room))?;
+        // COMPAT(1.1): delete `hold` and its uses in the importer.
+        room.hold = holds::stops_deletion(connection, rules, RoomId(room.room))?;
     }
     Ok(rooms)
 }

@@ -14,7 +14,7 @@ use rusqlite::{Connection, params};
 use sha2::{Digest as _, Sha256};
 
 use crate::features::files;
-use crate::features::transfer::{corrections, local_changes, messages, outline};
+use crate::features::transfer::{corrections, local_changes, messages, outline, selection};
 use crate::model::error::{CommandError, QueryError, StorageError};
 use crate::model::ids::{FileId, RoomId, Seq, from_sql};
 use crate::model::rules::Rules;
@@ -49,6 +49,12 @@ impl Reader {
                     Response::Messages(messages::page(connection, request)?)
                 }
                 Request::Content(file) => Response::Content(content(connection, FileId(*file))?),
+                Request::Selection(selected) => {
+                    Response::Outline(selection::outline(connection, selected)?)
+                }
+                Request::Versions(request) => {
+                    Response::Versions(selection::page(connection, request)?)
+                }
                 Request::Tombstones(after) => {
                     Response::Tombstones(local_changes::tombstones(connection, *after)?)
                 }

@@ -85,6 +85,14 @@ fn post_with_file_and_edit(team: &mut Team) -> (u64, FileId) {
 }
 
 #[test]
+fn an_export_of_selected_messages_names_a_lost_one() {
+    let mut team = Team::new();
+    let lost = team.say(ANN, GENERAL, "text", 0);
+    lose(&team, lost);
+    assert!(team.kept(GENERAL)[0].contains("was lost"));
+}
+
+#[test]
 fn tells_a_lost_message_from_a_deleted_one() {
     let mut team = Team::new();
     let deleted = team.say(ANN, GENERAL, "deleted", 0);

@@ -1,6 +1,7 @@
 //! Retention: which messages expire, the steps that delete them, and what stays true afterwards.
 
 mod erased_accounts;
+mod hidden_versions;
 mod holds;
 mod packing;
 mod purges;
@@ -57,7 +58,8 @@ fn deletes_by_the_clock_of_the_entry() {
 
 #[test]
 fn follows_the_rule_of_a_room_before_that_of_the_team() {
-    let mut team = Team::new();
+    // A hold that version 1.1 has placed goes on stopping expiry after the upgrade.
+    let mut team = Team::of_version(14);
     let rooms = ["shorter", "longer", "held"].map(|name| team.new_room(OWNER, name, false));
     let [shorter, longer, held] = rooms;
     let direct = team.direct_room(ANN, BEN);
@@ -77,6 +79,8 @@ fn follows_the_rule_of_a_room_before_that_of_the_team() {
     ] {
         team.applied(OWNER, retention(room, days, hold));
     }
+    team.fixture.log.version = limits::BATCH_VERSION;
+    team.applied(OWNER, retention(held, 1, true));
     team.applied(
         OWNER,
         Body::ArchiveRoom(ArchiveRoom {
@@ -131,7 +135,7 @@ fn previews_what_a_change_would_delete_without_naming_hidden_rooms() {
     assert_eq!(team.retention(ANN, None), None);
 
     team.applied(OWNER, retention(0, 30, false));
-    assert_eq!(preview(&team, GENERAL, 0, true), (vec![(GENERAL, 0)], 1));
+    assert_eq!(preview(&team, GENERAL, 0, true), (vec![(GENERAL, 2)], 1));
     assert!(team.retention(NO_ONE, None).unwrap().is_on);
 }
 

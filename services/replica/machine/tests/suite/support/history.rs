@@ -97,6 +97,13 @@ pub fn hold_person(user: u64, hold: bool) -> Body {
     })
 }
 
+pub fn all_time() -> MessageSelection {
+    MessageSelection {
+        before_ms: u64::MAX,
+        ..MessageSelection::default()
+    }
+}
+
 pub fn expire(room: u64) -> Body {
     Body::ExpireMessages(ExpireMessages { room })
 }
@@ -243,6 +250,54 @@ impl Team {
             transfer_response::Kind::Outline(outline) => outline,
             other => panic!("{other:?}"),
         }
+    }
+
+    /// All pages of an owner's export.
+    pub fn versions(&self, selection: MessageSelection) -> Vec<Versions> {
+        let (mut pages, mut from) = (Vec::new(), None);
+        loop {
+            let request = VersionsRequest {
+                selection: Some(selection.clone()),
+                slot: u64::MAX,
+                from,
+            };
+            let transfer_response::Kind::Versions(page) =
+                self.transfer(transfer_request::Kind::Versions(request))
+            else {
+                panic!("the answer has another kind");
+            };
+            from = page.next;
+            pages.push(page);
+            if from.is_none() {
+                return pages;
+            }
+        }
+    }
+
+    /// A line for each version in an owner's export.
+    pub fn exported(&self, selection: MessageSelection) -> Vec<String> {
+        use room_event::Kind;
+        let line = |version: Version| {
+            let event = version.event.unwrap();
+            let text = match event.kind.unwrap() {
+                Kind::Message(MessageEvent { body, .. })
+                | Kind::Edited(EditedEvent { body, .. }) => body,
+                Kind::Topic(set) => set.topic,
+                Kind::ReactionAdded(reaction) => format!("+{}", reaction.emoji),
+                Kind::ReactionRemoved(reaction) => format!("-{}", reaction.emoji),
+                _ => return format!("deleted by {}", event.author),
+            };
+            text + if version.hidden { " (hidden)" } else { "" }
+        };
+        let pages = self.versions(selection).into_iter();
+        pages.flat_map(|page| page.versions).map(line).collect()
+    }
+
+    pub fn kept(&self, room: u64) -> Vec<String> {
+        self.exported(MessageSelection {
+            rooms: vec![room],
+            ..all_time()
+        })
     }
 
     pub fn has_file(&self, file: u64) -> bool {

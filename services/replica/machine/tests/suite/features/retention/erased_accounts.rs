@@ -9,7 +9,7 @@ use proto::v1::restore_access::Change;
 use proto::v1::*;
 
 use crate::support::history::{
-    DAY_MS, GENERAL, entries, entry, expire, import, person, retention, room, said, text,
+    DAY_MS, GENERAL, entries, entry, expire, import, person, room, said, text,
 };
 use crate::support::sign_in::{ADMIN, ANN, Answer, BEN, NO_ONE, OWNER, Team, identity, passkey};
 use crate::support::team::invitation;
@@ -310,11 +310,8 @@ fn removes_any_number_of_names_in_bounded_steps() {
 }
 
 #[test]
-fn deletes_the_messages_in_bounded_steps_and_those_on_hold_after_it() {
+fn deletes_the_messages_in_bounded_steps() {
     let mut team = Team::new();
-    let held = team.new_room(OWNER, "held", false);
-    team.applied(OWNER, retention(held, 0, true));
-    team.import(held, [said(1, ANN, "evidence")]);
     let files = vec![team.fixture.uploaded(ANN, "plan.pdf")];
     team.import(
         GENERAL,
@@ -365,14 +362,8 @@ fn deletes_the_messages_in_bounded_steps_and_those_on_hold_after_it() {
         ]
     );
     assert_eq!((team.due_rooms(), team.has_file(files[0])), (vec![], false));
-    assert_eq!(
-        [team.texts(GENERAL), team.texts(held)],
-        [["an answer"], ["evidence"]]
-    );
+    assert_eq!(team.texts(GENERAL), ["an answer"]);
     assert_eq!(team.stored(&["quokka"]), NOTHING);
-
-    team.applied(OWNER, retention(held, 0, false));
-    assert_eq!((team.run_retention(), team.texts(held)), (1, vec![]));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Legal holds: what they keep, who can place them, and what their lists reveal.
+//! Legal holds: what they cover, who can place them, and what their lists reveal.
 
 use machine::{RoomId, UserId, limits};
 use proto::v1::command::Body;
@@ -50,6 +50,15 @@ fn erase_with_messages(team: &mut Team, user: u64) {
     team.run_retention();
 }
 
+/// The room's messages that an owner can export.
+fn kept(team: &Team, room: u64) -> usize {
+    let lines = team.kept(room);
+    lines
+        .iter()
+        .filter(|line| !line.starts_with("deleted"))
+        .count()
+}
+
 /// Lets all messages pass the team's retention period.
 fn let_expire(team: &mut Team) {
     team.applied(OWNER, retention(0, 1, false));
@@ -72,16 +81,13 @@ fn an_owner_holds_and_releases_rooms_from_outside() {
     // Place this hold without `hold_only`, as scripts for earlier releases do.
     team.applied(OWNER, retention(deserted, 0, true));
     let_expire(&mut team);
-    assert_eq!(
-        [team.texts(direct), team.texts(deserted)],
-        [["evidence"]; 2]
-    );
+    assert_eq!([direct, deserted].map(|room| kept(&team, room)), [1, 1]);
     assert_eq!(ids(&rooms(&team, true, 0, "")), [direct, deserted]);
 
     team.applied(OWNER, retention(direct, 0, false));
     team.applied(OWNER, hold_room(deserted, false));
     team.run_retention();
-    assert!(team.texts(direct).is_empty() && team.texts(deserted).is_empty());
+    assert_eq!([direct, deserted].map(|room| kept(&team, room)), [0, 0]);
     assert_eq!(rooms(&team, true, 0, ""), []);
 }
 
@@ -130,30 +136,30 @@ fn a_hold_on_a_person_covers_present_future_and_abandoned_rooms() {
         room: removed,
         name,
     });
-    assert_eq!(team.send(ADMIN, delete), Err(RefusalCode::Forbidden));
+    team.applied(ADMIN, delete);
     let_expire(&mut team);
     let step = team.applied(NO_ONE, expire(left));
     assert!(step.effects.is_empty());
-    let kept = |team: &Team| [left, removed, future, unrelated].map(|room| team.texts(room).len());
+    let kept = |team: &Team| [left, removed, future, unrelated].map(|room| kept(team, room));
     assert_eq!(kept(&team), [1, 1, 1, 0]);
     let covered = rooms(&team, false, ANN, "");
     assert_eq!(ids(&covered), [GENERAL, left, removed, future]);
     assert!(covered.iter().all(|one| one.person_hold && !one.hold));
-    let outline = team.outline("").rooms;
-    let held_for_imports = outline.iter().filter(|one| one.hold).map(|one| one.room);
-    assert_eq!(Vec::from_iter(held_for_imports), ids(&covered));
+    assert!(
+        covered
+            .iter()
+            .all(|one| one.deleted == (one.room == removed))
+    );
 
     team.applied(OWNER, retention(0, 0, false));
     team.applied(OWNER, hold_room(removed, true));
     team.applied(OWNER, hold_person(ANN, false));
     team.run_retention();
-    assert_eq!(
-        kept(&team),
-        [1, 1, 0, 0],
-        "the erasure goes on where no hold remains"
-    );
-    let_expire(&mut team);
     assert_eq!(kept(&team), [0, 1, 0, 0]);
+    team.applied(OWNER, hold_room(removed, false));
+    team.run_retention();
+    assert_eq!(kept(&team), [0; 4]);
+    assert!(!ids(&rooms(&team, false, 0, "")).contains(&removed));
     team.reader().check_deeply().unwrap();
 }
 
@@ -165,10 +171,10 @@ fn a_room_stays_held_until_the_last_of_its_people_is_released() {
         team.applied(OWNER, hold_person(user, true));
         team.applied(user, leave(GENERAL));
     }
-    for (user, kept) in [(BEN, 1), (ADMIN, 0)] {
+    for (user, count) in [(BEN, 1), (ADMIN, 0)] {
         team.applied(OWNER, hold_person(user, false));
         let_expire(&mut team);
-        assert_eq!(team.texts(GENERAL).len(), kept);
+        assert_eq!(kept(&team, GENERAL), count);
     }
 }
 
@@ -180,10 +186,10 @@ fn erasing_a_held_person_keeps_their_messages_in_every_room() {
     team.applied(ANN, leave(room));
     team.applied(OWNER, hold_person(ANN, true));
     erase_with_messages(&mut team, ANN);
-    assert_eq!(team.texts(room), ["evidence"]);
+    assert_eq!((team.texts(room).len(), kept(&team, room)), (0, 1));
     team.applied(OWNER, hold_person(ANN, false));
     team.run_retention();
-    assert!(team.texts(room).is_empty());
+    assert_eq!(kept(&team, room), 0);
 }
 
 #[test]
@@ -204,10 +210,10 @@ fn a_new_retention_period_leaves_the_hold_of_a_room_alone() {
     }
     team.wait(2 * DAY_MS);
     team.run_retention();
-    assert_eq!([held, free].map(|room| team.texts(room).len()), [1, 0]);
+    assert_eq!([held, free].map(|room| kept(&team, room)), [1, 0]);
     team.applied(OWNER, hold_room(held, false));
     team.run_retention();
-    assert!(team.texts(held).is_empty());
+    assert_eq!(kept(&team, held), 0);
 
     let (hold, hold_only, user, days) = (true, true, ANN, 0);
     for invalid in [
@@ -233,24 +239,7 @@ fn a_new_retention_period_leaves_the_hold_of_a_room_alone() {
 }
 
 #[test]
-fn deleting_a_room_with_a_wrong_name_reveals_no_hold() {
-    let mut team = Team::new();
-    let room = team.new_room(ANN, "plans", false);
-    team.applied(OWNER, hold_person(ANN, true));
-    for (name, code) in [
-        ("wrong", RefusalCode::BadRequest),
-        ("plans", RefusalCode::Forbidden),
-    ] {
-        let name = name.to_owned();
-        assert_eq!(
-            team.send(ADMIN, Body::DeleteRoom(DeleteRoom { room, name })),
-            Err(code)
-        );
-    }
-}
-
-#[test]
-fn a_held_person_cannot_erase_their_own_account() {
+fn the_list_of_holds_names_a_person_who_has_erased_their_account() {
     let mut team = Team::new();
     let erase = Body::EraseAccount(EraseAccount {
         user: ADMIN,
@@ -258,11 +247,10 @@ fn a_held_person_cannot_erase_their_own_account() {
         ..EraseAccount::default()
     });
     team.applied(OWNER, hold_person(ADMIN, true));
-    assert_eq!(team.send(ADMIN, erase.clone()), Err(RefusalCode::Forbidden));
+    team.applied(ADMIN, erase);
+    team.run_retention();
     let held = page(&team, OWNER, list(None, 0, 1)).unwrap().accounts;
     assert_eq!(held[0].name, "Admin");
-    team.applied(OWNER, hold_person(ADMIN, false));
-    team.applied(ADMIN, erase);
 }
 
 #[test]

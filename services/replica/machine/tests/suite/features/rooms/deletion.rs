@@ -7,7 +7,7 @@ use proto::v1::import_entry::Kind;
 use proto::v1::*;
 
 use super::group_sync::{members, room_of_group};
-use crate::support::history::{self, GENERAL, entry, retention, said};
+use crate::support::history::{self, GENERAL, entry, said};
 use crate::support::sign_in::{ADMIN, ANN, BEN, OWNER, Team};
 use crate::support::workspace::outgoing_hook;
 
@@ -51,17 +51,15 @@ fn removes_the_content_and_frees_the_name() {
 }
 
 #[test]
-fn needs_the_name_and_spares_general_and_legal_holds() {
+fn needs_the_name_and_spares_general() {
     let mut team = Team::new();
     let room = team.new_room(OWNER, "plans", false);
     assert_eq!(
         team.send(OWNER, delete(room, "plan")),
         Err(RefusalCode::BadRequest)
     );
-    team.applied(OWNER, retention(room, 0, true));
-    for body in [delete(room, "plans"), delete(GENERAL, "general")] {
-        assert_eq!(team.send(OWNER, body), Err(RefusalCode::Forbidden));
-    }
+    let sent = team.send(OWNER, delete(GENERAL, "general"));
+    assert_eq!(sent, Err(RefusalCode::Forbidden));
 }
 
 #[test]

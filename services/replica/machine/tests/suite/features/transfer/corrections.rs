@@ -83,13 +83,17 @@ fn rejects_admins_and_oversized_steps() {
 }
 
 #[test]
-fn replaces_no_text_until_a_legal_hold_is_lifted() {
-    let mut team = Team::new();
-    team.import(GENERAL, [said(1, ANN, "old")]);
-    for (hold, text) in [(true, "old"), (false, "new")] {
-        team.applied(OWNER, retention(GENERAL, 0, hold));
+fn a_legal_hold_keeps_the_replaced_text() {
+    for (version, shown, kept) in [
+        (14, "old", &["old"][..]),
+        (15, "new", &["old (hidden)", "new"]),
+    ] {
+        let mut team = Team::of_version(version);
+        team.import(GENERAL, [said(1, ANN, "old")]);
+        team.applied(OWNER, retention(GENERAL, 0, true));
         team.applied(NO_ONE, correct(&[1], "new"));
-        assert_eq!(team.texts(GENERAL), [text]);
+        assert_eq!(team.texts(GENERAL), [shown]);
+        assert_eq!(team.kept(GENERAL), kept);
     }
 }
 
