@@ -43,6 +43,17 @@ test("adds a newcomer to the default rooms", async (t) => {
   await expect(mia.id("room-item")).toHaveCount(2);
 });
 
+test("shows the stored sign-up mode again after a change has failed", async () => {
+  await openTeamSettings();
+  const stored = olga.id("sign-up-mode").locator("input:checked");
+  const before = await stored.inputValue();
+  await olga.page.route("**/api/v1/settings", (route) => route.abort(), { times: 1 });
+  await olga.id("sign-up-mode").locator('[value="closed"]').click();
+  await olga.id("sign-up-mode").getByText("Can't reach the server").waitFor();
+  await expect(stored).toHaveValue(before);
+  await olga.page.keyboard.press("Escape");
+});
+
 test("shows the camera on every open page once calls have an address", async () => {
   await expect(ben.id("start-call")).toHaveCount(0);
   await openTeamSettings();

@@ -116,6 +116,12 @@ test("shows a new topic, a new name and archiving to other users", async () => {
   await ada.id("room-save").click();
   await bob.room("labor").waitFor();
   await bob.page.locator(".bar-heading", { hasText: "what we do here" }).waitFor();
+  // A field that was saved follows later changes, so that saving again does not undo them.
+  await bob.id("room-settings").click();
+  await bob.id("room-topic").fill("a better topic");
+  await bob.id("room-save").click();
+  await expect(ada.id("room-topic")).toHaveValue("a better topic");
+  await bob.page.keyboard.press("Escape");
   await ada.id("archive-room").click();
   await ada.id("confirm").click();
   await bob.page.locator(".bar-heading", { hasText: "archived" }).waitFor();

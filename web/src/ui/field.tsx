@@ -1,7 +1,7 @@
 // The fields of all forms: a label, a control, and below it a hint or the reason for a refusal.
 
 import type { ComponentChildren, JSX, RefObject } from "preact";
-import { useId } from "preact/hooks";
+import { useId, useLayoutEffect, useRef } from "preact/hooks";
 
 export type FieldProps = Omit<JSX.IntrinsicElements["input"], "id" | "ref"> & {
   label: string;
@@ -24,10 +24,21 @@ export function Field(props: FieldProps) {
   const { label, testid, field, hint, failure, hintTestid, symbol, children, ...attributes } = props;
   const id = useId();
   const note = failure ?? hint;
+  const own = useRef<HTMLInputElement>(null);
+  const ref = field ?? own;
+  // A browser stops following the default value once the user has typed, even after that text was saved. The next
+  // save would then undo what someone else has changed meanwhile.
+  const stored = attributes.defaultValue;
+  const before = useRef(stored);
+  useLayoutEffect(() => {
+    if (typeof stored === "string" && ref.current?.value.trim() === (before.current ?? ""))
+      ref.current.value = stored;
+    before.current = stored;
+  }, [stored, ref]);
   const input = (
     <input
       id={id}
-      ref={field ?? null}
+      ref={ref}
       class="field"
       data-testid={testid}
       autocomplete="off"

@@ -1,7 +1,7 @@
 // A request of a dialog, with its progress and its error.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 
 import type { ErrorCode } from "../generated/api.ts";
 import { causeOf } from "../core/protocol/error-cause.ts";
@@ -18,6 +18,8 @@ export function useRequest(texts: Partial<Record<ErrorCode, string | ((message: 
   const busy = useSignal(false);
   const failure = useSignal<string | undefined>(undefined);
   const is_open = useRef(true);
+  // Rendering again resets a checkbox, radio button or list that shows a choice which was not saved.
+  const [, setFailures] = useState(0);
   useEffect(() => {
     is_open.current = true;
     return () => {
@@ -37,6 +39,7 @@ export function useRequest(texts: Partial<Record<ErrorCode, string | ((message: 
       const result = await request();
       if (is_open.current) then(result);
     } catch (error) {
+      setFailures((count) => count + 1);
       if (error instanceof RequestCancelled) return;
       const isGeneral = error instanceof RequestFailed && causeOf(error) !== "commonPassword";
       const text = isGeneral ? texts[error.code] : undefined;

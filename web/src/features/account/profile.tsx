@@ -23,12 +23,12 @@ import { useUnsaved } from "../../ui/unsaved.ts";
 export function Profile() {
   const me = useWorkspace().me.value;
   const { roles } = allWords.value.people.account;
-  const colour = useSignal(me.colour);
+  const colour = useSignal<number | undefined>(undefined);
   return (
     <>
       <div class="settings-person">
         <div class="settings-picture">
-          <Avatar id={me.id} name={me.name} colour={colour.value} />
+          <Avatar id={me.id} name={me.name} colour={colour.value ?? me.colour} />
         </div>
         <div>
           <p class="settings-name" dir="auto">
@@ -43,7 +43,8 @@ export function Profile() {
   );
 }
 
-function ProfileForm({ colour }: { colour: Signal<number> }) {
+/** `colour` is set from the user's choice until it is saved. */
+function ProfileForm({ colour }: { colour: Signal<number | undefined> }) {
   const workspace = useWorkspace();
   const { people, signUp } = allWords.value;
   const text = people.account;
@@ -67,20 +68,24 @@ function ProfileForm({ colour }: { colour: Signal<number> }) {
       form.current?.querySelector<HTMLElement>("[name=time_zone]")?.focus();
       return;
     }
+    const title = withoutControls(entered(event, "title"));
+    const pronouns = withoutControls(entered(event, "pronouns"));
     const request = {
       cid: newCid(),
       ...(wanted !== me.name && { name: wanted }),
-      colour: colour.value,
-      title: withoutControls(entered(event, "title")),
-      pronouns: withoutControls(entered(event, "pronouns")),
-      time_zone: zone,
+      ...(colour.value !== undefined && { colour: colour.value }),
+      ...(title !== (me.title ?? "") && { title }),
+      ...(pronouns !== (me.pronouns ?? "") && { pronouns }),
+      ...(zone !== (me.time_zone ?? "") && { time_zone: zone }),
     };
     void send(
       () => accounts.changeMe(request),
       () => {
         saved();
         tell(text.saved);
-        void workspace.loadProfile();
+        void workspace.loadProfile().then(() => {
+          if (colour.value === workspace.me.value.colour) colour.value = undefined;
+        });
       },
     );
   };
@@ -105,14 +110,14 @@ function ProfileForm({ colour }: { colour: Signal<number> }) {
         name="title"
         placeholder={text.personTitleExample}
         maxLength={100}
-        defaultValue={me.title}
+        defaultValue={me.title ?? ""}
       />
       <Field
         label={text.pronouns}
         testid="account-pronouns"
         name="pronouns"
         maxLength={40}
-        defaultValue={me.pronouns}
+        defaultValue={me.pronouns ?? ""}
       />
       <ZoneField stored={me.time_zone} isUnknown={isZoneUnknown.value} />
       <fieldset class="colours">
@@ -122,7 +127,7 @@ function ProfileForm({ colour }: { colour: Signal<number> }) {
             <input
               type="radio"
               name="colour"
-              checked={colour.value === number}
+              checked={(colour.value ?? me.colour) === number}
               aria-label={number === 0 ? text.colourAutomatic : text.colourOf(number)}
               onChange={() => {
                 colour.value = number;
