@@ -145,12 +145,8 @@ mod tests {
     #[test]
     fn ignores_only_the_audit_entry_of_the_restore() -> Result<()> {
         let last_id = (1031_i64 << proto::EVENT_ORDINAL_BITS) - 1;
-        let with = |id: i64| {
-            state(&format!(
-                "CREATE TABLE audit (id); INSERT INTO audit VALUES ({id})"
-            ))
-        };
-        let original = state("CREATE TABLE audit (id)")?;
+        let with = |id: i64| state(&format!("INSERT INTO audit VALUES ({id})"));
+        let original = state("")?;
         with(last_id)?.require_between([&original; 2])?;
         assert!(with(last_id - 1)?.require_between([&original; 2]).is_err());
         Ok(())

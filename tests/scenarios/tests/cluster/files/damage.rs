@@ -96,16 +96,15 @@ impl Team {
         Ok((status, body["error"]["reason"].clone()))
     }
 
-    async fn backup(&self) -> Result<String> {
+    /// The output, and whether the backup is complete.
+    async fn backup(&self) -> Result<(String, bool)> {
         let target = self
             .cluster
             .directory()
             .join("backup")
             .display()
             .to_string();
-        let (output, is_made) = self.cluster.ctl(&["backup", &target]).await?;
-        ensure!(is_made, "{output}");
-        Ok(output)
+        self.cluster.ctl(&["backup", &target]).await
     }
 }
 
@@ -167,8 +166,8 @@ async fn downloads_and_backs_up_the_only_intact_copy_of_each_chunk() -> Result<(
     team.cluster.skip_deep_check();
     team.leave_one_copy_of_each_chunk()?;
     let (output, file) = tokio::join!(team.backup(), team.alice.file(&team.file));
-    let output = output?;
-    ensure!(!output.contains("LOST"), "{output}");
+    let (output, is_complete) = output?;
+    ensure!(is_complete && !output.contains("LOST"), "{output}");
     ensure!(file? == Ok(content()));
     Ok(())
 }
@@ -191,8 +190,8 @@ async fn loses_only_the_files_without_an_intact_copy() -> Result<()> {
     let names_both = |output: &str| {
         names.iter().all(|name| output.contains(name)) && !output.contains("other.txt")
     };
-    let output = team.backup().await?;
-    ensure!(names_both(&output), "{output}");
+    let (output, is_complete) = team.backup().await?;
+    ensure!(!is_complete && names_both(&output), "{output}");
     for index in team.cluster.all() {
         let known = team
             .cluster

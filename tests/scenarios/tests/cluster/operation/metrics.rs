@@ -101,7 +101,9 @@ async fn counts_repairs_by_what_was_damaged() -> Result<()> {
             sleep(Duration::from_millis(100)).await;
         }
     }
-    Ok(())
+    // The repair of the log is counted when it begins, but the final check needs the damaged row to be gone.
+    let is_dropped = cluster.until(0, TIMEOUT, |status| status.compacted_to > 1024);
+    is_dropped.await.map(drop)
 }
 
 /// A panel without a provisioned data source would stay empty.
