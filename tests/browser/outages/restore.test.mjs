@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { Client } from "../../support/client.mjs";
 import { PASSWORD } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
+import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({ users: ["ann"] });
@@ -39,7 +40,6 @@ test("a waiting direct message does not reach whoever starts the next conversati
   await openDirect(ben, "not in the backup");
   await ann.enter("dan");
   await ann.enter("ben");
-  const withBen = ann.page.url();
 
   await cluster.ctl("down");
   await ann.page.context().setOffline(true);
@@ -63,6 +63,9 @@ test("a waiting direct message does not reach whoever starts the next conversati
   await ann.send("for cat");
   await expect.poll(() => directTexts(cat)).toEqual(["from cat", "for cat"]);
   // Its conversation is gone, but she can still copy it.
-  await ann.page.goto(withBen);
+  await ann.id("not-sent").click();
   await expect(ann.id("unsent-text")).toHaveText("for ben");
+  await checkScreen(ann.page, "not-sent");
+  await ann.id("dismiss").click();
+  await expect(ann.id("not-sent")).toHaveCount(0);
 });

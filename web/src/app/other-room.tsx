@@ -6,6 +6,7 @@ import { useEffect } from "preact/hooks";
 
 import type { RoomSummary } from "../generated/api.ts";
 import * as api from "../core/http/api.ts";
+import { words } from "../core/i18n/language.ts";
 import { allWords } from "../core/i18n/on-demand/words.ts";
 import { panelWords } from "../core/i18n/panels/words.ts";
 import { showFromSidebar } from "../ui/navigation/open-list.ts";
@@ -69,11 +70,13 @@ export function OtherRoom({ id, lost }: OtherRoomProps) {
   const room = rooms.value?.find((one) => one.id === id);
   if (lost === undefined && room?.kind === "public" && teamSettings.value?.public_rooms_readable)
     return <RoomPreview summary={room} onDenied={() => void load()} />;
+  const hasUnsent = workspace.outbox.value.some(({ stored }) => stored.room === id);
+  const [goneTitle, goneText] = hasUnsent ? [words.value.states.failed, lostRoom.text] : [text.gone, text.goneText];
   return (
     <div class="no-room" data-testid="other-room">
       <Logo />
-      <h1>{lostTitle ?? (room === undefined ? text.gone : text.title(room.name))}</h1>
-      <p>{lost !== undefined ? lostRoom.text : room === undefined ? text.goneText : text.text}</p>
+      <h1>{lostTitle ?? (room === undefined ? goneTitle : text.title(room.name))}</h1>
+      <p>{lost !== undefined ? lostRoom.text : room === undefined ? goneText : text.text}</p>
       <UnsentTexts room={id} />
       {room === undefined ? (
         <button type="button" class="button" onClick={() => showFromSidebar(undefined)}>

@@ -12,7 +12,7 @@ import { useWorkspace } from "../ui/use-workspace.ts";
 import "./unsent-texts.css";
 
 export function UnsentTexts({ room }: { room: RoomId }) {
-  const { storage, outbox } = useWorkspace();
+  const { storage, outbox, engine } = useWorkspace();
   const { drafts } = storage;
   const [found] = useState(() => {
     const threads = [...drafts.replies.peek()].filter((thread) => thread.startsWith(`${room}.`));
@@ -25,18 +25,29 @@ export function UnsentTexts({ room }: { room: RoomId }) {
   });
   const messages = outbox.value
     .filter(({ stored, seq }) => stored.room === room && seq === undefined)
-    .map(({ stored }) => ({ key: stored.cid, text: stored.body }));
-  return [...messages, ...found.map(({ key, text }) => ({ key, text: text.value }))]
+    .map(({ stored, progress }) => ({
+      key: stored.cid,
+      text: stored.body || (stored.files ?? []).map(({ name }) => name).join("\n"),
+      isFailed: progress === "failed",
+    }));
+  return [...messages, ...found.map(({ key, text }) => ({ key, text: text.value, isFailed: false }))]
     .filter(({ text }) => text !== "")
-    .map(({ key, text }) => (
+    .map(({ key, text, isFailed }) => (
       <figure key={key} class="unsent-text">
         <figcaption>{panelWords.value.lostRoom.draft}</figcaption>
         <blockquote dir={directionOf(text)} data-testid="unsent-text">
           {text}
         </blockquote>
-        <button type="button" class="button" data-testid="copy-unsent-text" onClick={() => void copy(text)}>
-          {words.value.failed.copy}
-        </button>
+        <div class="unsent-actions">
+          <button type="button" class="button" data-testid="copy-unsent-text" onClick={() => void copy(text)}>
+            {words.value.failed.copy}
+          </button>
+          {isFailed && (
+            <button type="button" class="button" data-testid="dismiss" onClick={() => engine.outbox.dismiss(key)}>
+              {words.value.failed.dismiss}
+            </button>
+          )}
+        </div>
       </figure>
     ));
 }

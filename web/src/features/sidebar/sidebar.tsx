@@ -31,6 +31,7 @@ import { badge } from "../../ui/badge.ts";
 import { PictureOffer } from "../messages/deferred-parts.ts";
 import { isPhone } from "../../ui/widths.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import { NotSent } from "./not-sent.tsx";
 import { RoomSection } from "./room-section.tsx";
 
 const MoreUnread = onDemand(() => import("./more-unread.tsx"), "MoreUnread");
@@ -82,6 +83,7 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
       </button>
       <div class="room-list" ref={list} data-testid="room-list" data-dragging={isDragging.value}>
         <ul>
+          <NotSent />
           <ListItem name="unread" icon={UnreadIcon} is_new={unreadConversations > 0}>
             {unreadConversations > 0 && <span class="room-item-note">{unreadConversations}</span>}
           </ListItem>
