@@ -24,9 +24,12 @@ DATA=${DATA:-data}
 READY_SECONDS=${READY_SECONDS:-120}
 PROJECT=$(setting COMPOSE_PROJECT_NAME)
 PROJECT=${PROJECT:-chatterbox}
-# The variables of the project's last `up`, so that a new shell turns off neither HTTPS nor the archive.
-REMEMBERED=docker/.remembered/$PROJECT
-if [ "$MODE" != local ] && [ -f "$REMEMBERED" ] && docker volume inspect "${PROJECT}_membership" >/dev/null 2>&1; then
+# The variables of the last `up`, so that a new shell turns off neither HTTPS nor the archive. A restore renames the
+# project in docker/.env and must keep them, so only a name in the environment stands for another cluster.
+CLUSTER=${COMPOSE_PROJECT_NAME:-chatterbox}
+REMEMBERED=docker/.remembered/$CLUSTER
+if [ "$MODE" != local ] && [ -f "$REMEMBERED" ] &&
+    { [ "$PROJECT" != "$CLUSTER" ] || docker volume inspect "${PROJECT}_membership" >/dev/null 2>&1; }; then
     while IFS= read -r line; do
         name=${line%%=*}
         printenv "$name" >/dev/null || grep -qsE "^[[:space:]]*(export +)?$name *=" docker/.env || export "${line?}"
@@ -288,7 +291,7 @@ check_compose() {
     esac
     refuse_lost_volumes
     exposure=$(compose_exposure)
-    choose_trial "$PROJECT" "$exposure"
+    choose_trial "$CLUSTER" "$exposure"
 }
 
 # running SERVICE: prints the id of its container.
