@@ -8,6 +8,7 @@ import { devices } from "@playwright/test";
 
 import { findings } from "../src/axe.mjs";
 import { expect } from "../../support/expect.mjs";
+import { api } from "../src/http.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
@@ -181,6 +182,13 @@ test("invites people, whose names are completed", async () => {
   await refuses("/invite @Dora", "no one called “Dora”");
   await refuses("/invite", "Use /invite @name");
   await alice.id("composer").fill("");
+
+  const { people } = await api(alice, "GET", "/people");
+  await api(alice, "POST", "/groups", { name: "crew", members: people.map(({ id }) => id) });
+  await alice.createRoom("galley", { is_private: true });
+  await alice.send("/invite @crew");
+  await ben.room("galley").waitFor();
+  await carla.room("galley").waitFor();
   await alice.enter("general");
 });
 

@@ -50,6 +50,8 @@ testWith(
       await ann.id("recovery-codes").waitFor();
     });
     await checkScreen(ann.page, "recovery-codes");
+    await ann.page.keyboard.press("Escape");
+    await ann.id("unsaved-keep").click();
     await ann.id("recovery-copy").click();
     const [download] = await Promise.all([
       ann.page.waitForEvent("download"),

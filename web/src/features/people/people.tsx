@@ -4,6 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
 import type { PersonEntry, UserId } from "../../generated/api.ts";
+import { language, words } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { showRoom } from "../../ui/navigation/route.ts";
 import { openDialog } from "../../ui/navigation/view-state.ts";
@@ -36,6 +37,8 @@ export function ChoosePerson({ without, everyone = false, choose, finish }: Choo
   const people = workspace.people.value.filter(
     ({ active, id }) => (active || everyone) && !hidden.has(id),
   );
+  const { compare } = new Intl.Collator(language.value);
+  if (everyone) people.sort((a, b) => compare(a.name, b.name));
   const { typed, shown, hidden_count, pending } = useFindPeople(people, ({ name }) => name);
   const row = useRef<HTMLDivElement>(null);
   const pick = (person: PersonEntry) => {
@@ -65,6 +68,8 @@ export function ChoosePerson({ without, everyone = false, choose, finish }: Choo
             >
               <Avatar id={person.id} name={person.name} colour={person.colour} />
               <span class="people-name">{person.name}</span>
+              {person.role === "bot" && <span class="hint">{words.value.timeline.bot}</span>}
+              {!person.active && <span class="hint">{allWords.value.people.accounts.inactive}</span>}
               <PresenceDot id={person.id} />
             </button>
           </li>

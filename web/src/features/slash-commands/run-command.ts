@@ -8,6 +8,7 @@ import { commandWords, usageOf } from "../../core/i18n/commands/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { settingsWords } from "../../core/i18n/settings/words.ts";
 import { findNames } from "../../core/store/find-names.ts";
+import { groups } from "../../core/store/names.ts";
 import { membersWith } from "../../core/store/room-members.ts";
 import { openPollDialog } from "../polls/open-dialog.ts";
 import { chooseAway, isAway } from "../status/away.ts";
@@ -81,21 +82,31 @@ async function invite(run: Run, command: Command): Promise<void> {
   const text = commandWords.value;
   if (room.kind === "direct") throw new Refused(allWords.value.people.room.directHint);
   const active = () => workspace.people.value.filter((person) => person.active);
+  // A group takes part under its negated id.
+  const teams = groups.value ?? [];
+  const named = () => peopleIn(command.text, [...active(), ...teams.map(({ id, name }) => ({ id: -id, name }))]);
   // Someone may have signed up since the list was loaded.
-  if ("unknown" in peopleIn(command.text, active())) await workspace.loadPeople();
+  if ("unknown" in named()) await workspace.loadPeople();
   await findNames(workspace.userCache, command.text.split(/[@＠]/.test(command.text) ? /[@＠]/ : /[,;、，；]/));
   const everyone = active();
-  const found = peopleIn(command.text, everyone);
+  const found = named();
   if ("unknown" in found) throw new Refused(text.unknownPerson(found.unknown.replace(/^[@＠]/, "")));
   if (found.people.length === 0) return incomplete(run, command);
-  const members = await membersWith(workspace, room, found.people).catch(() => new Set());
+  const people = found.people.filter((id) => id > 0);
+  const members = await membersWith(workspace, room, people).catch(() => new Set());
   const nameOf = (id: number) => everyone.find((person) => person.id === id)?.name ?? "";
   const is_member = (id: number) => members.has(id);
-  const done = found.people
-    .filter((id) => !is_member(id))
-    .map((id) => engine.addMember(room.id, id).then(() => tell(allWords.value.people.room.added(nameOf(id)))));
+  const inGroups = teams.filter(({ id }) => found.people.includes(-id)).flatMap((group) => group.members);
+  const done = [
+    ...people
+      .filter((id) => !is_member(id))
+      .map((id) => engine.addMember(room.id, id).then(() => tell(allWords.value.people.room.added(nameOf(id))))),
+    ...[...new Set(inGroups)]
+      .filter((id) => workspace.userCache.get(id)?.active !== false)
+      .map((id) => engine.addMember(room.id, id)),
+  ];
   draft.sent();
-  const known = found.people.filter(is_member).map(nameOf);
+  const known = people.filter(is_member).map(nameOf);
   if (known.length > 0) tell(text.isMember({ names: listOf(known), count: known.length }));
   // All are answered before the text returns: a repeated request for a member changes nothing.
   const refused = (await Promise.allSettled(done)).find((one) => one.status === "rejected");

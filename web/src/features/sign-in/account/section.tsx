@@ -7,8 +7,8 @@ import type { MySignIn } from "../../../generated/api.ts";
 import { mySignIn } from "../http.ts";
 import { signInWords } from "../texts/words.ts";
 import { loadMethods, methods } from "../state.ts";
-import { Dialog } from "../../../ui/dialog.tsx";
 import { Failure } from "../../../ui/failure.tsx";
+import { FormDialog } from "../../../ui/form-dialog.tsx";
 import { useLoaded } from "../../../ui/use-request.ts";
 import "../sign-in.css";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
@@ -51,9 +51,9 @@ export function SignInSettings() {
         </>
       )}
       {codes.value.length > 0 && (
-        <Dialog title={recovery.title} close={closeCodes}>
+        <FormDialog title={recovery.title} hasChanges close={closeCodes}>
           <RecoveryCodes name={name} codes={codes.value} action={recovery.done} done={closeCodes} />
-        </Dialog>
+        </FormDialog>
       )}
     </>
   );
