@@ -61,10 +61,16 @@ pub fn decode_entry(row: pb::Entry) -> Result<Entry, String> {
 /// future after a wrong clock was corrected.
 #[must_use]
 pub fn time_ms(entry: &Entry, previous_ms: u64) -> u64 {
-    if entry.kind != EntryKind::Batch && previous_ms > 0 {
-        return previous_ms;
-    }
-    let batch = (entry.kind == EntryKind::Batch).then(|| entry.payload.clone());
-    let time = batch.and_then(|payload| pb::Batch::decode(payload).ok()?.time);
-    time.map_or(entry.timestamp.0, |time| time.now_ms)
+    let previous_ms = (previous_ms > 0).then_some(previous_ms);
+    batch_time_ms(entry)
+        .or(previous_ms)
+        .unwrap_or(entry.timestamp.0)
+}
+
+/// `None` if the entry is not a batch.
+#[must_use]
+pub fn batch_time_ms(entry: &Entry) -> Option<u64> {
+    let payload = (entry.kind == EntryKind::Batch).then(|| entry.payload.clone())?;
+    let time = pb::Batch::decode(payload).ok().and_then(|batch| batch.time);
+    Some(time.map_or(entry.timestamp.0, |time| time.now_ms))
 }

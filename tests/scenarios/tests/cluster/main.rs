@@ -44,6 +44,7 @@ mod public_port {
 
 mod operation {
     mod alerts;
+    mod archive_history;
     mod authority;
     mod idle;
     mod local_metrics;

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use anyhow::Context as _;
-use archive::CLOCK_TOLERANCE_MS;
+use archive::{CLOCK_TOLERANCE_MS, segment};
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{ArchivePosition, GetStatusRequest, GetStatusResponse, ReadLogRequest};
 use tokio::time::timeout;
@@ -16,6 +16,8 @@ use tonic::transport::Channel;
 use super::record;
 use crate::remote;
 
+/// How many entries in a row can be something other than a batch, such as changes of the voters.
+const NON_BATCHES_MAX: usize = 64;
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,26 +56,39 @@ async fn ask(
     if found.decided < entry.slot {
         return Ok(Ancestry::Other);
     }
-    if found.compacted_to >= entry.slot {
-        return Ok(Ancestry::Unknown);
-    }
-    let request = ReadLogRequest {
-        from: entry.slot,
-        upto: entry.slot,
-    };
-    let row = replica
-        .read_log(request)
-        .await?
-        .into_inner()
-        .message()
-        .await?;
     // While the log's time is ahead of the clock, it rises by 1 ms per entry in every history.
     let is_ahead = entry.time_ms.saturating_sub(ops::clock::now_ms()) > CLOCK_TOLERANCE_MS;
-    Ok(match row.and_then(|row| row.entry) {
-        Some(row) if row.timestamp_ms != entry.time_ms => Ancestry::Other,
-        Some(_) if !is_ahead => Ancestry::Same,
-        _ => Ancestry::Unknown,
-    })
+    // An entry that is not a batch is archived with the time of the batch before it, which does not identify it.
+    for slot in (found.compacted_to + 1..=entry.slot)
+        .rev()
+        .take(NON_BATCHES_MAX)
+    {
+        let request = ReadLogRequest {
+            from: slot,
+            upto: slot,
+        };
+        let row = replica
+            .read_log(request)
+            .await?
+            .into_inner()
+            .message()
+            .await?;
+        let Some(row) = row.and_then(|row| row.entry) else {
+            break;
+        };
+        let row = segment::decode_entry(row).map_err(tonic::Status::data_loss)?;
+        let batch_ms = segment::batch_time_ms(&row);
+        if batch_ms == Some(entry.time_ms) || row.timestamp.0 == entry.time_ms {
+            return Ok(match slot == entry.slot && !is_ahead {
+                true => Ancestry::Same,
+                false => Ancestry::Unknown,
+            });
+        }
+        if batch_ms.is_some() {
+            return Ok(Ancestry::Other);
+        }
+    }
+    Ok(Ancestry::Unknown)
 }
 
 async fn status(replica: &mut AdminClient<Channel>) -> tonic::Result<GetStatusResponse> {
