@@ -96,6 +96,7 @@ const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
     ("nodes.rs", "{COLUMNS}", &["SELECT node FROM nodes"]),
     ("", "{0}", &[ROOM_EVENT_COLUMNS]),
     ("replay.rs", "{}", &[ROOM_EVENT_COLUMNS, USER_EVENT_COLUMNS]),
+    ("transfer/selection.rs", "{}", &[USER_EVENT_COLUMNS]),
     ("", "{}", &[ROOM_EVENT_COLUMNS]),
     (
         "sign_in/queries.rs",

@@ -76,7 +76,7 @@ struct RoomParams {
 struct SelectionParams {
     /// The ids of up to 100 authors, separated by commas. Omit it for everyone.
     people: String,
-    /// Also includes everyone else's messages in the rooms that these people are in, or have left while on legal hold.
+    /// Also includes everyone else's messages in the rooms that these people are or were in.
     conversations: bool,
     /// The ids of up to 100 rooms, separated by commas. Omit it for all rooms.
     rooms: String,

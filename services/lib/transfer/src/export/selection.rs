@@ -59,7 +59,7 @@ impl Wanted {
             rooms: self.rooms.clone(),
             from_ms: self.from.map_or(0, start_ms),
             before_ms: end.map_or(u64::MAX, start_ms),
-            conversations: self.conversations,
+            whole_rooms: Vec::new(),
         })
     }
 
@@ -98,7 +98,7 @@ pub struct Selected {
 impl Selected {
     /// Fails if a chosen person or room does not exist.
     pub fn find(cluster: &dyn Cluster, wanted: Wanted) -> Result<Self, Error> {
-        let selection = wanted.selection()?;
+        let mut selection = wanted.selection()?;
         let Response::Outline(outline) = cluster.read(Request::Selection(selection.clone()))?
         else {
             return Err(Error::wrong_answer());
@@ -110,6 +110,9 @@ impl Selected {
         }
         if let Some(id) = wanted.rooms.iter().find(|id| !is_room(id)) {
             return Err(Error::Input(format!("rooms: no room has the id {id}")));
+        }
+        if wanted.conversations {
+            selection.whole_rooms.clone_from(&outline.joined_rooms);
         }
         Ok(Self {
             wanted,

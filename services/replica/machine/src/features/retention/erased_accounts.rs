@@ -125,7 +125,13 @@ impl Context<'_> {
         let query =
             "SELECT 1 FROM held_accounts UNION ALL SELECT 1 FROM room_retention WHERE hold > 0";
         if self.rules.has(Rule::HIDDEN_VERSIONS) && self.connection.exists(query, [])? {
-            let name = self.author_name(user)?;
+            let mut name = self.author_name(user)?;
+            let query =
+                "SELECT name FROM former_names WHERE user = ?1 ORDER BY until DESC LIMIT 10";
+            let former: Vec<String> = self.connection.rows(query, [user], |row| row.get(0))?;
+            if !former.is_empty() {
+                name = format!("{name} (formerly {})", former.join(", "));
+            }
             self.store_hidden_name(RoomId(0), user, &name)?;
         }
         self.delete_picture_and_uploads(user)?;

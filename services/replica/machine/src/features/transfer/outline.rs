@@ -56,6 +56,7 @@ pub(super) fn read(connection: &Connection, key_prefix: &str) -> Result<Outline,
         local_changes: (!key_prefix.is_empty())
             .then(|| local_changes::accounts(connection))
             .transpose()?,
+        joined_rooms: Vec::new(),
     })
 }
 

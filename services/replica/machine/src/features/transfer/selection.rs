@@ -3,13 +3,13 @@
 //! Must hold: a page does a bounded amount of work. Outside the period, only a binary search reads messages.
 //! Tests: tests/suite/features/retention/hidden_versions.rs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message as _;
 use proto::v1::room_event::Kind;
 use proto::v1::{
     MessageSelection, Outline, OutlinePerson, OutlineRoom, RoomEvent, Version, Versions,
-    VersionsPosition, VersionsRequest,
+    VersionsPosition, VersionsRequest, user_event,
 };
 use rusqlite::{Connection, params};
 
@@ -22,7 +22,7 @@ use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
 use crate::model::room_kind;
 use crate::shared::holds;
 use crate::storage::sql::Sql as _;
-use crate::storage::{clock, encoded, import_runs, lookup, schema};
+use crate::storage::{clock, encoded, event_rows, import_runs, lookup, schema};
 
 /// What it costs to find the period in a room, in index entries.
 const ROOM_COST: usize = 200;
@@ -39,9 +39,11 @@ pub(super) fn outline(
         team: settings::rows::read(connection)?.team,
         ..Outline::default()
     };
+    let mut joined = BTreeSet::new();
     for &user in &selection.people {
         let query = "SELECT 1 FROM accounts WHERE id = ?1";
         if connection.exists(query, [to_sql_saturating(user)])? {
+            joined.extend(joined_rooms(connection, UserId(user))?);
             outline.people.push(OutlinePerson {
                 user,
                 name: person_name(connection, UserId(user))?,
@@ -49,6 +51,7 @@ pub(super) fn outline(
             });
         }
     }
+    outline.joined_rooms.extend(joined);
     for &room in &selection.rooms {
         if let Some(found) = room_from(connection, room)?.filter(|found| found.id.0 == room) {
             outline.rooms.push(OutlineRoom {
@@ -63,6 +66,19 @@ pub(super) fn outline(
         }
     }
     Ok(outline)
+}
+
+/// The account's own events name the rooms that it has left, and those that are deleted.
+fn joined_rooms(connection: &Connection, user: UserId) -> Result<Vec<u64>, StorageError> {
+    let query = "SELECT room FROM members WHERE user = ?1";
+    let mut rooms = connection.rows(query, [user], |row| row.get(0).map(from_sql))?;
+    let query = format!("{} WHERE e.user = ?1", event_rows::USER_EVENT_COLUMNS);
+    for event in connection.rows(&query, [user], |row| Ok(event_rows::user_event(row)))? {
+        if let Some(user_event::Kind::Left(room)) = event?.1.kind {
+            rooms.push(room);
+        }
+    }
+    Ok(rooms)
 }
 
 struct Room {
@@ -161,7 +177,8 @@ impl Page<'_> {
             (self.at.message, self.at.last) = self.span(room)?;
             self.work += ROOM_COST;
         }
-        let everyone = self.selects_everyone(room.id)?;
+        let everyone = self.selection.people.is_empty()
+            || self.selection.whole_rooms.binary_search(&room.id.0).is_ok();
         let is_gone = room.is_gone(self.connection)?;
         // Messages, topics, their hidden versions and lost messages. SQLite merges the indexes.
         let mut statement = self.connection.prepare_cached(
@@ -200,21 +217,6 @@ impl Page<'_> {
             ..VersionsPosition::default()
         };
         Ok(())
-    }
-
-    fn selects_everyone(&self, room: RoomId) -> rusqlite::Result<bool> {
-        let people = &self.selection.people;
-        for user in people.iter().filter(|_| self.selection.conversations) {
-            let query = "SELECT 1 FROM members WHERE room = ?1 AND user = ?2
-                         UNION ALL SELECT 1 FROM held_rooms WHERE room = ?1 AND user = ?2";
-            if self
-                .connection
-                .exists(query, params![room, to_sql_saturating(*user)])?
-            {
-                return Ok(true);
-            }
-        }
-        Ok(people.is_empty())
     }
 
     /// The first and the last `seq` that can be in the period. Imports can put other messages between them.

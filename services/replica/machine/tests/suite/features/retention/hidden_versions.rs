@@ -222,7 +222,10 @@ fn keeps_an_erased_name_and_topic_only_for_held_rooms() {
     });
     assert_eq!(
         Vec::from_iter(names),
-        [("Zebulon, Ben", "Zebulon"), ("free", "Former member 3")]
+        [
+            ("Zebulon, Ben", "Zebulon (formerly Ann)"),
+            ("free", "Former member 3")
+        ]
     );
     team.applied(ADMIN, Body::EraseAccount(everything));
     team.run_retention();
@@ -248,23 +251,34 @@ fn selects_by_author_room_and_time_across_imports() {
     team.import(GENERAL, [said(1, ANN, "1"), said(7, ANN, "7")]);
     team.import(direct, [said(6, BEN, "to Ann")]);
     team.import(other, [said(6, BEN, "to the admin")]);
-    let select = |people: &[u64], rooms: &[u64], conversations| {
-        team.exported(MessageSelection {
+    let left = team.new_room(ANN, "left", false);
+    team.import(left, [said(6, BEN, "before she left")]);
+    team.applied(ANN, Body::LeaveRoom(LeaveRoom { room: left }));
+    let select = |people: &[u64], rooms: &[u64], conversations: bool| {
+        let mut selection = MessageSelection {
             people: people.to_vec(),
             rooms: rooms.to_vec(),
             from_ms: LONG_AGO_MS + 5,
             before_ms: LONG_AGO_MS + 9,
-            conversations,
-        })
+            whole_rooms: Vec::new(),
+        };
+        let found = team.transfer(transfer_request::Kind::Selection(selection.clone()));
+        if let (transfer_response::Kind::Outline(outline), true) = (found, conversations) {
+            selection.whole_rooms = outline.joined_rooms;
+        }
+        team.exported(selection)
     };
     assert_eq!(select(&[ANN], &[], false), ["5", "7"]);
-    assert_eq!(select(&[ANN], &[], true), ["5", "6", "7", "to Ann"]);
+    assert_eq!(
+        select(&[ANN], &[], true),
+        ["5", "6", "7", "to Ann", "before she left"]
+    );
     assert_eq!(
         select(&[BEN], &[other, direct], false),
         ["to Ann", "to the admin"]
     );
     assert_eq!(select(&[], &[u64::MAX], false), NOTHING);
-    assert_eq!(team.exported(all_time()).len(), 8);
+    assert_eq!(team.exported(all_time()).len(), 9);
 }
 
 #[test]
