@@ -47,7 +47,7 @@ test("warns about a delayed archive and an old test restore", async () => {
     [
       { newest_ms: now, lag_ms: 0, behind: false, problem: "incomplete" },
       0,
-      /Broken.*missing.*behind\.md/,
+      /Broken.*missing.*backup-reference\.md#the-archive-is-behind/,
       /Today/,
     ],
     [{ newest_ms: now - 480_000, lag_ms: 420_000, behind: true }, 36, /Delayed.*7 minutes/, /Over a month/],
