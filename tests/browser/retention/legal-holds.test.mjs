@@ -110,5 +110,7 @@ test("an admin learns neither the room nor the person", async () => {
   await ben.id("audit-action").selectOption("legal_hold_lifted");
   await expect(ben.id("audit-entry")).toHaveText([/Olga lifted the legal hold on a private room/]);
   await ben.id("audit-action").selectOption("messages_selected");
-  await expect(ben.id("audit-entry")).toHaveText([/Olga started an export of selected messages(?!.*people=)/]);
+  await expect(ben.id("audit-entry")).toHaveText([
+    /Olga started an export of selected messages(?!.*people=)/,
+  ]);
 });

@@ -43,7 +43,12 @@ export function UnsentTexts({ room }: { room: RoomId }) {
             {words.value.failed.copy}
           </button>
           {isFailed && (
-            <button type="button" class="button" data-testid="dismiss" onClick={() => engine.outbox.dismiss(key)}>
+            <button
+              type="button"
+              class="button"
+              data-testid="dismiss"
+              onClick={() => engine.outbox.dismiss(key)}
+            >
               {words.value.failed.dismiss}
             </button>
           )}

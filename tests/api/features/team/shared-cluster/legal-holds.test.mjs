@@ -75,7 +75,9 @@ test("a hold on a person keeps an erased account's deleted room for the owner's 
   assertFields(await team.lastAudit("messages_selected"), { detail });
 
   await expectStatus(owner, 204, `PUT /legal-holds/people/${ann.id}`, { hold: false });
-  await soon(async () => assert.deepEqual([...(await exported()).keys()], ["index.html", "messages.csv", "manifest.json"]));
+  await soon(async () =>
+    assert.deepEqual([...(await exported()).keys()], ["index.html", "messages.csv", "manifest.json"]),
+  );
 });
 
 test("only an explicit `hold: false` lifts a hold through the retention policy", async () => {
@@ -105,7 +107,14 @@ test("an export counts its days in the chosen time zone, and rejects a wrong sel
     assert.equal(zip.get("messages.csv").includes("today"), isFound, zone);
   }
   const tooMany = `rooms=${Array.from({ length: 101 }, (_, n) => n)}`;
-  for (const query of ["people=Ann", "people=999999", "rooms=999999", "from=1.3.2026", "time_zone=Mars", tooMany])
+  for (const query of [
+    "people=Ann",
+    "people=999999",
+    "rooms=999999",
+    "from=1.3.2026",
+    "time_zone=Mars",
+    tooMany,
+  ])
     await expectStatus(owner, 400, `GET /export/messages?${query}&probe=true`);
   await expectStatus(owner, 400, "GET /export/messages?from=2026-03-02&to=2026-03-01");
   await expectStatus(owner, 204, "GET /export/messages?from=0000-01-01&to=9999-12-31&probe=true");

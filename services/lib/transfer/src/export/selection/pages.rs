@@ -143,8 +143,9 @@ fn request(
             names.join("; ")
         }
     };
-    let day =
-        |day: Option<jiff::civil::Date>| day.map_or("Any date".to_owned(), |day| day.to_string());
+    let day = |day: Option<jiff::civil::Date>| {
+        day.map_or_else(|| "Any date".to_owned(), |day| day.to_string())
+    };
     let mut people = list(
         outline.people.iter().map(|one| &*one.name).collect(),
         "Everyone",
