@@ -32,7 +32,7 @@ test("removes expired texts and files from all replicas", async (t) => {
 
   const evidence = (await owner.rooms()).find(({ name }) => name === "evidence");
   await expectStatus(owner, 204, `PUT /rooms/${evidence.id}/retention`, { days: 0, hold: true });
-  assert.deepEqual(column((await owner.ok("GET", "/retention?days=2")).rooms, "due"), [1, 0]);
+  assert.deepEqual(column((await owner.ok("GET", "/retention?days=2")).rooms, "due"), [1, 1]);
   await expectStatus(owner, 204, "PUT /retention", { days: 2 });
   await untilLeft(owner, ["", "percussionist"]);
   await untilWiped(team, expired);
@@ -41,6 +41,7 @@ test("removes expired texts and files from all replicas", async (t) => {
   team.clock.advance(2 * 24 * 60);
   await untilLeft(owner, ["", ""]);
   await untilWiped(team, ["percussionist"]);
+  // The hold keeps a hidden copy.
   await untilStored(team, ["trombonist"]);
 });
 

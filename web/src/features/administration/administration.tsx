@@ -11,9 +11,6 @@ import { tell } from "../../ui/toast.tsx";
 import "./administration.css";
 import "../../ui/styles/lists.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { Export } from "../import-export/export.tsx";
-import { Import } from "../import-export/import.tsx";
-import { LegalHolds } from "../retention/legal-holds.tsx";
 import { Retention } from "../retention/retention.tsx";
 import { Hooks } from "../integrations/hooks.tsx";
 import { SectionsDialog } from "../../ui/sections-dialog.tsx";
@@ -40,16 +37,23 @@ interface SectionProps {
   show(section: SectionName): void;
 }
 
-// Too large for the byte limit of a first visit. `loadAll` has already run when this line does, and so omits it.
-const BotsOnUse: ComponentType<{ fallback: VNode }> = onDemand(
-  () => import("../integrations/bots.tsx"),
-  "Bots",
-);
-const Bots = () => (
-  <Suspense fallback={null}>
-    <BotsOnUse fallback={<p class="hint hint-error">{words.value.recovery.notLoaded}</p>} />
-  </Suspense>
-);
+/** A section that is loaded when it is opened, to stay within the byte limit of a first visit. */
+function onUse<Name extends string>(
+  load: () => Promise<Record<Name, ComponentType<{ fallback: VNode }>>>,
+  name: Name,
+): () => VNode {
+  const Section = onDemand(load, name, { preloaded: false }) as ComponentType<{ fallback: VNode }>;
+  return () => (
+    <Suspense fallback={null}>
+      <Section fallback={<p class="hint hint-error">{words.value.recovery.notLoaded}</p>} />
+    </Suspense>
+  );
+}
+
+const Bots = onUse(() => import("../integrations/bots.tsx"), "Bots");
+const Export = onUse(() => import("../import-export/export.tsx"), "Export");
+const Import = onUse(() => import("../import-export/import.tsx"), "Import");
+const LegalHolds = onUse(() => import("../retention/legal-holds.tsx"), "LegalHolds");
 
 const SECTIONS: Record<SectionName, [group: keyof Texts["groups"], view: ComponentType<SectionProps>]> = {
   overview: ["team", Overview],
