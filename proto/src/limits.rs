@@ -43,6 +43,12 @@ pub const GROUPS_MAX: usize = 200;
 pub const GROUP_MEMBERS_MAX: usize = 500;
 /// Accounts that a room's restrictions do not apply to. Every member receives the list.
 pub const EXEMPT_MEMBERS_MAX: usize = 50;
+/// Managers of one room. Every member receives the list.
+pub const MANAGERS_MAX: usize = 50;
+/// Users that one command adds to a room. Each costs two events.
+pub const ADDED_MEMBERS_MAX: usize = 25;
+/// Room names that one request looks up.
+pub const ROOM_NAMES_MAX: usize = 50;
 /// One line of the list of groups.
 pub const GROUP_DESCRIPTION_CHARS_MAX: usize = 100;
 /// The users who are online, as a message with `@here` carries them through the log: 2 or 3 bytes each.

@@ -61,6 +61,7 @@ queries! {
     GetHuddle(GetHuddleRequest) -> GetHuddleResponse;
     ListHuddles(ListHuddlesRequest) -> ListHuddlesResponse;
     FindFirstMessage(FindFirstMessageRequest) -> FindFirstMessageResponse;
+    FindRoomNames(FindRoomNamesRequest) -> FindRoomNamesResponse;
     ListLinkPreviews(ListLinkPreviewsRequest) -> ListLinkPreviewsResponse;
     ListLinkPreviewJobs(ListLinkPreviewJobsRequest) -> ListLinkPreviewJobsResponse;
     CheckPasswordLink(CheckPasswordLinkRequest) -> CheckPasswordLinkResponse;

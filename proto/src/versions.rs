@@ -57,6 +57,12 @@ pub fn batch_version_needed(command: &Command) -> u32 {
             15
         }
         Some(command::Body::CreateBot(bot)) if bot.adopt => 15,
+        Some(command::Body::ChangeProfile(change))
+            if change.user != 0 && !change.name.is_empty() =>
+        {
+            15
+        }
+        Some(command::Body::ChangeTeam(change)) if change.manager_webhooks.is_some() => 15,
         Some(command::Body::RestoreAccess(RestoreAccess {
             change: Some(restore_access::Change::MailedLink(_)),
             ..
@@ -68,6 +74,9 @@ pub fn batch_version_needed(command: &Command) -> u32 {
         }
         Some(
             command::Body::ReportProblem(_)
+            | command::Body::SetManager(_)
+            | command::Body::AddMembers(_)
+            | command::Body::SetGuestEnd(_)
             | command::Body::RecordBackup(RecordBackup {
                 kind: Some(record_backup::Kind::ServerSettings(_) | record_backup::Kind::OffSite(_)),
                 ..

@@ -71,6 +71,13 @@ export interface components {
             /** @description See the same field in `PasskeyChallenge`. */
             state: string;
         };
+        /** @description Request body for `POST /api/v1/rooms/{room}/add-people`. */
+        AddPeople: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description Members are skipped. After an error, some people may have been added; it is safe to send all again. */
+            people: number[];
+        };
         /** @description Request body for `POST /api/v1/reminders`. */
         AddReminder: {
             /** @description Unix time in milliseconds. */
@@ -176,7 +183,7 @@ export interface components {
          * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "huddles_changed" | "bot_adopted" | "setup_link_created" | "exported_room" | "messages_selected" | "exported_selection" | "exported_audit" | "private_rooms_listed" | "backup_started" | "archive_started" | "log_read" | "server_joined" | "server_removed" | "replica_joined" | "replica_removed" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "access_suspended" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "bot_token_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_controls_changed" | "room_deleted" | "legal_hold_placed" | "legal_hold_lifted" | "cluster_restored" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "status_changed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "public_reading_enabled" | "public_reading_disabled" | "device_history_enabled" | "device_history_disabled" | "huddles_changed" | "bot_adopted" | "setup_link_created" | "exported_room" | "messages_selected" | "exported_selection" | "exported_audit" | "private_rooms_listed" | "backup_started" | "archive_started" | "log_read" | "server_joined" | "server_removed" | "replica_joined" | "replica_removed" | "poll_closed" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "access_suspended" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "bot_permissions_changed" | "bot_urls_changed" | "bot_authorized" | "guest_added" | "guest_expired" | "end_date_changed" | "manager_appointed" | "manager_dismissed" | "manager_webhooks_enabled" | "manager_webhooks_disabled" | "room_renamed" | "name_changed" | "other";
         /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description Newest first. A page can be empty even if older entries exist. */
@@ -186,13 +193,15 @@ export interface components {
         };
         AuditEntry: {
             action: components["schemas"]["AuditAction"];
+            /** @description The users who were added to that group. */
+            added?: components["schemas"]["Person"][];
             /** @description The IP address of the client. Omitted if it is unknown. */
             address?: string;
             /** @description The user who performed the action, with their current name. Visitors, identity providers and  operators have id 0 and no name. */
             author: components["schemas"]["Person"];
             /** @description Whether an operator performed the action from the command line. */
             by_operator?: boolean;
-            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. For a deleted public room, its name.  For `bot_permissions_changed`, the new permissions, separated by spaces.  For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.  For `huddles_changed`, the new mode. For a server or replica that joined or was removed, its name. */
+            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. For a deleted public room, its name.  For `bot_permissions_changed`, the new permissions, separated by spaces.  For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.  For `huddles_changed`, the new mode. For a server or replica that joined or was removed, its name.  For `end_date_changed`, the new end date in Unix milliseconds, unless it was removed. */
             detail?: string;
             /** @description The name of the affected custom emoji. */
             emoji?: string;
@@ -205,6 +214,8 @@ export interface components {
             provider?: string;
             /** @description Why the sign-in through an identity provider failed, in English. */
             reason?: string;
+            /** @description The users who were removed from it. */
+            removed?: components["schemas"]["Person"][];
             /** @description The role that was granted. */
             role?: components["schemas"]["AccountRole"];
             /** @description Omitted for a private room that the caller is not in. */
@@ -525,7 +536,7 @@ export interface components {
             /** @description The new password. */
             password: string;
         };
-        /** @description Request body for `PATCH /api/v1/people/{id}`, with either `role` or `active`. */
+        /** @description Request body for `PATCH /api/v1/people/{id}`, with one of `role`, `active`, `name` and `until_ms`. */
         ChangePerson: {
             /** @description `false` deactivates the account, `true` reactivates it. */
             active?: boolean | null;
@@ -533,7 +544,10 @@ export interface components {
             cid: string;
             /** @description The caller's password, needed to deactivate the caller's own account. */
             current?: string | null;
+            name?: string | null;
             role?: ("owner" | "admin" | "moderator" | "member" | "guest" | "bot") | null;
+            /** @description When a guest's account is deactivated, in Unix milliseconds. 0 removes the end date. */
+            until_ms?: number | null;
         };
         /** @description Request body for `PATCH /api/v1/rooms/{room}/controls`. Omitted fields are unchanged. */
         ChangeRoomControls: {
@@ -578,6 +592,8 @@ export interface components {
             /** @description Whether clients may store recent messages on the device. */
             device_history?: boolean | null;
             huddles?: ("on" | "off" | "relay_only") | null;
+            /** @description Whether managers may add incoming webhooks to their rooms. If not, their webhooks are suspended. */
+            manager_webhooks?: boolean | null;
         };
         /** @description Team-wide data changed. Sent only to clients that set `changes` in `start`. */
         ChangedServerFrame: {
@@ -1238,7 +1254,7 @@ export interface components {
          * @description The cause of an error, or else its code. A reason never changes, but later versions add new ones. See  docs/integrate/error-reasons.md.
          * @enum {string}
          */
-        ErrorReason: "account_creation_disabled" | "account_deactivated" | "account_erased" | "account_inactive" | "account_managed_by_provider" | "account_quota_exceeded" | "already_signed_in" | "announcement_room" | "bad_request" | "behind" | "blocked_by_user" | "blocks_too_large" | "body_too_long" | "bot_access_requires_owner" | "bot_cannot_join_huddle" | "bot_has_request_url" | "bot_not_found" | "bot_token_requires_owner" | "cannot_archive_default_room" | "cannot_block_user" | "cannot_change_bot_password" | "cannot_edit_huddle" | "cannot_edit_poll" | "cannot_email_reset_link" | "cannot_erase_own_account" | "cannot_erase_own_rooms" | "cannot_hide_room" | "cid_reused" | "cluster_room_read_only" | "confirmation_needed" | "credential_used_or_expired" | "default_room_must_stay_public" | "delivery_claimed" | "email_invitation_single_use" | "emoji_name_taken" | "empty_message" | "expiring_token" | "export_in_progress" | "external_id_taken" | "file_lost" | "file_not_found" | "file_too_large" | "forbidden" | "forbidden_origin" | "group_change_requires_owner" | "group_not_found" | "home_tab_disabled" | "hourly_member_limit" | "hourly_mention_limit" | "hourly_room_limit" | "huddle_full" | "huddles_disabled" | "identity_already_linked" | "identity_source_changed" | "image_too_large" | "import_in_progress" | "imported_bot_not_found" | "insufficient_role" | "insufficient_scope" | "integration_account" | "internal" | "invalid_authorization_code" | "invalid_bot_action" | "invalid_bot_commands" | "invalid_bot_event_kind" | "invalid_bot_subscriptions" | "invalid_bot_urls" | "invalid_call_url" | "invalid_cid" | "invalid_cluster_event" | "invalid_colour" | "invalid_default_rooms" | "invalid_device_name" | "invalid_direct_room_size" | "invalid_email" | "invalid_emoji" | "invalid_emoji_name" | "invalid_exempt_members" | "invalid_file_name" | "invalid_group_description" | "invalid_huddle_mode" | "invalid_import_step" | "invalid_invitation" | "invalid_invitation_expiry" | "invalid_invitation_uses" | "invalid_language" | "invalid_lease" | "invalid_link_preview" | "invalid_name_characters" | "invalid_name_length" | "invalid_notification_level" | "invalid_notification_preferences" | "invalid_outgoing_webhook" | "invalid_password_hash" | "invalid_password_length" | "invalid_password_link" | "invalid_poll_choice" | "invalid_poll_end" | "invalid_poll_options" | "invalid_poll_question" | "invalid_pronouns" | "invalid_provider" | "invalid_push_subscription" | "invalid_retention_policy" | "invalid_role" | "invalid_room_name_characters" | "invalid_room_name_length" | "invalid_second_factor" | "invalid_sections" | "invalid_shortcuts" | "invalid_sign_in_policy" | "invalid_sign_up_mode" | "invalid_slash_command" | "invalid_status" | "invalid_team_name" | "invalid_ticket" | "invalid_time_zone" | "invalid_title" | "invalid_token_hash" | "invalid_topic" | "invalid_trigger_words" | "invalid_upload_chunk" | "invalid_view" | "invitation_expired" | "invitation_not_found" | "invitation_required" | "invitation_revoked" | "invitation_used_up" | "last_owner" | "last_second_factor" | "last_sign_in_method" | "leader_timeout" | "lease_held" | "link_needed" | "locked" | "malformed_credentials" | "maybe_already_sent" | "message_deleted" | "message_not_found" | "message_too_long" | "name_taken" | "no_quorum" | "no_space" | "not_admitted" | "not_allowed_in_direct_room" | "not_author" | "not_found" | "not_member" | "not_own_session" | "notifications_claimed" | "overloaded" | "own_message" | "owner_exists" | "passkey_rejected" | "password_changed" | "password_insufficient" | "password_reset_requires_owner" | "password_sign_up_disabled" | "password_too_common" | "passwords_off" | "poll_ended" | "poll_not_found" | "provider_changed" | "provider_failed" | "provider_not_found" | "provider_required" | "public_provider_unrestricted" | "rate_limited" | "reactivation_requires_owner" | "reminder_not_found" | "replicas_unavailable" | "room_archived" | "room_mention_restricted" | "room_name_mismatch" | "room_name_taken" | "room_not_found" | "room_on_legal_hold" | "route_not_found" | "scheduled_message_not_found" | "scope_required" | "search_empty" | "search_filter_conflict" | "search_filter_in_or" | "search_filter_negated" | "search_filter_unknown" | "search_invalid_date" | "search_too_many_words" | "second_factor_missing" | "second_factor_needed" | "second_factor_not_set_up" | "server_bug" | "server_quota_exceeded" | "session_required" | "setup_link_required" | "shutting_down" | "sign_in_expired" | "sign_up_closed" | "single_choice_poll" | "slash_command_not_found" | "slash_command_taken" | "sso_required" | "storage_damaged" | "stream_not_found" | "stream_offset_mismatch" | "stream_too_large" | "sync_approval_mismatch" | "thread_not_found" | "time_in_past" | "time_too_far" | "token_expired_or_revoked" | "token_in_use" | "too_large" | "too_many_attempts" | "too_many_blocked_users" | "too_many_emoji" | "too_many_files" | "too_many_group_members" | "too_many_group_rooms" | "too_many_groups" | "too_many_own_emoji" | "too_many_own_pins" | "too_many_own_reactions" | "too_many_passkeys" | "too_many_pins" | "too_many_providers" | "too_many_reactions" | "too_many_reminders" | "too_many_saved_messages" | "too_many_scheduled_messages" | "too_many_tokens" | "too_many_uploads" | "too_many_views" | "too_many_webhooks" | "turn_missing" | "unauthenticated" | "unknown_emoji" | "upgrade_in_progress" | "upload_incomplete" | "upload_offset_mismatch" | "user_blocked" | "user_name_taken" | "user_not_found" | "view_hash_mismatch" | "view_not_found" | "write_limit" | "wrong_code" | "wrong_credentials";
+        ErrorReason: "account_creation_disabled" | "account_deactivated" | "account_erased" | "account_inactive" | "account_managed_by_provider" | "account_quota_exceeded" | "already_signed_in" | "announcement_room" | "bad_request" | "behind" | "blocked_by_user" | "blocks_too_large" | "body_too_long" | "bot_access_requires_owner" | "bot_cannot_join_huddle" | "bot_has_request_url" | "bot_not_found" | "bot_token_requires_owner" | "cannot_archive_default_room" | "cannot_block_user" | "cannot_change_bot_password" | "cannot_edit_huddle" | "cannot_edit_poll" | "cannot_email_reset_link" | "cannot_erase_own_account" | "cannot_erase_own_rooms" | "cannot_hide_room" | "cid_reused" | "cluster_room_read_only" | "confirmation_needed" | "credential_used_or_expired" | "default_room_must_stay_public" | "delivery_claimed" | "email_invitation_single_use" | "emoji_name_taken" | "empty_message" | "expiring_token" | "export_in_progress" | "external_id_taken" | "file_lost" | "file_not_found" | "file_too_large" | "forbidden" | "forbidden_origin" | "group_change_requires_owner" | "group_not_found" | "guest_requires_manager" | "home_tab_disabled" | "hourly_member_limit" | "hourly_mention_limit" | "hourly_room_limit" | "huddle_full" | "huddles_disabled" | "identity_already_linked" | "identity_source_changed" | "image_too_large" | "import_in_progress" | "imported_bot_not_found" | "insufficient_role" | "insufficient_scope" | "integration_account" | "internal" | "invalid_authorization_code" | "invalid_bot_action" | "invalid_bot_commands" | "invalid_bot_event_kind" | "invalid_bot_subscriptions" | "invalid_bot_urls" | "invalid_call_url" | "invalid_cid" | "invalid_cluster_event" | "invalid_colour" | "invalid_default_rooms" | "invalid_device_name" | "invalid_direct_room_size" | "invalid_email" | "invalid_emoji" | "invalid_emoji_name" | "invalid_end_date" | "invalid_exempt_members" | "invalid_file_name" | "invalid_group_description" | "invalid_huddle_mode" | "invalid_import_step" | "invalid_invitation" | "invalid_invitation_expiry" | "invalid_invitation_uses" | "invalid_language" | "invalid_lease" | "invalid_link_preview" | "invalid_manager" | "invalid_name_characters" | "invalid_name_length" | "invalid_notification_level" | "invalid_notification_preferences" | "invalid_outgoing_webhook" | "invalid_password_hash" | "invalid_password_length" | "invalid_password_link" | "invalid_poll_choice" | "invalid_poll_end" | "invalid_poll_options" | "invalid_poll_question" | "invalid_pronouns" | "invalid_provider" | "invalid_push_subscription" | "invalid_retention_policy" | "invalid_role" | "invalid_room_name_characters" | "invalid_room_name_length" | "invalid_second_factor" | "invalid_sections" | "invalid_shortcuts" | "invalid_sign_in_policy" | "invalid_sign_up_mode" | "invalid_slash_command" | "invalid_status" | "invalid_team_name" | "invalid_ticket" | "invalid_time_zone" | "invalid_title" | "invalid_token_hash" | "invalid_topic" | "invalid_trigger_words" | "invalid_upload_chunk" | "invalid_view" | "invitation_expired" | "invitation_not_found" | "invitation_required" | "invitation_revoked" | "invitation_used_up" | "last_owner" | "last_second_factor" | "last_sign_in_method" | "leader_timeout" | "lease_held" | "link_needed" | "locked" | "malformed_credentials" | "manager_webhooks_off" | "maybe_already_sent" | "message_deleted" | "message_not_found" | "message_too_long" | "name_taken" | "no_quorum" | "no_space" | "not_admitted" | "not_allowed_in_direct_room" | "not_author" | "not_found" | "not_member" | "not_own_session" | "notifications_claimed" | "overloaded" | "own_message" | "owner_exists" | "passkey_rejected" | "password_changed" | "password_insufficient" | "password_reset_requires_owner" | "password_sign_up_disabled" | "password_too_common" | "passwords_off" | "poll_ended" | "poll_not_found" | "provider_changed" | "provider_failed" | "provider_not_found" | "provider_required" | "public_provider_unrestricted" | "rate_limited" | "reactivation_requires_owner" | "reminder_not_found" | "replicas_unavailable" | "room_archived" | "room_mention_restricted" | "room_name_mismatch" | "room_name_taken" | "room_not_found" | "room_on_legal_hold" | "route_not_found" | "scheduled_message_not_found" | "scope_required" | "search_empty" | "search_filter_conflict" | "search_filter_in_or" | "search_filter_negated" | "search_filter_unknown" | "search_invalid_date" | "search_too_many_words" | "second_factor_missing" | "second_factor_needed" | "second_factor_not_set_up" | "server_bug" | "server_quota_exceeded" | "session_required" | "setup_link_required" | "shutting_down" | "sign_in_expired" | "sign_up_closed" | "single_choice_poll" | "slash_command_not_found" | "slash_command_taken" | "sso_required" | "storage_damaged" | "stream_not_found" | "stream_offset_mismatch" | "stream_too_large" | "sync_approval_mismatch" | "thread_not_found" | "time_in_past" | "time_too_far" | "token_expired_or_revoked" | "token_in_use" | "too_large" | "too_many_added_members" | "too_many_attempts" | "too_many_blocked_users" | "too_many_emoji" | "too_many_files" | "too_many_group_members" | "too_many_group_rooms" | "too_many_groups" | "too_many_managers" | "too_many_own_emoji" | "too_many_own_pins" | "too_many_own_reactions" | "too_many_own_webhooks" | "too_many_passkeys" | "too_many_pins" | "too_many_providers" | "too_many_reactions" | "too_many_reminders" | "too_many_saved_messages" | "too_many_scheduled_messages" | "too_many_tokens" | "too_many_uploads" | "too_many_views" | "too_many_webhooks" | "turn_missing" | "unauthenticated" | "unknown_emoji" | "upgrade_in_progress" | "upload_incomplete" | "upload_offset_mismatch" | "user_blocked" | "user_name_taken" | "user_not_found" | "view_hash_mismatch" | "view_not_found" | "write_limit" | "wrong_code" | "wrong_credentials";
         /** @description A room event. Events arrive in `seq` order. */
         EvServerFrame: {
             ev: components["schemas"]["Event"];
@@ -1250,7 +1266,7 @@ export interface components {
             t: "ev";
         };
         /** @description A room event. Replicas store every event. */
-        Event: components["schemas"]["MessageEvent"] | components["schemas"]["EditedEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["ReactionAddedEvent"] | components["schemas"]["ReactionRemovedEvent"] | components["schemas"]["PinnedEvent"] | components["schemas"]["UnpinnedEvent"] | components["schemas"]["CreatedEvent"] | components["schemas"]["JoinedEvent"] | components["schemas"]["LeftEvent"] | components["schemas"]["AddedEvent"] | components["schemas"]["RemovedEvent"] | components["schemas"]["RenamedEvent"] | components["schemas"]["TopicEvent"] | components["schemas"]["ControlsEvent"] | components["schemas"]["MadePrivateEvent"] | components["schemas"]["ArchivedEvent"] | components["schemas"]["RestoredEvent"] | components["schemas"]["NoticeEvent"];
+        Event: components["schemas"]["MessageEvent"] | components["schemas"]["EditedEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["ReactionAddedEvent"] | components["schemas"]["ReactionRemovedEvent"] | components["schemas"]["PinnedEvent"] | components["schemas"]["UnpinnedEvent"] | components["schemas"]["CreatedEvent"] | components["schemas"]["JoinedEvent"] | components["schemas"]["LeftEvent"] | components["schemas"]["AddedEvent"] | components["schemas"]["RemovedEvent"] | components["schemas"]["RenamedEvent"] | components["schemas"]["TopicEvent"] | components["schemas"]["ControlsEvent"] | components["schemas"]["ManagersEvent"] | components["schemas"]["MadePrivateEvent"] | components["schemas"]["ArchivedEvent"] | components["schemas"]["RestoredEvent"] | components["schemas"]["NoticeEvent"];
         /** @description Response to `GET /api/v1/rooms/{room}/events`. */
         EventsAnswer: {
             /** @description Sorted by ascending `seq`, without gaps. */
@@ -1899,14 +1915,14 @@ export interface components {
             /** @description The user has hidden this direct conversation. */
             hidden?: boolean;
             id: components["schemas"]["RoomId"];
-            /** @description The user manages the room as its creator. Never present in a `uev` frame. */
-            is_creator?: boolean;
             /** @description Defaults to `public`. */
             kind: components["schemas"]["RoomKind"];
             /** @description The time of the room's latest event. Present only in the `ready` frame after a `lazy` start. */
             last_ms?: number;
             /** @description Which messages notify the user. */
             level?: components["schemas"]["NotificationLevel"];
+            /** @description Sent only to members, sorted by id. A manager who is deactivated or has become a guest has no rights. */
+            managers?: components["schemas"]["UserId"][];
             members: number;
             /** @description The number of unread messages that mention the user or the whole room. Capped at 100. */
             mentions?: number;
@@ -2121,6 +2137,25 @@ export interface components {
         MakeRoomPrivate: {
             /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
+        };
+        /** @description `author` appointed `user` as a manager, or dismissed them. A manager who leaves the room has no such event. */
+        ManagersEvent: {
+            /** @description The user who caused the event. Cluster events, poll updates and ends of huddles have id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "managers";
+            /** @description The managers after the change. */
+            managers: components["schemas"]["UserId"][];
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description The event's position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
+            ts: number;
+            user: components["schemas"]["UserId"];
         };
         /** @description The bot's settings after the import, and what the import skips. */
         ManifestReport: {
@@ -2555,6 +2590,8 @@ export interface components {
             created_ms: number;
             email?: string;
             person: components["schemas"]["PersonEntry"];
+            /** @description When this guest's account will be deactivated. */
+            until_ms?: number;
         };
         /** @description A user, with the name that they had at that time. */
         Person: {
@@ -3172,13 +3209,13 @@ export interface components {
             /** @enum {unknown} */
             role: components["schemas"]["AccountRole"];
         };
-        /** @description The restrictions never apply to owners, admins, moderators, `creator` or `exempt`. */
+        /** @description The restrictions never apply to owners, admins, moderators, the room's managers or `exempt`. */
         RoomControls: {
             /** @description Every member can reply in the threads of an announcement room. */
             allow_replies: boolean;
             /** @description Restricts posting, slash commands, pinning, setting the topic and mentioning the whole room. */
             announcement: boolean;
-            /** @description The room's creator, or 0. A creator who has become a guest or bot is not exempt. */
+            /** @description The room's creator, or 0. */
             creator: components["schemas"]["UserId"];
             exempt: components["schemas"]["UserId"][];
             /** @description The group that the room follows, or 0. */
@@ -3193,6 +3230,19 @@ export interface components {
          * @enum {string}
          */
         RoomKind: "public" | "private" | "direct";
+        /** @description A room that has or had one of the requested names. */
+        RoomName: {
+            current_name: string;
+            /** @description As in the request. */
+            name: string;
+            room: components["schemas"]["RoomId"];
+            /** @description When the room gave up the name, in Unix milliseconds. Omitted if it has the name now. */
+            until_ms?: number;
+        };
+        /** @description Response to `GET /api/v1/room-names`. */
+        RoomNamesAnswer: {
+            names: components["schemas"]["RoomName"][];
+        };
         RoomRetention: {
             /** @description The retention period in days. 0 uses the team's policy. */
             days: number;
@@ -3221,23 +3271,27 @@ export interface components {
             joined: boolean;
             /** @description Defaults to `public`. */
             kind: components["schemas"]["RoomKind"];
+            /** @description Sent only to members, sorted by id. A manager who is deactivated or has become a guest has no rights. */
+            managers?: components["schemas"]["UserId"][];
             members: number;
             name: string;
             /** @description The participants in a direct message conversation, sorted by id. */
             people?: components["schemas"]["UserId"][];
             topic?: string;
         };
-        /** @description Response to `GET /api/v1/admin/rooms`: the public rooms, and the private rooms that you are in. */
+        /** @description Response to `GET /api/v1/admin/rooms`: by default the public rooms, and the private rooms that you are in. */
         RoomTableAnswer: {
             rows: components["schemas"]["RoomTableRow"][];
             /** @description The number of matches on all pages. */
             total: number;
         };
         RoomTableRow: {
-            /** @description The time of the room's last message. */
+            /** @description The time of the room's last message. Omitted for a private room that you are not in. */
             active_ms?: number;
             /** @description Unix time in milliseconds. */
             created_ms: number;
+            /** @description Without deactivated accounts, guests and bots. */
+            managers?: components["schemas"]["Person"][];
             room: components["schemas"]["RoomSummary"];
         };
         /** @description Response to `GET /api/v1/rooms`. */
@@ -3562,6 +3616,13 @@ export interface components {
             cid: string;
             /** @description True places the hold, and false lifts it. */
             hold: boolean;
+        };
+        /** @description Request body for `PUT /api/v1/rooms/{room}/managers/{user}`. */
+        SetManager: {
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
+            cid: string;
+            /** @description `true` appoints the user, and `false` dismisses them. */
+            manager: boolean;
         };
         /** @description Request body for `PUT /api/v1/retention`. */
         SetRetention: {
@@ -3916,6 +3977,8 @@ export interface components {
             /** @description Whether clients may store recent messages on the device. */
             device_history?: boolean;
             huddles?: components["schemas"]["HuddleMode"];
+            /** @description Whether managers may add incoming webhooks to their rooms. If not, their webhooks are suspended. */
+            manager_webhooks?: boolean;
             /** @description Whether you can read and search public rooms without joining. Never true for guests and bots. */
             public_rooms_readable?: boolean;
         };
@@ -4371,6 +4434,7 @@ export type AckServerFrame = components["schemas"]["AckServerFrame"];
 export type ActionsBlock = components["schemas"]["ActionsBlock"];
 export type AddMember = components["schemas"]["AddMember"];
 export type AddPasskey = components["schemas"]["AddPasskey"];
+export type AddPeople = components["schemas"]["AddPeople"];
 export type AddReminder = components["schemas"]["AddReminder"];
 export type AddTotp = components["schemas"]["AddTotp"];
 export type AddedEvent = components["schemas"]["AddedEvent"];
@@ -4572,6 +4636,7 @@ export type MailInvitation = components["schemas"]["MailInvitation"];
 export type MailInvitationAnswer = components["schemas"]["MailInvitationAnswer"];
 export type MakeClaimLinks = components["schemas"]["MakeClaimLinks"];
 export type MakeRoomPrivate = components["schemas"]["MakeRoomPrivate"];
+export type ManagersEvent = components["schemas"]["ManagersEvent"];
 export type ManifestReport = components["schemas"]["ManifestReport"];
 export type MarkRoomRead = components["schemas"]["MarkRoomRead"];
 export type MarkThreadRead = components["schemas"]["MarkThreadRead"];
@@ -4674,6 +4739,8 @@ export type RoleMapping = components["schemas"]["RoleMapping"];
 export type RoomControls = components["schemas"]["RoomControls"];
 export type RoomId = components["schemas"]["RoomId"];
 export type RoomKind = components["schemas"]["RoomKind"];
+export type RoomName = components["schemas"]["RoomName"];
+export type RoomNamesAnswer = components["schemas"]["RoomNamesAnswer"];
 export type RoomRetention = components["schemas"]["RoomRetention"];
 export type RoomSeqs = components["schemas"]["RoomSeqs"];
 export type RoomSummary = components["schemas"]["RoomSummary"];
@@ -4705,6 +4772,7 @@ export type SetBotUrls = components["schemas"]["SetBotUrls"];
 export type SetEmail = components["schemas"]["SetEmail"];
 export type SetLanguage = components["schemas"]["SetLanguage"];
 export type SetLegalHold = components["schemas"]["SetLegalHold"];
+export type SetManager = components["schemas"]["SetManager"];
 export type SetRetention = components["schemas"]["SetRetention"];
 export type SetRoomNotifications = components["schemas"]["SetRoomNotifications"];
 export type SetRoomRetention = components["schemas"]["SetRoomRetention"];

@@ -72,6 +72,10 @@ fn known_kind(kind: v1::room_event::Kind) -> Option<EventKind> {
         },
         v1::room_event::Kind::Renamed(renamed) => EventKind::Renamed { name: renamed.name },
         v1::room_event::Kind::Topic(change) => match change.controls {
+            _ if change.manager != 0 => EventKind::Managers {
+                user: UserId(change.manager),
+                managers: change.managers.into_iter().map(UserId).collect(),
+            },
             Some(controls) => EventKind::Controls {
                 controls: controls.into(),
             },
@@ -236,7 +240,6 @@ pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
         members: room.members,
         system: room.system,
         last_ms: room.last_ms,
-        is_creator: room.is_creator,
         read: Seq(room.read_seq),
         unread: room.unread,
         unread_more: room.unread_more,
@@ -254,6 +257,7 @@ pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
             archived: room.archived,
             controls: room.controls.map(|controls| Box::new(controls.into())),
             people: room.people.into_iter().map(UserId).collect(),
+            managers: room.managers.into_iter().map(UserId).collect(),
         },
     }
 }
@@ -300,6 +304,7 @@ pub fn summary(room: v1::RoomSummary) -> RoomSummary {
             archived: room.archived,
             controls: room.controls.map(|controls| Box::new(controls.into())),
             people: room.people.into_iter().map(UserId).collect(),
+            managers: room.managers.into_iter().map(UserId).collect(),
         },
     }
 }

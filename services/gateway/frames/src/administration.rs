@@ -96,6 +96,15 @@ pub enum AuditAction {
     BotPermissionsChanged,
     BotUrlsChanged,
     BotAuthorized,
+    GuestAdded,
+    GuestExpired,
+    EndDateChanged,
+    ManagerAppointed,
+    ManagerDismissed,
+    ManagerWebhooksEnabled,
+    ManagerWebhooksDisabled,
+    RoomRenamed,
+    NameChanged,
     /// An action recorded by a newer replica version.
     Other,
 }
@@ -188,6 +197,15 @@ impl AuditAction {
             v1::AuditAction::BotPermissionsChanged => Self::BotPermissionsChanged,
             v1::AuditAction::BotUrlsChanged => Self::BotUrlsChanged,
             v1::AuditAction::BotAuthorized => Self::BotAuthorized,
+            v1::AuditAction::GuestAdded => Self::GuestAdded,
+            v1::AuditAction::GuestExpired => Self::GuestExpired,
+            v1::AuditAction::EndDateChanged => Self::EndDateChanged,
+            v1::AuditAction::ManagerAppointed => Self::ManagerAppointed,
+            v1::AuditAction::ManagerDismissed => Self::ManagerDismissed,
+            v1::AuditAction::ManagerWebhooksEnabled => Self::ManagerWebhooksEnabled,
+            v1::AuditAction::ManagerWebhooksDisabled => Self::ManagerWebhooksDisabled,
+            v1::AuditAction::RoomRenamed => Self::RoomRenamed,
+            v1::AuditAction::NameChanged => Self::NameChanged,
             v1::AuditAction::Unspecified => Self::Other,
         }
     }
@@ -226,6 +244,12 @@ pub struct AuditEntry {
     /// The affected group's name at the time.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub group: Option<String>,
+    /// The users who were added to that group.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub added: Vec<Person>,
+    /// The users who were removed from it.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub removed: Vec<Person>,
     /// The role that was granted.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub role: Option<AccountRole>,
@@ -252,6 +276,7 @@ pub struct AuditEntry {
     /// For `bot_permissions_changed`, the new permissions, separated by spaces.
     /// For `bot_urls_changed`, the hosts of the new URLs, separated by spaces.
     /// For `huddles_changed`, the new mode. For a server or replica that joined or was removed, its name.
+    /// For `end_date_changed`, the new end date in Unix milliseconds, unless it was removed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub detail: Option<String>,
 }
@@ -265,7 +290,13 @@ impl AuditEntry {
         };
         let role = Some(record.role()).filter(|role| *role != v1::Role::Unspecified);
         let is_named = !entry.room_name.is_empty();
+        let people = |ids: &[u64]| {
+            let named = |id: &u64| person(*id, entry.names.get(id).cloned().unwrap_or_default());
+            ids.iter().map(named).collect()
+        };
         Self {
+            added: people(&record.added),
+            removed: people(&record.removed),
             id: entry.id.to_string(),
             ts: entry.timestamp_ms,
             author: person(entry.author, entry.author_name),
@@ -395,9 +426,12 @@ pub struct PeopleTableRow {
     /// When the user last signed in, read, posted or reacted, to within an hour.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub active_ms: Option<u64>,
+    /// When this guest's account will be deactivated.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub until_ms: Option<u64>,
 }
 
-/// Response to `GET /api/v1/admin/rooms`: the public rooms, and the private rooms that you are in.
+/// Response to `GET /api/v1/admin/rooms`: by default the public rooms, and the private rooms that you are in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RoomTableAnswer {
@@ -412,9 +446,12 @@ pub struct RoomTableRow {
     pub room: RoomSummary,
     /// Unix time in milliseconds.
     pub created_ms: u64,
-    /// The time of the room's last message.
+    /// The time of the room's last message. Omitted for a private room that you are not in.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub active_ms: Option<u64>,
+    /// Without deactivated accounts, guests and bots.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub managers: Vec<Person>,
 }
 
 /// Response to `GET /api/v1/storage`. Sizes are in bytes. An omitted limit means unlimited.

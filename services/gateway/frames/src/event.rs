@@ -185,6 +185,12 @@ pub enum EventKind {
     Controls {
         controls: crate::RoomControls,
     },
+    /// `author` appointed `user` as a manager, or dismissed them. A manager who leaves the room has no such event.
+    Managers {
+        user: UserId,
+        /// The managers after the change.
+        managers: Vec<UserId>,
+    },
     /// The public room became private.
     MadePrivate,
     /// The room is read-only.

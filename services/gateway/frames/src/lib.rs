@@ -99,7 +99,7 @@ pub use requests::*;
 pub use retention::*;
 pub use roles::*;
 pub use room_controls::*;
-pub use room_kind::{About, RoomKind};
+pub use room_kind::{About, RoomKind, RoomName, RoomNamesAnswer};
 pub use room_seqs::{ReadMarker, RoomSeqs};
 pub use sections::*;
 pub use sessions::*;
@@ -137,9 +137,6 @@ pub struct Joined {
     /// it.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub system: bool,
-    /// The user manages the room as its creator. Never present in a `uev` frame.
-    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
-    pub is_creator: bool,
     /// The user's read marker.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub read: Seq,

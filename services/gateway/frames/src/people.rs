@@ -1,4 +1,4 @@
-//! The user list, and the request that changes an account's role or deactivates it.
+//! The user list, and the request that changes an account.
 
 use proto::v1;
 use serde::{Deserialize, Serialize};
@@ -69,7 +69,7 @@ pub struct PeopleAnswer {
     pub has_more: bool,
 }
 
-/// Request body for `PATCH /api/v1/people/{id}`, with either `role` or `active`.
+/// Request body for `PATCH /api/v1/people/{id}`, with one of `role`, `active`, `name` and `until_ms`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct ChangePerson {
@@ -79,6 +79,12 @@ pub struct ChangePerson {
     /// `false` deactivates the account, `true` reactivates it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub active: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = proto::limits::PERSON_NAME_CHARS_MAX)))]
+    pub name: Option<String>,
+    /// When a guest's account is deactivated, in Unix milliseconds. 0 removes the end date.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub until_ms: Option<u64>,
     /// The caller's password, needed to deactivate the caller's own account.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub current: Option<Password>,

@@ -61,6 +61,21 @@ pub struct AddMember {
     pub user: UserId,
 }
 
+/// Request body for `POST /api/v1/rooms/{room}/add-people`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct AddPeople {
+    pub cid: Cid,
+    /// Members are skipped. After an error, some people may have been added; it is safe to send all again.
+    #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = AddPeople::MAX)))]
+    pub people: Vec<UserId>,
+}
+
+impl AddPeople {
+    pub const MAX: usize = 500;
+}
+
 /// Request body for `PUT /api/v1/rooms/{room}/name`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]

@@ -1,11 +1,10 @@
-//! Room controls: who may post, the group that a room follows, making a room private and deleting it.
+//! Room controls: its managers, who may post, the group that a room follows, making a room private and deleting it.
 
 use serde::{Deserialize, Serialize};
 
-use crate::AccountRole;
 use crate::ids::{Cid, UserId};
 
-/// The restrictions never apply to owners, admins, moderators, `creator` or `exempt`.
+/// The restrictions never apply to owners, admins, moderators, the room's managers or `exempt`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct RoomControls {
@@ -16,19 +15,10 @@ pub struct RoomControls {
     /// Restricts `@channel`, its synonyms and `@here`.
     pub restrict_mentions: bool,
     pub exempt: Vec<UserId>,
-    /// The room's creator, or 0. A creator who has become a guest or bot is not exempt.
+    /// The room's creator, or 0.
     pub creator: UserId,
     /// The group that the room follows, or 0.
     pub group: u64,
-}
-
-impl RoomControls {
-    /// For actions that the state machine does not see. It checks all commands itself.
-    pub fn allows_posting(&self, user: UserId, role: AccountRole) -> bool {
-        !self.announcement
-            || self.exempt.contains(&user)
-            || role.is_insider() && (role != AccountRole::Member || user == self.creator)
-    }
 }
 
 impl From<proto::v1::RoomControls> for RoomControls {
@@ -62,6 +52,16 @@ pub struct ChangeRoomControls {
     /// Only owners and admins can choose a group. 0 stops following, and the members stay.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub group: Option<u64>,
+}
+
+/// Request body for `PUT /api/v1/rooms/{room}/managers/{user}`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct SetManager {
+    pub cid: Cid,
+    /// `true` appoints the user, and `false` dismisses them.
+    pub manager: bool,
 }
 
 /// Request body for `POST /api/v1/rooms/{room}/make-private`.

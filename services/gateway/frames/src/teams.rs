@@ -104,6 +104,9 @@ pub struct TeamAnswer {
     pub device_history: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub huddles: Option<crate::HuddleMode>,
+    /// Whether managers may add incoming webhooks to their rooms. If not, their webhooks are suspended.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub manager_webhooks: Option<bool>,
 }
 
 /// Request body for `PATCH /api/v1/team`. Send at least one setting. Omitted settings are
@@ -125,6 +128,9 @@ pub struct ChangeTeam {
     pub device_history: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub huddles: Option<crate::HuddleMode>,
+    /// Whether managers may add incoming webhooks to their rooms. If not, their webhooks are suspended.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub manager_webhooks: Option<bool>,
 }
 
 /// Request body for `POST /api/v1/check-invitation`.

@@ -308,6 +308,7 @@ fn limits_access_tokens_to_their_scope() {
                 _ if begins("/admin/ /link-previews /sign-in/ /people/{id}/sign-in") => "all",
                 _ if begins("/export /unclaimed /retention /rooms/{id}/retention") => "all",
                 _ if begins("/rooms/{room}/controls /rooms/{room}/make-private") => "all",
+                _ if begins("/rooms/{room}/managers/") => "all",
                 _ if begins("/rooms/{room}/delete /imported-bots /legal-holds/ /oauth/") => "all",
                 // For the tokens of bots. The handlers require `all` of other accounts.
                 false if begins("/me/picture /people/{id}/picture") => "write",

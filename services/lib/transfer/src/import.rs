@@ -61,7 +61,7 @@ pub struct Options {
     pub source: String,
     /// The bytes of a mapping file.
     pub mapping: Option<Vec<u8>>,
-    /// Admins stay admins, and creators manage their rooms.
+    /// Admins stay admins.
     pub keep_roles: bool,
     /// Closed teams or workspaces whose public channels become public rooms.
     pub public_teams: Vec<String>,
@@ -267,7 +267,7 @@ impl Run<'_> {
         self.submit_all(ImportStep::People, people)?;
         // The state has the last word on names and ids, because people may sign up meanwhile.
         self.plan = Plan::make(self.cluster, self.contents, self.options)?;
-        let rooms = self.plan.new_rooms(self.contents, self.options);
+        let rooms = self.plan.new_rooms(self.contents);
         self.submit_all(ImportStep::Rooms, rooms)?;
         self.plan = Plan::make(self.cluster, self.contents, self.options)?;
         self.report.renamed = self.plan.renamed(self.contents, &self.report.matched);

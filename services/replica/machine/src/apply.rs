@@ -27,6 +27,7 @@ use crate::model::time::LogTime;
 use crate::permissions::Permission;
 use crate::policy::Policy;
 use crate::shared::context::{Context, command_outcome};
+use crate::shared::managers;
 use crate::storage::cache::Cache;
 use crate::storage::dedupe::Retention;
 use crate::storage::statements::HotStatements;
@@ -118,6 +119,7 @@ pub(crate) fn apply_entry(
                 Rule::DEPENDENT_GRANTS,
                 Rule::CONFIRMED_GRANTS,
                 Rule::HIDDEN_VERSIONS,
+                Rule::MANAGERS,
             ];
             if converting.into_iter().any(starts) && does_its_part()? {
                 if starts(Rule::UNICODE_FOLDING) {
@@ -136,6 +138,9 @@ pub(crate) fn apply_entry(
                 }
                 if starts(Rule::HIDDEN_VERSIONS) {
                     holds::resume_stopped_deletions(connection)?;
+                }
+                if starts(Rule::MANAGERS) {
+                    managers::adopt_earlier_state(connection)?;
                 }
                 if starts(Rule::CONFIRMED_GRANTS) {
                     sign_in::confirmations::adopt_earlier_state(connection, timestamp.0)?;
@@ -452,6 +457,9 @@ impl Context<'_> {
             command::Body::HideRoom(command) => self.hide_room(author, command),
             command::Body::BlockPerson(command) => self.block_person(author, command),
             command::Body::AddMember(command) => self.add_member(author, command),
+            command::Body::AddMembers(command) => self.add_members(author, &command),
+            command::Body::SetManager(command) => self.set_manager(author, command),
+            command::Body::SetGuestEnd(command) => self.set_guest_end(author, command),
             command::Body::RemoveMember(command) => self.remove_member(author, command),
             command::Body::RenameRoom(command) => self.rename_room(author, &command),
             command::Body::SetTopic(command) => self.set_topic(author, &command),

@@ -390,6 +390,9 @@ pub const SCHEDULED_AHEAD_MS_MAX: u64 = SCHEDULED_AHEAD_DAYS_MAX * 24 * 60 * 60 
 
 /// Incoming webhooks. They are listed in one response.
 pub const HOOKS_MAX: i64 = 1000;
+/// Incoming webhooks that one room manager can add. Admins have no limit of their own.
+pub const HOOKS_PER_MANAGER_MAX: i64 = 20;
+const _: () = assert!(ADDED_MEMBERS_MAX * 2 <= COMMAND_EFFECTS_MAX);
 /// Slash commands and outgoing webhooks. Gateways read them after each message.
 pub const OUTGOING_HOOKS_MAX: i64 = 100;
 /// How long a gateway may claim the deliveries of a webhook. It renews the claim while it waits to retry.

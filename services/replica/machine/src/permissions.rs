@@ -41,7 +41,7 @@ pub(crate) enum Allowed {
     AnyAccount,
     /// All except guests and bots.
     Insiders,
-    /// Moderators and above, and the room's creator unless that account is a guest or a bot.
+    /// Moderators and above, and the room's managers unless they are guests or bots.
     Managers,
     Moderators,
     Admins,
@@ -54,21 +54,21 @@ pub(crate) enum Allowed {
 }
 
 impl Allowed {
-    /// Whether an account with this role has the permission. `created_room` says that the account
-    /// created the room in question.
-    pub(crate) const fn includes(self, role: Role, created_room: bool) -> bool {
+    /// Whether an account with this role has the permission. `is_manager` says that the account
+    /// manages the room in question.
+    pub(crate) const fn includes(self, role: Role, is_manager: bool) -> bool {
         match self {
             Self::Anonymous | Self::AnyAccount => true,
             Self::Insiders => role.is_insider(),
             Self::Managers => {
-                Self::Moderators.includes(role, false) || created_room && role.is_insider()
+                Self::Moderators.includes(role, false) || is_manager && role.is_insider()
             }
             Self::Moderators => matches!(role, Role::Owner | Role::Admin | Role::Moderator),
             Self::Admins => matches!(role, Role::Owner | Role::Admin),
             Self::Owners => matches!(role, Role::Owner),
             Self::Bots => matches!(role, Role::Bot),
             Self::AdminsAndBots => matches!(role, Role::Owner | Role::Admin | Role::Bot),
-            Self::ManagersAsReleased => Self::Moderators.includes(role, false) || created_room,
+            Self::ManagersAsReleased => Self::Moderators.includes(role, false) || is_manager,
         }
     }
 }

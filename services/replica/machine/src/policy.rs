@@ -83,6 +83,7 @@ fn current(body: &Body) -> Policy {
             .retain(Recent)
             .changes(Person(UserId(command.user))),
         Body::SetActive(_) | Body::SetRole(_) | Body::CreateBot(_) => allow(Admins),
+        Body::SetGuestEnd(_) => allow(Admins).wake_jobs(),
         Body::CreateToken(_) => allow(AnyAccount),
         Body::ReportTokenUse(_) => allow(Anonymous).retain(Retention::None),
 
@@ -201,7 +202,7 @@ fn current(body: &Body) -> Policy {
         Body::OpenDirectRoom(_) => allow(AnyAccount),
         Body::JoinRoom(_) => allow(AnyAccount).wake_jobs(),
         Body::LeaveRoom(_) => allow_in(AnyAccount, IN_GROUP).wake_jobs(),
-        Body::AddMember(_) => allow_in(Insiders, MANAGES_ROOM)
+        Body::AddMember(_) | Body::AddMembers(_) => allow_in(Insiders, MANAGES_ROOM)
             .or_managing_bots()
             .wake_jobs(),
         Body::RemoveMember(_) => allow_in(Managers, MANAGES_ROOM)
@@ -214,6 +215,7 @@ fn current(body: &Body) -> Policy {
             .or_managing_bots()
             .changes(Settings),
         Body::ChangeRoomControls(_) => allow_in(Managers, MANAGES_ROOM),
+        Body::SetManager(_) => allow_in(Managers, IN_GROUP),
         // Admins need not join a public room for these two. Both change the settings, because the
         // room stops being a default room.
         Body::ConvertToPrivate(_) | Body::DeleteRoom(_) => {
@@ -262,14 +264,15 @@ fn current(body: &Body) -> Policy {
         },
         Body::RecordTransfer(command) => match command.kind() {
             TransferKind::ExportOwn | TransferKind::ExportRoom => allow(AnyAccount).or_system(),
-            TransferKind::ExportPublic | TransferKind::ExportAudit => allow(Admins).or_system(),
+            TransferKind::ExportPublic | TransferKind::ExportAudit | TransferKind::ListPrivate => {
+                allow(Admins).or_system()
+            }
             _ => allow(Owners).or_system(),
         },
 
-        // Webhooks. Deleting one deactivates its bot.
-        Body::CreateHook(_) | Body::CreateOutgoingHook(_) => {
-            allow_in(Admins, MANAGES_ROOM).wake_jobs()
-        }
+        // Webhooks. Deleting one deactivates its bot. Managers may delete the incoming ones of their rooms.
+        Body::CreateHook(_) => allow_in(Managers, MANAGES_ROOM).wake_jobs(),
+        Body::CreateOutgoingHook(_) => allow_in(Admins, MANAGES_ROOM).wake_jobs(),
         Body::DeleteHook(command) => allow(Admins)
             .wake_jobs()
             .changes(Person(UserId(command.hook))),
@@ -316,6 +319,9 @@ impl Policy {
         let mut policy = current(body);
         if !rules.has(Rule::STRICT_PERMISSIONS) {
             policy.permission = released_permission(body, policy.permission);
+        }
+        if !rules.has(Rule::MANAGERS) && matches!(body, Body::CreateHook(_)) {
+            policy.permission.allowed = Allowed::Admins;
         }
         if !rules.has(Rule::BOUNDED_HISTORY) {
             policy.retention = Retention::Forever;

@@ -121,7 +121,9 @@ impl Reader {
             Request::ListRooms(request) => Response::ListRooms(self.select_rooms(&request)?),
             Request::ListMembers(request) => {
                 let caller = Caller::from_wire(request.user);
-                let members = self.members(caller, RoomId(request.room))?.value?;
+                let members = self
+                    .members_or_guests(caller, RoomId(request.room), request.guests)?
+                    .value?;
                 let (members, has_more) = select(
                     members,
                     request.selection.as_ref(),
@@ -129,6 +131,9 @@ impl Reader {
                     |one| (one.user, &one.name),
                 );
                 Response::ListMembers(pb::ListMembersResponse { members, has_more })
+            }
+            Request::FindRoomNames(request) => {
+                Response::FindRoomNames(self.find_room_names(&request)?)
             }
             Request::GetHistory(request) => {
                 Response::GetHistory(messages::queries::history(self, &request)?)
@@ -182,7 +187,10 @@ impl Reader {
                 Response::GetHook(hook.ok_or(NotFound("webhook"))?)
             }
             Request::ListHooks(request) => {
-                let hooks = self.hooks(UserId(request.user))?.value.ok_or(RoleTooLow)?;
+                let hooks = self
+                    .hooks(UserId(request.user), RoomId(request.room))?
+                    .value
+                    .ok_or(RoleTooLow)?;
                 Response::ListHooks(pb::ListHooksResponse { hooks })
             }
             Request::ListOutgoingHooks(request) => {

@@ -11,9 +11,10 @@ use std::path::{Path, PathBuf};
 use rusqlite::{Connection, StatementStatus};
 
 use crate::features::accounts::queries::PROFILE_COLUMNS;
+use crate::features::rooms::queries::GUESTS_OF_ROOM;
 use crate::limits;
 use crate::machine::Machine;
-use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
+use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED, CREATOR_IS_MANAGER};
 use crate::permissions::{ACCOUNTS_OF_SHARED_ROOMS, ALL_ACCOUNTS};
 use crate::search::Index;
 use crate::storage::event_rows::{ROOM_EVENT_COLUMNS, USER_EVENT_COLUMNS};
@@ -58,6 +59,7 @@ const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
     ("", "{PROFILE_COLUMNS}", &[PROFILE_COLUMNS]),
     ("", "{BOT_IS_ENTITLED}", &[BOT_IS_ENTITLED]),
     ("", "{CREATOR_IS_ENTITLED}", &[CREATOR_IS_ENTITLED]),
+    ("", "{CREATOR_IS_MANAGER}", &[CREATOR_IS_MANAGER]),
     ("", "{comma}{set}", &["", ", pinned_seq = NULL"]),
     ("", "{scope}", &["", "AND r.kind = 3"]),
     ("", "{period}", &["1"]),
@@ -90,6 +92,7 @@ const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
         &[
             ALL_ACCOUNTS,
             ACCOUNTS_OF_SHARED_ROOMS,
+            GUESTS_OF_ROOM,
             "a.id IN (SELECT user FROM members WHERE room = ?1)",
         ],
     ),

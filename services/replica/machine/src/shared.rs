@@ -12,6 +12,7 @@ pub(crate) mod events;
 pub(crate) mod holds;
 pub(crate) mod hourly_limits;
 pub(crate) mod job_lease;
+pub(crate) mod managers;
 pub(crate) mod reader;
 pub(crate) mod room_controls;
 pub(crate) mod scheduled_rows;

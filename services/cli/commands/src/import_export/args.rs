@@ -35,7 +35,7 @@ pub(crate) struct ImportArgs {
     /// CSV file that maps users in the export (first column) to existing accounts (second column).
     #[arg(long, value_name = "FILE")]
     pub(crate) map: Option<PathBuf>,
-    /// Keep admin roles from the export, and let channel creators manage their rooms.
+    /// Keep admin roles from the export.
     #[arg(long)]
     pub(crate) keep_roles: bool,
     /// Import this closed team's or workspace's public channels as public rooms. May be repeated.

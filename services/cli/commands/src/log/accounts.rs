@@ -11,6 +11,10 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
             json!({"name": c.name, "colour": c.colour, "user": c.user}),
         ),
         Body::SetActive(c) => ("set_active", json!({"user": c.user, "active": c.active})),
+        Body::SetGuestEnd(c) => (
+            "set_guest_end",
+            json!({"user": c.user, "until_ms": c.until_ms}),
+        ),
         Body::SetRole(c) => (
             "set_role",
             json!({"user": c.user, "role": c.role().as_str_name()}),

@@ -10,6 +10,11 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
         Body::LeaveRoom(c) => ("leave_room", json!({"room": c.room})),
         Body::OpenDirectRoom(c) => ("open_direct_room", json!({"people": c.people})),
         Body::AddMember(c) => ("add_member", json!({"room": c.room, "user": c.user})),
+        Body::AddMembers(c) => ("add_members", json!({"room": c.room, "users": c.users})),
+        Body::SetManager(c) => (
+            "set_manager",
+            json!({"room": c.room, "user": c.user, "manager": c.manager}),
+        ),
         Body::RemoveMember(c) => ("remove_member", json!({"room": c.room, "user": c.user})),
         Body::RenameRoom(c) => ("rename_room", json!({"room": c.room, "name": c.name})),
         Body::SetTopic(c) => ("set_topic", json!({"room": c.room, "topic": c.topic})),

@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::State;
 use ops::clock::now_ms;
+use proto::v1::record_transfer::Kind;
 use proto::v1::{
     GetOverviewRequest, GetPeopleTableRequest, GetRoomTableRequest, TablePage, TableSort,
 };
@@ -19,6 +20,7 @@ use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Admin, Params};
 use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::audit::record_read;
 
 #[cfg(feature = "openapi")]
 use {crate::limits::LIST_PAGE_MAX, gateway_shared::limits::SEARCH_CHARS_MAX};
@@ -87,6 +89,8 @@ struct PeopleFilter {
     role: Option<AccountRole>,
     /// `false` lists only deactivated accounts, and `true` omits them.
     active: Option<bool>,
+    /// Lists only the members of this room. For a private room that you are not in, the request is audited.
+    room: u64,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -95,6 +99,14 @@ struct PeopleFilter {
 struct RoomFilter {
     /// `true` lists only archived rooms, and `false` omits them.
     archived: Option<bool>,
+    /// Also lists the private rooms that you are not in, without their topics and activity. This is audited.
+    private: bool,
+    /// Lists only this user's rooms. Implies `private`.
+    member: u64,
+    /// Lists only the unarchived rooms that this user alone manages. Implies `private`.
+    only_manager: u64,
+    /// Lists only the rooms without a manager.
+    unmanaged: bool,
 }
 
 async fn overview(
@@ -136,13 +148,18 @@ async fn people(
         page: Some(query.page()?),
         role: filter.role.map_or(0, |role| role.to_wire().into()),
         active: filter.active,
+        room: filter.room,
     };
     let found = replicas.reads.query_as_admin(request).await?;
+    if found.reveals_private {
+        record_read(&replicas, &admin, Kind::ListPrivate, None).await?;
+    }
     let rows = found.rows.into_iter().map(|row| PeopleTableRow {
         person: PersonEntry::from_wire(row.person.unwrap_or_default()),
         email: Some(row.email).filter(|email| !email.is_empty()),
         created_ms: row.created_ms,
         active_ms: (row.active_ms > 0).then_some(row.active_ms),
+        until_ms: (row.until_ms > 0).then_some(row.until_ms),
     });
     Ok(Json(PeopleTableAnswer {
         rows: rows.collect(),
@@ -160,13 +177,26 @@ async fn rooms(
     let request = GetRoomTableRequest {
         user: admin.user.id.0,
         page: Some(query.page()?),
-        archived: filter.archived,
+        archived: filter
+            .archived
+            .or((filter.only_manager > 0).then_some(false)),
+        private: filter.private || filter.member > 0 || filter.only_manager > 0,
+        member: filter.member,
+        only_manager: (filter.unmanaged || filter.only_manager > 0).then_some(filter.only_manager),
     };
     let found = replicas.reads.query_as_admin(request).await?;
+    if found.reveals_private {
+        record_read(&replicas, &admin, Kind::ListPrivate, None).await?;
+    }
     let rows = found.rows.into_iter().map(|row| RoomTableRow {
         room: convert::summary(row.room.unwrap_or_default()),
         created_ms: row.created_ms,
         active_ms: (row.active_ms > 0).then_some(row.active_ms),
+        managers: row
+            .managers
+            .into_iter()
+            .map(|one| convert::person(one.user, one.name))
+            .collect(),
     });
     Ok(Json(RoomTableAnswer {
         rows: rows.collect(),

@@ -54,8 +54,8 @@ struct AuditParams {
 impl AuditParams {
     fn selects(&self, entry: &AuditEntry) -> bool {
         let concerns = |person| {
-            let user = entry.user.as_ref();
-            entry.author.id == UserId(person) || user.is_some_and(|user| user.id == UserId(person))
+            let mut users = entry.user.iter().chain(&entry.added).chain(&entry.removed);
+            entry.author.id == UserId(person) || users.any(|user| user.id == UserId(person))
         };
         self.person.is_none_or(concerns) && self.action.is_none_or(|action| entry.action == action)
     }

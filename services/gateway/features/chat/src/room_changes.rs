@@ -1,17 +1,22 @@
 //! Creating and changing rooms, their members, and the caller's own settings and read marker in them.
 
 use axum::Json;
-use axum::extract::Path;
+use axum::extract::{Path, State};
+use axum::response::NoContent;
+use proto::limits::ADDED_MEMBERS_MAX;
+use proto::v1::AddMembers;
+use proto::v1::command::Body;
 
 use crate::Chat;
 use crate::requester::Requester;
 use frames::ids::UserId;
 use frames::{
-    AddMember, ArchiveRoom, ClientFrame, Done, MarkRoomRead, NewRoom, NotificationSettings,
-    OnlyCid, OpenDirectRoom, RenameRoom, SetRoomNotifications, SetTopic,
+    AddMember, AddPeople, ArchiveRoom, ClientFrame, Done, MarkRoomRead, NewRoom,
+    NotificationSettings, OnlyCid, OpenDirectRoom, RenameRoom, SetRoomNotifications, SetTopic,
 };
 use gateway_core::errors::Error;
-use gateway_shared::api::extract::{JsonBody, path_id};
+use gateway_core::replicas::Replicas;
+use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin, WRITE, path_id};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::rooms::room_id;
 
@@ -29,6 +34,8 @@ pub(crate) fn routes() -> Routes<Chat> {
             |op| op.frame("leave").fails(&[NotMember]);
         post "/api/v1/rooms/{room}/members" => add_member, "addRoomMember", "Add a member to a room",
             |op| op.frame("invite").fails(&[NotMember, RoomArchived]);
+        post "/api/v1/rooms/{room}/add-people" => add_people, "addRoomPeople", "Add several members to a room",
+            |op| op.fails(&[NotMember, RoomArchived]);
         post "/api/v1/rooms/{room}/members/{user}/remove" => remove_member,
             "removeRoomMember", "Remove a member from a room",
             |op| op.frame("remove").fails(&[NotMember, RoomArchived]);
@@ -92,6 +99,31 @@ async fn add_member(
     requester
         .send(ClientFrame::Invite { cid, room, user })
         .await
+}
+
+async fn add_people(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path(room): Path<String>,
+    JsonBody(AddPeople { cid, people }): JsonBody<AddPeople>,
+) -> Result<NoContent, Error> {
+    let room = room_id(&room)?.0;
+    if !(1..=AddPeople::MAX).contains(&people.len()) {
+        let message = format!("people: must list 1 to {} users", AddPeople::MAX);
+        return Err(Error::bad_request(message));
+    }
+    // A command skips members, so the later ones are safe to repeat under new ids.
+    let mut cid = Some(cid);
+    for people in people.chunks(ADDED_MEMBERS_MAX) {
+        let users = people.iter().map(|user| user.0).collect();
+        let body = Body::AddMembers(AddMembers { room, users });
+        match cid.take() {
+            Some(cid) => replicas.submit(caller.user.id, cid, body).await?,
+            None => replicas.submit_once(caller.user.id, body).await?,
+        };
+    }
+    Ok(NoContent)
 }
 
 async fn remove_member(

@@ -1,15 +1,15 @@
-//! The routes that restrict or delete a room.
+//! The routes that choose the managers of a room, restrict it or delete it.
 
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{self, command::Body};
 
 use crate::Chat;
-use frames::{ChangeRoomControls, DeleteRoom, MakeRoomPrivate};
+use frames::{ChangeRoomControls, DeleteRoom, MakeRoomPrivate, SetManager};
 use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
-use gateway_shared::api::extract::{Admin, Caller, JsonBody, TrustedOrigin};
+use gateway_shared::api::extract::{Admin, Caller, JsonBody, TrustedOrigin, path_id};
 use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::rooms::room_id;
 
@@ -19,6 +19,9 @@ pub(crate) fn routes() -> Routes<Chat> {
         patch "/api/v1/rooms/{room}/controls" => change,
             "changeRoomControls", "Change who can post in a room, or the group that it follows",
             |op| op.fails(&[NotMember, RoomArchived]);
+        put "/api/v1/rooms/{room}/managers/{user}" => set_manager,
+            "setRoomManager", "Appoint or dismiss a manager of a room",
+            |op| op.fails(&[NotMember]);
         post "/api/v1/rooms/{room}/make-private" => make_private,
             "makeRoomPrivate", "Make a public room private",
             |op| op.fails(&[NotMember]);
@@ -47,6 +50,22 @@ async fn change(
         group: request.group,
     });
     replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
+}
+
+async fn set_manager(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller,
+    Path((room, user)): Path<(String, String)>,
+    JsonBody(SetManager { cid, manager }): JsonBody<SetManager>,
+) -> Result<NoContent, Error> {
+    let body = Body::SetManager(v1::SetManager {
+        room: room_id(&room)?.0,
+        user: path_id(&user, "person")?,
+        manager,
+    });
+    replicas.submit(caller.user.id, cid, body).await?;
     Ok(NoContent)
 }
 

@@ -5,8 +5,8 @@ use axum::extract::{Path, State};
 use proto::v1::get_history_request::Range;
 use proto::v1::list_messages_request::Which;
 use proto::v1::{
-    FindFirstMessageRequest, GetHistoryRequest, ListMembersRequest, ListMessagesRequest,
-    ListRoomsRequest,
+    FindFirstMessageRequest, FindRoomNamesRequest, GetHistoryRequest, ListMembersRequest,
+    ListMessagesRequest, ListRoomsRequest,
 };
 use serde::Deserialize;
 
@@ -14,7 +14,8 @@ use crate::Chat;
 use crate::selection::ListQuery;
 use frames::ids::{RoomId, Seq, Slot};
 use frames::{
-    EventsAnswer, FirstMessageAnswer, MembersAnswer, MessagesAnswer, RoomsAnswer, UnreadAnswer,
+    EventsAnswer, FirstMessageAnswer, MembersAnswer, MessagesAnswer, RoomName, RoomNamesAnswer,
+    RoomsAnswer, UnreadAnswer,
 };
 use gateway_core::auth::Identity;
 use gateway_core::convert;
@@ -31,6 +32,7 @@ pub(crate) fn routes() -> Routes<Chat> {
     api_routes! {
         tag "rooms";
         get "/api/v1/rooms" => list, "getRooms", "List the rooms you are in or can join";
+        get "/api/v1/room-names" => names, "getRoomNames", "Find rooms by their current and former names";
         get "/api/v1/rooms/{room}/events" => events, "getRoomEvents",
             "Get a page of a room's history",
             |op| op.fails(&[NotMember]);
@@ -88,13 +90,54 @@ async fn list(
     }))
 }
 
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+struct NamesQuery {
+    /// Up to 50 names without `#`, separated by commas. Case is ignored.
+    names: String,
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
+    #[serde(default)]
+    min_slot: Slot,
+}
+
+async fn names(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(query): Params<NamesQuery>,
+) -> Result<Json<RoomNamesAnswer>, Error> {
+    let request = FindRoomNamesRequest {
+        user: caller.user.id.0,
+        names: query.names.split(',').map(str::to_owned).collect(),
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    let names = found.names.into_iter().map(|one| RoomName {
+        name: one.name,
+        room: RoomId(one.room),
+        current_name: one.current_name,
+        until_ms: (one.until_ms > 0).then_some(one.until_ms),
+    });
+    let names = names.collect();
+    Ok(Json(RoomNamesAnswer { names }))
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(default)]
+struct MemberFilter {
+    /// Lists only the active guests.
+    guests: bool,
+}
+
 async fn members(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
     Path(room): Path<String>,
     Params(query): Params<ListQuery>,
+    Params(MemberFilter { guests }): Params<MemberFilter>,
 ) -> Result<Json<MembersAnswer>, Error> {
     let request = ListMembersRequest {
+        guests,
         user: caller.user.id.0,
         room: room_id(&room)?.0,
         selection: query.selection()?,

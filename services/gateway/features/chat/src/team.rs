@@ -110,6 +110,7 @@ async fn team(
         default_rooms: found.default_rooms.into_iter().map(RoomId).collect(),
         call_url: Some(found.call_url).filter(|url| !url.is_empty()),
         device_history: Some(!found.device_history_off),
+        manager_webhooks: Some(!found.manager_webhooks_off),
     }))
 }
 
@@ -122,10 +123,11 @@ async fn change_team(
     match request.call_url.as_deref().map(str::trim) {
         None if request.default_rooms.is_none()
             && request.device_history.is_none()
+            && request.manager_webhooks.is_none()
             && request.huddles.is_none() =>
         {
             return Err(Error::bad_request(
-                "send at least one of default_rooms, call_url, device_history and huddles",
+                "send at least one of default_rooms, call_url, device_history, huddles and manager_webhooks",
             ));
         }
         None | Some("") => {}
@@ -138,6 +140,7 @@ async fn change_team(
         default_rooms,
         call_url: request.call_url,
         device_history: request.device_history,
+        manager_webhooks: request.manager_webhooks,
         huddles: request.huddles.map(|mode| mode.to_wire().into()),
     });
     replicas.submit(admin.user.id, request.cid, body).await?;

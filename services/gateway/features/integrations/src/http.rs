@@ -1,4 +1,4 @@
-//! Webhooks: their management by admins, and the requests of programs.
+//! Webhooks: their management by admins and room managers, and the requests of programs.
 
 mod commands;
 mod outgoing;
@@ -12,6 +12,7 @@ use content::payload::text;
 use proto::names::slack_id;
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, DeleteHook, GetHookRequest, ListHooksRequest, PostMessage, command};
+use serde::Deserialize;
 use serde_json::Value;
 use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
@@ -26,7 +27,7 @@ use frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_core::replicas::router::accepted;
-use gateway_shared::api::extract::{Admin, JsonBody, TrustedOrigin, path_id};
+use gateway_shared::api::extract::{Caller, JsonBody, Params, TrustedOrigin, path_id};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
 use gateway_shared::api::validate;
 use gateway_shared::credentials::secret_hash;
@@ -53,14 +54,22 @@ pub fn incoming_routes(state: &Integrations) -> Router {
         .with_state(state.clone())
 }
 
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(default)]
+struct HookFilter {
+    /// Lists only the webhooks of this room, which its managers may do too.
+    room: u64,
+}
+
 async fn list(
     State(replicas): State<Replicas>,
-    Admin(admin): Admin,
+    Caller(caller): Caller,
+    Params(HookFilter { room }): Params<HookFilter>,
 ) -> Result<Json<HooksAnswer>, Error> {
-    let request = ListHooksRequest {
-        user: admin.user.id.0,
-    };
-    let answer = replicas.reads.query(request).await?;
+    let user = caller.user.id.0;
+    let request = ListHooksRequest { user, room };
+    let answer = replicas.reads.query_as_admin(request).await?;
     let hooks = answer.hooks.into_iter().map(|hook| HookEntry {
         id: UserId(hook.hook),
         name: hook.name,
@@ -78,7 +87,7 @@ async fn list(
 async fn create(
     State(replicas): State<Replicas>,
     _: TrustedOrigin,
-    Admin(admin): Admin,
+    Caller(caller): Caller,
     JsonBody(request): JsonBody<CreateHook>,
 ) -> Result<Created<HookAnswer>, Error> {
     let body = command::Body::CreateHook(v1::CreateHook {
@@ -87,7 +96,7 @@ async fn create(
         room: request.room.0,
         calls_room: request.calls_room,
     });
-    match replicas.submit(admin.user.id, request.cid, body).await? {
+    match replicas.submit(caller.user.id, request.cid, body).await? {
         CommandResult::AccountCreated(created) => {
             let id = UserId(created.user);
             Ok(Created(HookAnswer { id }))
@@ -99,12 +108,12 @@ async fn create(
 async fn delete(
     State(replicas): State<Replicas>,
     _: TrustedOrigin,
-    Admin(admin): Admin,
+    Caller(caller): Caller,
     Path(id): Path<String>,
 ) -> Result<NoContent, Error> {
     let hook = path_id(&id, "webhook")?;
     let body = command::Body::DeleteHook(DeleteHook { hook });
-    replicas.submit_once(admin.user.id, body).await?;
+    replicas.submit_once(caller.user.id, body).await?;
     Ok(NoContent)
 }
 

@@ -5,7 +5,10 @@ use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::command::Body;
 use proto::v1::restore_access::Change;
-use proto::v1::{ListSignInsRequest, RestoreAccess, Role, SetActive, SetRole, SignInSummary};
+use proto::v1::{
+    ChangeProfile, ListSignInsRequest, RestoreAccess, Role, SetActive, SetGuestEnd, SetRole,
+    SignInSummary,
+};
 use uuid::Uuid;
 
 use super::{SignIn, password_links};
@@ -18,6 +21,7 @@ use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Admin, Caller, JsonBody, TrustedOrigin, path_id};
 use gateway_shared::api::routes::{Routes, api_routes};
+use gateway_shared::api::validate;
 use gateway_shared::credentials::secret_hash;
 use gateway_shared::i18n::Language;
 
@@ -25,7 +29,7 @@ pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "workspace";
         patch "/api/v1/people/{id}" => change,
-            "changePerson", "Change a user's role, or deactivate or reactivate the account",
+            "changePerson", "Change a user's role, name or end date, or deactivate or reactivate the account",
             |op| op.fails(&[ConfirmationNeeded, WrongCredentials]);
         get "/api/v1/people/{id}/sign-in" => get, "getSignInOfPerson",
             "Get a user's sign-in methods";
@@ -160,8 +164,13 @@ async fn change(
     JsonBody(request): JsonBody<ChangePerson>,
 ) -> Result<NoContent, Error> {
     let user = path_id(&id, "person")?;
-    let body = match (request.role, request.active) {
-        (Some(role), None) => {
+    let body = match (
+        request.role,
+        request.active,
+        &request.name,
+        request.until_ms,
+    ) {
+        (Some(role), None, None, None) => {
             match is_privileged(role.to_wire()) {
                 true => auth.require_confirmed(&caller).await?,
                 false => auth.require_confirmed_if_protected(&caller).await?,
@@ -169,14 +178,14 @@ async fn change(
             let role = role.to_wire().into();
             Body::SetRole(SetRole { user, role })
         }
-        (None, Some(false)) if user == caller.user.id.0 => {
+        (None, Some(false), None, None) if user == caller.user.id.0 => {
             let request = Deactivate {
                 cid: request.cid,
                 current: request.current,
             };
             return deactivate_self(&auth, &sign_in, &caller, request).await;
         }
-        (None, Some(active)) => {
+        (None, Some(active), None, None) => {
             if active
                 && caller.user.role == AccountRole::Owner
                 && is_privileged(role_of(&sign_in, &caller, user).await?)
@@ -190,7 +199,21 @@ async fn change(
                 by_token,
             })
         }
-        _ => return Err(Error::bad_request("send either role or active")),
+        (None, None, Some(name), None) => Body::ChangeProfile(ChangeProfile {
+            name: validate::person_name(name)?.to_owned(),
+            user: match user {
+                0 => return Err(Error::no_such("person")),
+                own if own == caller.user.id.0 => 0,
+                other => other,
+            },
+            ..ChangeProfile::default()
+        }),
+        (None, None, None, Some(until_ms)) => Body::SetGuestEnd(SetGuestEnd { user, until_ms }),
+        _ => {
+            return Err(Error::bad_request(
+                "send one of role, active, name and until_ms",
+            ));
+        }
     };
     replicas.submit(caller.user.id, request.cid, body).await?;
     // The log reports the change to all gateways a moment later, but this caller has the answer

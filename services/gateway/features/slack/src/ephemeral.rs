@@ -61,9 +61,7 @@ pub(super) fn require_may_post(
     role: AccountRole,
     is_in_thread: bool,
 ) -> Result<(), Failure> {
-    let is_allowed = room.about.controls.as_ref().is_none_or(|controls| {
-        controls.allows_posting(user, role) || (controls.allow_replies && is_in_thread)
-    });
+    let is_allowed = room.about.allows_posting(user, role, is_in_thread);
     let remedy = "this is an announcement room: ask a moderator for permission to post";
     is_allowed
         .then_some(())

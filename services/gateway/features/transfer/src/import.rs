@@ -71,7 +71,7 @@ struct ImportParams {
     format: ImportFormat,
     #[serde(default)]
     mode: ImportMode,
-    /// Keeps imported roles: admins stay admins, and room creators can manage their rooms.
+    /// Keeps imported roles: admins stay admins.
     #[serde(default)]
     keep_roles: bool,
     /// A comma-separated list of closed teams or workspaces whose public channels become public

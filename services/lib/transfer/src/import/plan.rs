@@ -506,7 +506,7 @@ impl Plan {
     }
 
     /// Every person has an account by now.
-    pub(super) fn new_rooms(&self, contents: &Contents, options: &Options) -> Vec<Step> {
+    pub(super) fn new_rooms(&self, contents: &Contents) -> Vec<Step> {
         let step = |(at, room): (usize, &Room)| {
             let creator = self.creator(room);
             Step::Room(ImportRoom {
@@ -520,12 +520,11 @@ impl Plan {
                     Vec::new()
                 },
                 creator,
-                creator_manages: options.keep_roles
-                    && room.creator.is_some_and(|one| {
-                        self.people[one].id == creator
-                            && room.managers.contains(&one)
-                            && room.members.contains(&one)
-                    }),
+                creator_manages: room.creator.is_some_and(|one| {
+                    self.people[one].id == creator
+                        && room.managers.contains(&one)
+                        && room.members.contains(&one)
+                }),
                 created_ms: room.created_ms.unwrap_or(u64::MAX),
                 retention_of: self.routes[at].public_room,
             })

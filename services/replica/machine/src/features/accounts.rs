@@ -2,6 +2,7 @@
 
 mod authors;
 pub(crate) mod erased;
+pub(crate) mod guests;
 pub(crate) mod profiles;
 pub(crate) mod queries;
 mod sign_up;

@@ -8,3 +8,4 @@ mod commands;
 pub(crate) mod last_activity;
 mod problems;
 mod queries;
+mod room_table;

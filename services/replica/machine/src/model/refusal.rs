@@ -450,6 +450,20 @@ command_refusals! {
         "only a direct conversation can be hidden: leave the room instead";
     TooManyOwnEmoji = 175, BadRequest, "too_many_own_emoji",
         "you can add at most {} custom emoji: delete one of yours, or ask an admin", limits::EMOJI_PER_PERSON_MAX;
+    ManagerInvalid = 201, BadRequest, "invalid_manager",
+        "a manager must be an active member of the room, and cannot be a guest or a bot";
+    TooManyManagers = 202, BadRequest, "too_many_managers",
+        "a room can have at most {} managers: dismiss one first", limits::MANAGERS_MAX;
+    GuestNeedsManager = 203, Forbidden, "guest_requires_manager",
+        "only a manager can add a guest to a private room: ask a manager of the room";
+    EndDateInvalid = 204, BadRequest, "invalid_end_date",
+        "until_ms: must be in the future, and the account must be a guest";
+    ManagerHooksOff = 205, Forbidden, "manager_webhooks_off",
+        "only admins can add webhooks in this team: ask an admin";
+    TooManyOwnHooks = 206, BadRequest, "too_many_own_webhooks",
+        "you can add at most {} webhooks: delete one of yours, or ask an admin", limits::HOOKS_PER_MANAGER_MAX;
+    TooManyAddedMembers = 207, BadRequest, "too_many_added_members",
+        "users: must list at most {} accounts", limits::ADDED_MEMBERS_MAX;
 }
 
 impl CommandRefusal {

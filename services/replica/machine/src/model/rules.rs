@@ -169,6 +169,16 @@ impl Rule {
     pub(crate) const ARCHIVE_RETENTION: Self = Self(15);
     /// A legal hold keeps a hidden version of what is deleted or replaced, instead of stopping bulk deletions.
     pub(crate) const HIDDEN_VERSIONS: Self = Self(15);
+    /// A room's managers replace its creator, and admins oversee rooms without joining them.
+    pub(crate) const MANAGERS: Self = Self(15);
+    /// Adding a guest is audited, and takes a manager in a private room.
+    pub(crate) const GUARDED_GUESTS: Self = Self(15);
+    /// A room's former names are stored, and renaming it is audited.
+    pub(crate) const FORMER_ROOM_NAMES: Self = Self(15);
+    /// An admin can correct another user's name.
+    pub(crate) const NAME_BY_ADMIN: Self = Self(15);
+    /// The audit entry of a group says who was added and removed.
+    pub(crate) const AUDITED_GROUP_MEMBERS: Self = Self(15);
 }
 
 /// All rules up to a batch version.

@@ -127,3 +127,12 @@ pub(crate) const BOT_IS_ENTITLED: &str = "EXISTS (SELECT 1 FROM accounts bot
     WHERE bot.id = h.user AND bot.deactivated_slot = 0
       AND (h.room = 0
            OR bot.role = 6 AND EXISTS (SELECT 1 FROM members WHERE room = h.room AND user = h.user)))";
+
+/// An SQL condition for an incoming webhook `h`: its creator is no admin, but still has a manager's rights in
+/// its room.
+pub(crate) const CREATOR_IS_MANAGER: &str = "EXISTS (SELECT 1 FROM accounts creator
+    WHERE creator.id = h.created_by AND creator.deactivated_slot = 0
+      AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = h.created_by AND rejected = 1)
+      AND EXISTS (SELECT 1 FROM members WHERE room = h.room AND user = h.created_by)
+      AND (creator.role = 3 OR creator.role = 4
+           AND EXISTS (SELECT 1 FROM room_managers WHERE room = h.room AND user = h.created_by)))";

@@ -19,7 +19,7 @@ const ESSENTIAL: &str = "accounts applied events restores rooms rules user_event
 /// An outdated row of these tables could let someone in, or send something that was withdrawn.
 const HARMFUL_IF_OUTDATED: &str =
     "account_addresses hooks mail_addresses outgoing_hooks password_links
-    push_subscriptions reminders scheduled_messages tickets";
+    push_subscriptions reminders room_managers scheduled_messages tickets";
 
 enum Repair {
     Sql(&'static str),
@@ -29,12 +29,12 @@ enum Repair {
 /// The tables whose rows may be lost without an operator, and what makes the loss safe. The repairs run in this order.
 const SAFE: [(&str, Repair); 15] = [
     (
-        "account_addresses audit clock clock_corrections discarded_texts emoji former_names group_members
-         hidden_rooms hooks hourly_counts huddles imported_names imported_runs jobs last_activity
+        "account_addresses audit clock clock_corrections discarded_texts emoji former_names former_room_names
+         group_members hidden_rooms hooks hourly_counts huddles imported_names imported_runs jobs last_activity
          latest_user_events link_preview_jobs link_previews losses mail_addresses mention_blocks mentions
          message_calls notification_keywords notification_preferences notification_settings outgoing_hooks
          packing password_links push_subscriptions reactions recent_answers reminder_subjects reminders
-         removed_messages saved_messages scheduled_messages searched_names sidebar_sections streams
+         removed_messages room_managers saved_messages scheduled_messages searched_names sidebar_sections streams
          thread_markers tickets time_breaks token_uses used_nonces views watched",
         Repair::Sql(""),
     ),

@@ -43,7 +43,7 @@ impl Context<'_> {
     }
 
     /// Rejects an author whose role lacks the command's permission. `room` is the room that the
-    /// command concerns, whose creator may have more rights.
+    /// command concerns, whose managers may have more rights.
     pub(crate) fn require_role(
         &mut self,
         author: UserId,
@@ -55,11 +55,11 @@ impl Context<'_> {
         {
             role = Role::Member;
         }
-        let created_room = match room {
-            Some(room) => self.cache.known_room(self.connection, room)?.created_by == author,
+        let is_manager = match room {
+            Some(room) => self.is_manager(author, room)?,
             None => false,
         };
-        if self.permission.allowed.includes(role, created_room) {
+        if self.permission.allowed.includes(role, is_manager) {
             return Ok(());
         }
         Err(CommandRefusal::RoleTooLow.into())

@@ -42,9 +42,10 @@ impl Context<'_> {
             return Ok(None);
         }
         let role = self.known_account(user)?.role;
+        let is_manager = self.is_manager(user, room)?;
         Ok(of(self.connection, room)?.filter(|controls| {
             (controls.announcement || controls.restrict_mentions)
-                && !Allowed::Managers.includes(role, controls.creator == user.0)
+                && !Allowed::Managers.includes(role, is_manager)
                 && !controls.exempt.contains(&user.0)
         }))
     }

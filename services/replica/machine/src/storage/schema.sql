@@ -108,6 +108,17 @@ CREATE INDEX searched_names_by_text ON searched_names (folded);
 -- To check that an owner remains (roles.rs).
 CREATE INDEX owners ON accounts (role) WHERE role = 1;
 
+-- To list the guests of a room, whatever its size.
+CREATE INDEX guests ON accounts (role) WHERE role = 5;
+
+-- When guests' accounts are deactivated (accounts/guests.rs).
+CREATE TABLE guest_ends (
+    user     INTEGER PRIMARY KEY,
+    until_ms INTEGER NOT NULL
+) STRICT;
+
+CREATE INDEX guest_ends_by_time ON guest_ends (until_ms);
+
 -- Earlier names. An event shows the name that its author had at the time: the one with the lowest
 -- `until` above the event, or else the one in `accounts`.
 CREATE TABLE former_names (
@@ -347,6 +358,21 @@ CREATE TABLE rooms (
     messages     INTEGER NOT NULL,    -- the highest `msg_no`
     members      INTEGER NOT NULL     -- rows in `members`
 ) STRICT;
+
+-- The names that rooms have given up, so that older `#name` links still work (rooms/former_names.rs).
+CREATE TABLE former_room_names (
+    name_folded TEXT    NOT NULL,
+    room        INTEGER NOT NULL,
+    until_ms    INTEGER NOT NULL,
+    PRIMARY KEY (name_folded, room)
+) STRICT, WITHOUT ROWID;
+
+-- The managers of each room (shared/managers.rs). Filled from batch version 15 on.
+CREATE TABLE room_managers (
+    room INTEGER NOT NULL,
+    user INTEGER NOT NULL,
+    PRIMARY KEY (room, user)
+) STRICT, WITHOUT ROWID;
 
 -- Who may post in a room (shared/room_controls.rs); without a row, every member.
 CREATE TABLE room_controls (

@@ -18,7 +18,13 @@ pub(super) const fn configured(options: &Options) -> HourlyLimits {
 pub(super) const fn add_to(command: &mut Command, limits: HourlyLimits) {
     if matches!(
         command.body,
-        Some(Body::CreateRoom(_) | Body::OpenDirectRoom(_) | Body::AddMember(_))
+        Some(
+            Body::CreateRoom(_)
+                | Body::OpenDirectRoom(_)
+                | Body::AddMember(_)
+                | Body::AddMembers(_)
+                | Body::CreateHook(_)
+        )
     ) {
         command.hourly_limits = Some(limits);
     }

@@ -20,6 +20,12 @@ pub(super) fn row(entry: &AuditEntry) -> String {
         "" => "(private)",
         name => name,
     });
+    let added = entry.added.iter().map(|one| format!("added {}", one.name));
+    let removed = entry
+        .removed
+        .iter()
+        .map(|one| format!("removed {}", one.name));
+    let details: Vec<String> = added.chain(removed).chain(entry.detail.clone()).collect();
     let cells = [
         time.to_string(),
         text(if entry.by_operator {
@@ -37,7 +43,7 @@ pub(super) fn row(entry: &AuditEntry) -> String {
         entry.method.as_ref().map_or(String::new(), word),
         entry.provider.as_deref().map_or(String::new(), text),
         entry.reason.as_deref().map_or(String::new(), text),
-        entry.detail.as_deref().map_or(String::new(), text),
+        text(&details.join("; ")),
     ];
     let cells = cells.map(|cell| quoted(&cell));
     format!("{}\r\n", cells.join(","))
@@ -72,6 +78,8 @@ mod tests {
             user: Some(person(2, "=1+1")),
             room: None,
             group: None,
+            added: Vec::new(),
+            removed: Vec::new(),
             room_name: Some(String::new()),
             role: Some(AccountRole::Admin),
             address: Some("192.0.2.7".to_owned()),

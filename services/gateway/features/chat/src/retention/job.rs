@@ -63,7 +63,7 @@ impl RetentionJob {
     }
 }
 
-/// The state machine announces each change of a rule, each erasure and each import under a rule.
+/// The state machine announces each change of a rule or end date, each erasure and each import under a rule.
 impl Subscriber for RetentionJob {}
 
 impl Kind for RetentionJob {
@@ -76,9 +76,15 @@ impl Kind for RetentionJob {
         // Before the query, so that a clock that jumps during it does not postpone what has become due.
         let next_ms = now_ms() + RETENTION_INTERVAL.as_millis() as u64;
         let due = self.due().await?;
+        let guest_end_ms = Some(due.next_ms).filter(|ms| *ms > 0 && due.due_rooms.is_empty());
         Ok(Found {
             due: Vec::from_iter(due.due_rooms.first().map(drop)),
-            next_ms: due.is_on.then_some(next_ms),
+            next_ms: due
+                .is_on
+                .then_some(next_ms)
+                .into_iter()
+                .chain(guest_end_ms)
+                .min(),
             ..Found::default()
         })
     }

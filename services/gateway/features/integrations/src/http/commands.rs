@@ -72,8 +72,9 @@ async fn run(
     let program = slash_commands::find(&integrations, &name).await?;
     let room = writable(&integrations.replicas, caller.user.id, room).await?;
     // Otherwise any member could post through a bot that is allowed to.
-    if let Some(controls) = &room.about.controls
-        && !controls.allows_posting(caller.user.id, caller.user.role)
+    if !room
+        .about
+        .allows_posting(caller.user.id, caller.user.role, false)
     {
         return Err(Error::new(
             ErrorCode::Forbidden,

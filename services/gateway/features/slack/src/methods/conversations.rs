@@ -138,7 +138,7 @@ async fn managed_room(call: &Call) -> Result<RoomSummary, Failure> {
     }
 }
 
-/// Submits a command that is reserved for the room's creator and for moderators.
+/// Submits a command that is reserved for the room's managers and for moderators.
 async fn submit_as_manager(call: &Call, body: command::Body) -> Result<(), Failure> {
     match call.actor.submit(body).await {
         Err(failure) if failure.word == "restricted_action" && call.actor.is_bot => {

@@ -122,11 +122,7 @@ impl OpenView {
             return Ok(Vec::new());
         }
         let mut rooms = self.user.rooms().await?;
-        rooms.retain(|room| {
-            let controls = room.about.controls.as_ref();
-            room.joined
-                && controls.is_none_or(|controls| controls.allows_posting(user.id, user.role))
-        });
+        rooms.retain(|room| room.joined && room.about.allows_posting(user.id, user.role, false));
         let allowed = targets
             .into_iter()
             .filter(|(id, _)| rooms.iter().any(|room| room.id.0 == *id));

@@ -33,7 +33,7 @@ impl Context<'_> {
         command: &ChangeProfile,
     ) -> Result<Answer, CommandError> {
         if command.user != 0 && self.rules.has(Rule::STATUS_BY_ADMIN) {
-            return self.set_status_as_admin(author, command);
+            return self.change_profile_as_admin(author, command);
         }
         let details = changed_details(details(self.connection, author)?, command, self.rules)?;
         if !command.name.is_empty() {
@@ -47,7 +47,7 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    fn set_status_as_admin(
+    fn change_profile_as_admin(
         &mut self,
         author: UserId,
         command: &ChangeProfile,
@@ -59,12 +59,16 @@ impl Context<'_> {
             return Err(CommandRefusal::RoleTooLow.into());
         }
         self.require_not_erased(user)?;
-        let change = ChangeProfile {
-            status: command.status.clone(),
-            ..ChangeProfile::default()
+        let mut change = ChangeProfile::default();
+        let action = if self.rules.has(Rule::NAME_BY_ADMIN) && !command.name.is_empty() {
+            change.name.clone_from(&command.name);
+            AuditAction::NameChanged
+        } else {
+            change.status.clone_from(&command.status);
+            AuditAction::StatusChanged
         };
         let answer = self.change_profile(user, &change)?;
-        self.record(author, AuditAction::StatusChanged, audit::about(user))?;
+        self.record(author, action, audit::about(user))?;
         Ok(answer)
     }
 
@@ -142,6 +146,9 @@ impl Context<'_> {
             params![user, role.number()],
         )?;
         let before = std::mem::replace(&mut self.known_account(user)?.role, role);
+        if role != Role::Guest {
+            self.delete_guest_end(user)?;
+        }
         let policy = policy(self.connection)?;
         self.team_changes.sessions |= policy.requires_second_factor(role.to_wire())
             && !policy.requires_second_factor(before.to_wire());
@@ -184,7 +191,7 @@ impl Context<'_> {
         Ok(())
     }
 
-    fn forget_absence(&self, user: UserId) -> rusqlite::Result<()> {
+    pub(super) fn forget_absence(&self, user: UserId) -> rusqlite::Result<()> {
         self.connection
             .run("UPDATE identities SET absent = 0 WHERE user = ?1", [user])
     }

@@ -160,6 +160,8 @@ impl Context<'_> {
         let is_archived = self.cache.known_room(self.connection, room)?.archived;
         if !is_archived && !self.cache.is_member(self.connection, room, user)? {
             self.add_joining_member(room, user)?;
+            // A guest joins at most one room this way, and the sign-up itself has the number 0.
+            self.record_guest(1, user, room, user)?;
         }
         Ok(())
     }

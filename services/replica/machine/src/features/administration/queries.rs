@@ -1,9 +1,10 @@
-//! The overview and the tables of users and rooms. Each query returns `None` unless its user is an admin.
+//! The overview and the table of users. Each query returns `None` unless its user is an admin.
+
+use std::collections::BTreeSet;
 
 use proto::v1::{
     GetOverviewRequest, GetOverviewResponse, GetPeopleTableRequest, GetPeopleTableResponse,
-    GetRoomTableRequest, GetRoomTableResponse, PeopleTableRow, Role, RoomKind, RoomTableRow,
-    TablePage, TableSort,
+    PeopleTableRow, Role, TablePage, TableSort,
 };
 use rusqlite::Connection;
 
@@ -28,6 +29,7 @@ struct Account {
     erased: bool,
     created_ms: u64,
     active_ms: u64,
+    until_ms: u64,
 }
 
 impl Reader {
@@ -80,8 +82,21 @@ impl Reader {
                 .iter()
                 .filter(|one| one.active && one.role == Role::Owner)
                 .count() as u32;
+            let members: BTreeSet<u64> = BTreeSet::from_iter(connection.rows(
+                "SELECT m.user FROM rooms r CROSS JOIN members m ON m.room = r.id
+                 WHERE r.id = ?1 AND r.kind <= 2 AND r.name_folded NOT LIKE '+!%'",
+                [RoomId(request.room)],
+                |row| row.get(0).map(from_sql),
+            )?);
+            let reveals_private = !members.is_empty()
+                && !members.contains(&request.user)
+                && connection.exists(
+                    "SELECT 1 FROM rooms WHERE id = ?1 AND kind = 2",
+                    [RoomId(request.room)],
+                )?;
             accounts.retain(|one| {
-                [Role::Unspecified, one.role].contains(&request.role())
+                (request.room == 0 || members.contains(&one.user))
+                    && [Role::Unspecified, one.role].contains(&request.role())
                     && request.active.is_none_or(|active| active == one.active)
                     && (contains(&one.name, &text) || contains(&one.email, &text))
             });
@@ -95,59 +110,15 @@ impl Reader {
                     email: account.email,
                     created_ms: account.created_ms,
                     active_ms: account.active_ms,
+                    until_ms: account.until_ms,
                 });
             }
             Ok(Some(GetPeopleTableResponse {
                 rows,
                 total,
                 owners,
+                reveals_private,
             }))
-        })?;
-        Ok(view.value)
-    }
-
-    /// The table of rooms. It lists no direct messages, and no private room that the admin is not a
-    /// member of.
-    pub fn room_table(
-        &mut self,
-        request: &GetRoomTableRequest,
-    ) -> Result<Option<GetRoomTableResponse>, Error> {
-        let page = request.page.clone().unwrap_or_default();
-        let text = fold_for_search(page.text.trim());
-        let mut rooms = self.rooms(UserId(request.user))?.value;
-        rooms.retain(|one| {
-            one.kind() != RoomKind::Direct
-                && request
-                    .archived
-                    .is_none_or(|archived| archived == one.archived)
-                && contains(&one.name, &text)
-        });
-        let view = self.read(|connection| {
-            if reader_role(connection, UserId(request.user), Read::Administration)?.is_none() {
-                return Ok(None);
-            }
-            let mut found = Vec::new();
-            for room in &rooms {
-                found.extend(connection.find_row(
-                    "SELECT created_ms, ifnull((SELECT ts FROM events INDEXED BY messages_by_room
-                       WHERE room = ?1 AND kind = 1 AND deleted = 0 ORDER BY seq DESC LIMIT 1), 0)
-                     FROM rooms WHERE id = ?1",
-                    [RoomId(room.room)],
-                    |row| Ok((room, from_sql(row.get(0)?), from_sql(row.get(1)?))),
-                )?);
-            }
-            let total = found.len() as u32;
-            let rows = sorted_page(found, &page, |(room, created_ms, active_ms)| {
-                (&room.name, *created_ms, *active_ms)
-            })
-            .into_iter()
-            .map(|(room, created_ms, active_ms)| RoomTableRow {
-                room: Some(room.clone()),
-                created_ms,
-                active_ms,
-            })
-            .collect();
-            Ok(Some(GetRoomTableResponse { rows, total }))
         })?;
         Ok(view.value)
     }
@@ -156,11 +127,12 @@ impl Reader {
 fn all_accounts(connection: &Connection) -> rusqlite::Result<Vec<Account>> {
     connection.rows(
         "SELECT a.id, a.name, ifnull(m.address, ''), a.role, a.deactivated_slot = 0,
-                x.user IS NOT NULL, a.created_ms, ifnull(l.active_ms, 0)
+                x.user IS NOT NULL, a.created_ms, ifnull(l.active_ms, 0), ifnull(g.until_ms, 0)
          FROM accounts a
          LEFT JOIN account_addresses m ON m.user = a.id
          LEFT JOIN last_activity l ON l.user = a.id
          LEFT JOIN erased_accounts x ON x.user = a.id
+         LEFT JOIN guest_ends g ON g.user = a.id
          ORDER BY a.id",
         [],
         |row| {
@@ -174,17 +146,18 @@ fn all_accounts(connection: &Connection) -> rusqlite::Result<Vec<Account>> {
                 erased: row.get(5)?,
                 created_ms: from_sql(row.get(6)?),
                 active_ms: from_sql(row.get(7)?),
+                until_ms: from_sql(row.get(8)?),
             })
         },
     )
 }
 
-fn contains(value: &str, folded: &str) -> bool {
+pub(super) fn contains(value: &str, folded: &str) -> bool {
     folded.is_empty() || fold_for_search(value).contains(folded)
 }
 
 /// `columns` returns a row's name, creation time and last activity. The sort is stable, so pages do not overlap.
-fn sorted_page<T>(
+pub(super) fn sorted_page<T>(
     mut rows: Vec<T>,
     page: &TablePage,
     columns: fn(&T) -> (&str, u64, u64),

@@ -104,5 +104,10 @@ fn name_subjects(
         ],
         |row| Ok((row.get(0)?, row.get(1)?)),
     )?;
+    for user in record.added.iter().chain(&record.removed) {
+        let query = "SELECT name FROM accounts WHERE id = ?1";
+        let name = connection.find_value(query, [to_sql(*user)])?;
+        entry.names.insert(*user, name.unwrap_or_default());
+    }
     Ok(())
 }

@@ -14,7 +14,6 @@ use crate::model::error::CommandError;
 use crate::model::ids::{FileId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::rules::Rule;
-use crate::permissions::Allowed;
 use crate::shared::context::Context;
 use crate::shared::validation::require_emoji;
 use crate::storage::sql::Sql as _;
@@ -26,7 +25,7 @@ impl Context<'_> {
         command: &AddEmoji,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
-        let is_admin = Allowed::Admins.includes(self.known_account(author)?.role, false);
+        let is_admin = self.is_admin(author)?;
         if self.rules.has(Rule::EMOJI_PER_PERSON) && !is_admin {
             let query = "SELECT count(*) FROM emoji WHERE created_by = ?1";
             if from_sql(self.connection.value(query, [author])?) >= limits::EMOJI_PER_PERSON_MAX {

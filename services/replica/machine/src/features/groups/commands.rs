@@ -198,8 +198,19 @@ impl Context<'_> {
              VALUES (?1, ?2, ?3, ?4)",
             params![to_sql(group.id), text, folded, group.description],
         )?;
+        let (mut added, mut removed) = (Vec::new(), Vec::new());
+        if self.rules.has(Rule::AUDITED_GROUP_MEMBERS) {
+            let before = BTreeSet::from_iter(members_of(self.connection, group.id)?);
+            added.extend(group.members.difference(&before));
+            removed.extend(before.difference(&group.members));
+        }
         self.store_group_members(group.id, &group.members)?;
-        self.record(author, action, about(group))
+        let record = AuditRecord {
+            added,
+            removed,
+            ..about(group)
+        };
+        self.record(author, action, record)
     }
 
     fn store_group_members(&self, group: u64, members: &BTreeSet<u64>) -> rusqlite::Result<()> {

@@ -306,7 +306,7 @@ impl Context<'_> {
         self.make_tombstone(author, &target)
     }
 
-    /// Removes another user's message. Moderators and the room's creator may do this.
+    /// Removes another user's message. Moderators and the room's managers may do this.
     pub(crate) fn remove_message(
         &mut self,
         author: UserId,

@@ -188,7 +188,8 @@ impl Context<'_> {
             // Room 0 stands for all other background work. Texts queued for erasure count as work,
             // because the cleanup after this entry erases some (messages/erasure.rs). The release follows
             // the erasures, because it would delete the names that they still need.
-            let has_work = self.sync_group_rooms(self.effects.len())?
+            let has_work = self.expire_next_guest()?
+                || self.sync_group_rooms(self.effects.len())?
                 || self.continue_purge()?
                 || self.continue_room_deletion()?
                 || self.erase_next_traces()?

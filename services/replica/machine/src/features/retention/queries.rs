@@ -4,6 +4,7 @@
 use proto::v1::{GetRetentionRequest, GetRetentionResponse, RoomRetention};
 use rusqlite::{Connection, params};
 
+use crate::features::accounts::guests;
 use crate::features::retention::rows::{RoomRule, due};
 use crate::features::retention::{
     deleted_rooms, erased_accounts, hold_lists, packing, purges, releases,
@@ -69,8 +70,10 @@ fn due_rooms(
 ) -> Result<GetRetentionResponse, StorageError> {
     let now_ms = request.now_ms;
     let days = settings::rows::read(connection)?.retention_days;
+    let next_ms = guests::next_end(connection)?.map_or(0, |(_, until_ms)| until_ms);
     let mut found = GetRetentionResponse {
         is_on: is_on(connection, days)?,
+        next_ms,
         ..GetRetentionResponse::default()
     };
     if found.is_on {
@@ -89,7 +92,8 @@ fn due_rooms(
     }
     // These background steps revoke access, so they must not wait for a backlog of expired
     // messages. Room 0 stands for them, and goes first.
-    if group_sync::is_unfinished(connection)?
+    if (1..=now_ms).contains(&next_ms)
+        || group_sync::is_unfinished(connection)?
         || purges::next_unfinished(connection)?.is_some()
         || deleted_rooms::are_unfinished(connection)?
     {

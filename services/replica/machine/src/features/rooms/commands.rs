@@ -8,12 +8,13 @@ use rusqlite::params;
 
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, Seq, UserId, next, to_sql};
+use crate::model::ids::{NO_ONE, RoomId, Seq, UserId, next, to_sql};
 use crate::model::room_kind;
+use crate::model::rules::Rule;
 use crate::names;
 use crate::shared::context::Context;
 use crate::shared::hourly_limits::Counted;
-use crate::shared::room_controls;
+use crate::shared::{managers, room_controls};
 use crate::storage::sql::Sql as _;
 
 /// The highest room id, ignoring the cluster room.
@@ -95,6 +96,7 @@ impl Context<'_> {
         self.delete_read_marker(user, room)?;
         self.delete_thread_markers(user, room)?;
         self.delete_notification_settings(user, room)?;
+        self.store_manager(room, user, false)?;
         self.revoke_disallowed(Some(user))?;
         self.cache.set_member(room, user, false);
         let state = self.cache.room_mut(self.connection, room)?;
@@ -117,8 +119,8 @@ impl Context<'_> {
         self.insert_room_at(author, author, self.timestamp.0, name, kind)
     }
 
-    /// Like [`Self::insert_room`], at the time `at_ms`. `manager` gets the rights of the room's
-    /// creator. If it is 0, no one does.
+    /// Like [`Self::insert_room`], at the time `at_ms`. `manager` is stored as its creator, and manages it once they are a
+    /// member. If it is 0, no one does.
     pub(crate) fn insert_room_at(
         &mut self,
         author: UserId,
@@ -149,6 +151,9 @@ impl Context<'_> {
                 to_sql(at_ms)
             ],
         )?;
+        if self.rules.has(Rule::MANAGERS) && kind != room_kind::DIRECT && manager != NO_ONE {
+            self.store_manager(room, manager, true)?;
+        }
         let created = room_event::Kind::Created(CreatedEvent { name: name.text });
         self.emit_room_event_at(room, author, at_ms, created)?;
         Ok(room)
@@ -206,6 +211,10 @@ impl Context<'_> {
             people: room_kind::people_of(state.kind, &state.key)?,
             archived: state.archived,
             controls: room_controls::of(self.connection, room)?,
+            managers: match self.rules.has(Rule::MANAGERS) {
+                true => managers::of(self.connection, self.rules, room)?,
+                false => Vec::new(),
+            },
             ..JoinedRoom::default()
         };
         self.emit_user_event(user, user_event::Kind::Joined(joined))

@@ -59,7 +59,7 @@ impl Context<'_> {
         let event = TopicEvent {
             topic: state.topic.clone(),
             controls: room_controls::of(self.connection, room)?,
-            made_private: false,
+            ..TopicEvent::default()
         };
         let first_effect = self.effects.len();
         self.emit_room_event(room, author, room_event::Kind::Topic(event))?;
@@ -114,8 +114,8 @@ impl Context<'_> {
         }
         let event = TopicEvent {
             topic: state.topic.clone(),
-            controls: None,
             made_private: true,
+            ..TopicEvent::default()
         };
         self.store_private(room, room_kind::private_key(room))?;
         self.emit_room_event(room, author, room_event::Kind::Topic(event))?;

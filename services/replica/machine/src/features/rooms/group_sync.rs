@@ -13,9 +13,8 @@ use rusqlite::{Connection, params};
 
 use crate::limits;
 use crate::model::error::{CommandError, StorageError};
-use crate::model::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::model::ids::{NO_ONE, RoomId, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
-use crate::permissions::Allowed;
 use crate::shared::context::Context;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
@@ -37,7 +36,7 @@ impl Context<'_> {
                 .run("DELETE FROM followed_groups WHERE room = ?1", [room])?;
             return Ok(String::new());
         }
-        if !Allowed::Admins.includes(self.known_account(author)?.role, false) {
+        if !self.is_admin(author)? {
             return Err(CommandRefusal::RoleTooLow.into());
         }
         let found: Option<(String, i64)> = self.connection.find_row(
@@ -137,6 +136,10 @@ impl Context<'_> {
                 synced.insert(user.0);
                 if !is_member {
                     self.add_joining_member(room, user)?;
+                    // Each join gets its own number, above those of the command's other entries.
+                    let left = effects_max - self.effects.len();
+                    let number = (limits::COMMAND_EFFECTS_MAX + left) / 2;
+                    self.record_guest(number, NO_ONE, room, user)?;
                 }
             }
         }

@@ -1,12 +1,12 @@
-//! Commands that manage a room: members, name, topic, archiving.
+//! Commands that manage a room: name, topic, archiving.
 //!
 //! Must hold: each change is an event of the room. For accounts outside of a private room, every
-//! command fails as for a room that does not exist (permissions.rs). Tests:
-//! tests/suite/features/rooms.rs.
+//! command fails as for a room that does not exist, except for an admin's oversight (shared/managers.rs).
+//! Tests: tests/suite/features/rooms.rs.
 
 use proto::v1::{
-    AddMember, AddedEvent, ArchiveRoom, ArchivedEvent, AuditAction, AuditRecord, RemoveMember,
-    RemovedEvent, RenameRoom, RenamedEvent, SetTopic, TopicEvent, room_event,
+    ArchiveRoom, ArchivedEvent, AuditAction, RenameRoom, RenamedEvent, SetTopic, TopicEvent,
+    room_event,
 };
 use rusqlite::params;
 
@@ -16,62 +16,19 @@ use crate::model::error::CommandError;
 use crate::model::ids::{RoomId, UserId};
 use crate::model::refusal::CommandRefusal;
 use crate::model::room_kind;
-use crate::permissions::Allowed;
+use crate::model::rules::Rule;
 use crate::shared::context::Context;
-use crate::shared::hourly_limits::Counted;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 impl Context<'_> {
-    pub(crate) fn add_member(
-        &mut self,
-        author: UserId,
-        command: AddMember,
-    ) -> Result<Answer, CommandError> {
-        let room = self.managed_room(author, command.room)?;
-        let user = UserId(command.user);
-        if !self.can_see_account(author, user)? {
-            return Err(CommandRefusal::NoSuchPerson.into());
-        }
-        if !self.cache.is_member(self.connection, room, user)? {
-            if !Allowed::Moderators.includes(self.known_account(author)?.role, false) {
-                self.require_not_blocked_by(author, user)?;
-            }
-            self.count_hourly(author, Counted::Members, 1)?;
-            self.skip_messages_of_suspended_hooks()?;
-            let added = AddedEvent { by: author.0 };
-            self.insert_membership(room, user, Some(room_event::Kind::Added(added)))?;
-        }
-        Ok(Answer::room_changed(room))
-    }
-
-    pub(crate) fn remove_member(
-        &mut self,
-        author: UserId,
-        command: RemoveMember,
-    ) -> Result<Answer, CommandError> {
-        let room = self.managed_room(author, command.room)?;
-        let user = UserId(command.user);
-        if !self.cache.is_member(self.connection, room, user)? {
-            return Err(CommandRefusal::NoSuchPerson.into());
-        }
-        let removed = RemovedEvent { by: author.0 };
-        self.delete_membership(room, user, room_event::Kind::Removed(removed))?;
-        let removed = AuditRecord {
-            room: room.0,
-            ..audit::about(user)
-        };
-        self.record(author, AuditAction::MemberRemoved, removed)?;
-        Ok(Answer::room_changed(room))
-    }
-
     pub(crate) fn rename_room(
         &mut self,
         author: UserId,
         command: &RenameRoom,
     ) -> Result<Answer, CommandError> {
         let name = names::room(&command.name, self.rules)?;
-        let room = self.managed_room(author, command.room)?;
+        let room = self.overseen_room(author, command.room)?;
         let state = self.cache.room_mut(self.connection, room)?;
         if state.name == name.text {
             return Ok(Answer::room_changed(room));
@@ -88,7 +45,12 @@ impl Context<'_> {
             params![room, name.text, key],
         )?;
         let state = self.cache.room_mut(self.connection, room)?;
-        (state.name, state.key) = (name.text.clone(), key);
+        state.key = key;
+        let former = std::mem::replace(&mut state.name, name.text.clone());
+        if self.rules.has(Rule::FORMER_ROOM_NAMES) {
+            self.store_former_name(room, &former)?;
+            self.record(author, AuditAction::RoomRenamed, audit::in_room(room))?;
+        }
         let renamed = RenamedEvent { name: name.text };
         self.emit_room_event(room, author, room_event::Kind::Renamed(renamed))?;
         Ok(Answer::room_changed(room))
@@ -129,7 +91,7 @@ impl Context<'_> {
         author: UserId,
         command: ArchiveRoom,
     ) -> Result<Answer, CommandError> {
-        let room = self.managed_room(author, command.room)?;
+        let room = self.overseen_room(author, command.room)?;
         if room == RoomId::GENERAL {
             // New accounts join `general`, so it cannot be archived.
             return Err(CommandRefusal::DefaultRoom.into());
@@ -152,17 +114,6 @@ impl Context<'_> {
         };
         self.record(author, action, audit::in_room(room))?;
         Ok(Answer::room_changed(room))
-    }
-
-    /// The room of a command, if the author may manage it.
-    pub(crate) fn managed_room(
-        &mut self,
-        author: UserId,
-        room: u64,
-    ) -> Result<RoomId, CommandError> {
-        let room = self.permitted_room(author, room)?;
-        self.require_role(author, Some(room))?;
-        Ok(room)
     }
 
     /// Rejects a name that another public room has.

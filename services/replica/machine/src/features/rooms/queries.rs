@@ -12,8 +12,9 @@ use crate::permissions::bots::sees_public_rooms;
 use crate::permissions::{ALL_ACCOUNTS, Read, known_accounts, lists_public_members, reader_role};
 use crate::shared::authorization::joined_head;
 use crate::shared::reader::{Caller, Reader, View};
-use crate::shared::room_controls;
 use crate::shared::selection::select;
+use crate::shared::{managers, room_controls};
+use crate::storage::active_rules;
 use crate::storage::sql::Sql as _;
 
 /// The user's rooms, and the other public rooms if `?2` is true. The ranges skip the keys of private and
@@ -29,6 +30,10 @@ const LISTED_ROOMS: &str =
        AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)";
 const LISTED_ROOM: &str = "SELECT id, name, name_folded, '' FROM rooms WHERE id = ?3
        AND name_folded NOT LIKE '+!%' AND (kind = 1 AND ?2 OR EXISTS (SELECT 1 FROM members WHERE room = ?3 AND user = ?1))";
+
+/// An SQL condition for an account `a` that is an active guest in room `?1`.
+pub(crate) const GUESTS_OF_ROOM: &str = "a.role = 5 AND a.deactivated_slot = 0
+    AND EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = a.id)";
 
 /// The fields of a room that are needed for filtering and sorting.
 struct Listed {
@@ -84,6 +89,7 @@ fn summaries(
                 archived, created_ms, created_by
          FROM rooms WHERE id = ?1",
     )?;
+    let rules = active_rules::stored(connection)?;
     let mut summaries = Vec::with_capacity(rooms.len());
     for Listed {
         room, name, key, ..
@@ -107,6 +113,10 @@ fn summaries(
             controls: match joined {
                 true => room_controls::of(connection, RoomId(room))?,
                 false => None,
+            },
+            managers: match joined {
+                true => managers::of(connection, rules, RoomId(room))?,
+                false => Vec::new(),
             },
         });
     }
@@ -151,6 +161,15 @@ impl Reader {
         caller: Caller,
         room: RoomId,
     ) -> Result<View<Result<Vec<Member>, ReadRefusal>>, Error> {
+        self.members_or_guests(caller, room, false)
+    }
+
+    pub(crate) fn members_or_guests(
+        &mut self,
+        caller: Caller,
+        room: RoomId,
+        only_guests: bool,
+    ) -> Result<View<Result<Vec<Member>, ReadRefusal>>, Error> {
         self.read(|connection| {
             match (joined_head(connection, caller, room)?, caller) {
                 (Err(ReadRefusal::NotMember), Caller::User(user))
@@ -159,6 +178,7 @@ impl Reader {
                 (Ok(_), _) => {}
             }
             let (condition, parameter) = match caller {
+                _ if only_guests => (GUESTS_OF_ROOM, room.0),
                 _ if room != RoomId::CLUSTER => {
                     ("a.id IN (SELECT user FROM members WHERE room = ?1)", room.0)
                 }

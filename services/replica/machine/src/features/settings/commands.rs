@@ -99,7 +99,22 @@ impl Context<'_> {
             };
             self.record(author, AuditAction::HuddlesChanged, changed)?;
         }
-        if !has_other_changes && (device_history.is_some() || huddles.is_some()) {
+        let webhooks = command
+            .manager_webhooks
+            .filter(|_| self.rules.has(Rule::MANAGERS));
+        if let Some(enabled) = webhooks.filter(|enabled| *enabled == settings.manager_webhooks_off)
+        {
+            settings.manager_webhooks_off = !enabled;
+            rows::write(self.connection, &settings)?;
+            let action = match enabled {
+                true => AuditAction::ManagerWebhooksEnabled,
+                false => AuditAction::ManagerWebhooksDisabled,
+            };
+            self.record_numbered(1, author, action, AuditRecord::default())?;
+        }
+        if !has_other_changes
+            && (device_history.is_some() || huddles.is_some() || webhooks.is_some())
+        {
             return Ok(Answer::done());
         }
         self.store_settings(author, &settings)

@@ -28,6 +28,7 @@ impl Reader {
                 call_url: stored.call_url,
                 device_history_off: stored.device_history_off,
                 huddles: stored.huddles,
+                manager_webhooks_off: stored.manager_webhooks_off,
             })
         })
     }

@@ -14,7 +14,8 @@ use crate::model::room_kind;
 use crate::permissions::{Read, reader_role};
 use crate::shared::authorization;
 use crate::shared::reader::{Reader, View};
-use crate::shared::room_controls;
+use crate::shared::{managers, room_controls};
+use crate::storage::active_rules;
 use crate::storage::restores;
 use crate::storage::sql::Sql as _;
 use QueryError::NotFound;
@@ -72,13 +73,13 @@ impl Reader {
             let (name, user_seq) = (row.get(0)?, row.get(1)?);
             let profile = profile_of(row, 2)?;
             let mut statement = connection.prepare_cached(
-                "SELECT r.id, r.name, r.head, r.members, r.kind, r.name_folded, r.topic, r.archived,
-                        r.created_by = m.user
+                "SELECT r.id, r.name, r.head, r.members, r.kind, r.name_folded, r.topic, r.archived
                  FROM members m CROSS JOIN rooms r ON r.id = m.room
                  WHERE m.user = ?1 AND m.room > ?2 AND r.name_folded NOT LIKE '+!%' ORDER BY m.room",
             )?;
             let mut found =
                 statement.query(params![user, to_sql_saturating(request.after_room)])?;
+            let rules = active_rules::stored(connection)?;
             let (mut rooms, mut unchanged) = (Vec::new(), Vec::new());
             let (mut listed, mut last, mut next) = (0, 0, 0);
             let knows_user_events =
@@ -104,7 +105,7 @@ impl Reader {
                     people: room_kind::people_of(kind, &row.get::<_, String>(5)?)?,
                     topic: row.get(6)?,
                     archived: row.get(7)?,
-                    is_creator: row.get::<_, bool>(8)? && kind != room_kind::DIRECT,
+                    managers: managers::of(connection, rules, RoomId(id))?,
                     controls: room_controls::of(connection, RoomId(id))?,
                     ..JoinedRoom::default()
                 };

@@ -77,7 +77,11 @@ impl Context<'_> {
                 let room = RoomId(room);
                 self.connection
                     .run("UPDATE rooms SET created_by = 0 WHERE id = ?1", [room])?;
-                self.cache.room_mut(self.connection, room)?.created_by = NO_ONE;
+                let state = self.cache.room_mut(self.connection, room)?;
+                let creator = std::mem::replace(&mut state.created_by, NO_ONE);
+                if self.rules.has(Rule::MANAGERS) && self.is_manager(creator, room)? {
+                    self.change_manager(NO_ONE, room, creator, false)?;
+                }
             }
             Change::Markers(markers) => self.store_import_markers(&markers)?,
         }

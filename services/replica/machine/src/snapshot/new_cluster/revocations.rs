@@ -298,6 +298,14 @@ impl Context<'_> {
                 self.next_slot().delete_membership(room, user, event)?;
             }
         }
+        // A manager who has left the room since was not dismissed.
+        let query =
+            "SELECT room, user FROM main.room_managers JOIN later.members USING (room, user)
+             WHERE (room, user) NOT IN (SELECT room, user FROM later.room_managers)";
+        for [room, user] in ids(self.connection, query)? {
+            self.next_slot()
+                .change_manager(NO_ONE, RoomId(room), UserId(user), false)?;
+        }
         let query = "SELECT m.user_group, m.user FROM main.group_members m
              JOIN later.user_groups g ON g.id = m.user_group AND g.name_folded IS NOT NULL
              WHERE (m.user_group, m.user) NOT IN (SELECT user_group, user FROM later.group_members)";
@@ -335,5 +343,11 @@ fn repeat_restrictions(connection: &Connection, later: &Connection) -> Result<()
     // The modes are numbered from open to closed.
     team.sign_up = team.sign_up.max(new.sign_up);
     team.public_rooms_readable &= new.public_rooms_readable;
+    team.manager_webhooks_off |= new.manager_webhooks_off;
+    connection.run(
+        "INSERT INTO main.guest_ends SELECT * FROM later.guest_ends WHERE user IN (SELECT id FROM main.accounts)
+         ON CONFLICT DO UPDATE SET until_ms = min(until_ms, excluded.until_ms)",
+        [],
+    )?;
     Ok(settings::write(connection, &team)?)
 }
