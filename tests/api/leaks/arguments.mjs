@@ -77,6 +77,9 @@ const required = (scene) => ({
   hold: false,
   hidden: false,
   blocked: false,
+  manager: true,
+  // The response repeats a name only if it finds the room.
+  names: scene.markers.of("name"),
   useq: 0,
   min_slot: 0,
   n: 0,
@@ -174,6 +177,7 @@ const slack = ({ view, room, ts, file, author, team, scheduled }) => ({
 const SPECIAL = {
   "GET /people": ({ author }) => [{}, { ids: `${author.id}` }, { q: " " }, { page_size: 500 }],
   "GET /rooms": ({ room }) => [{}, { ids: `${room}` }],
+  "GET /admin/rooms": ({ author, team }) => [{}, { member: author.id }, { only_manager: team.owner.id }],
   "GET /export/messages": ({ room }) => [{ rooms: `${room}` }],
   "GET /legal-holds/rooms": ({ room, author }) => [{ after: room - 1 }, { person: author.id }],
   "GET /files/{id}": (scene) => [

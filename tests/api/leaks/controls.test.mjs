@@ -26,6 +26,7 @@ const VISIBLE = {
   "GET /me/export": "draft name",
   "GET /mentions": "message name reply",
   "GET /people": "author",
+  "GET /room-names": "name",
   "GET /rooms": "name topic newname",
   "GET /rooms/{id}/export": "author blocks filename message name reply topic",
   "GET /rooms/{room}/events": "author blocks filename later message preview queued reply topic",

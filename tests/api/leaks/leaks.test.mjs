@@ -142,6 +142,9 @@ async function play(t, { witnesses, change, losses }) {
         assert.ok(markers.has({ channel: loss.keptBy, kind }), `${loss.name}: "${kind}" was not kept`);
       markers.sightings = markers.sightings.filter((one) => !isKept(one) || PERSONAL.includes(one.kind));
     }
+    // An admin may list the name of a private room in order to manage it, but nothing that was written in it.
+    const isOverseen = ({ channel, kind }) => channel === "GET /admin/rooms" && /^(new)?name$/.test(kind);
+    if (loss.oversees) markers.sightings = markers.sightings.filter((one) => !isOverseen(one));
     const leaks = markers.report(loss.hidden);
     await t.test(loss.name, () => assert.ok(leaks.length === 0, `markers leaked:\n${leaks.join("\n")}`));
   }

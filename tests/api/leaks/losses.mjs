@@ -34,6 +34,7 @@ import { addProvider, advance, queueImport } from "./setup.mjs";
  * @property {string} [keptBy] the one channel through which the reader's session must still get the messages
  * @property {string} [role] of that person. An admin is also the creator of the webhook.
  * @property {boolean} [isOutsider] the person has access through the role, without being in the room
+ * @property {boolean} [oversees] the person is still an admin, and so may list the name of the private room
  * @property {boolean} [isPublic]
  * @property {boolean} [mayJoin] joining would rightly restore access, so the probes do not join
  * @property {boolean} [endsRoom] nobody can write in the room afterwards
@@ -307,8 +308,30 @@ export const ROUNDS = [
           team.owner.ok("PATCH", `/groups/${group}`, { remove: [person.id] }),
       },
       {
+        name: "removal of a manager",
+        readers: ["session", "token"],
+        hidden: ROOM,
+        async lose(scene) {
+          const { team, room, person } = scene;
+          await team.owner.ok("PUT", `/rooms/${room}/managers/${person.id}`, { manager: true });
+          await person.ok("POST", "/hooks", { name: team.newName("hook"), room, secret: newSecret() });
+          await scene.request({ t: "remove", user: person.id });
+        },
+      },
+      {
+        name: "a guest's end date",
+        role: "guest",
+        readers: ["session", "token"],
+        hidden: EVERYTHING,
+        async lose(scene) {
+          await scene.changePerson({ until_ms: scene.team.clock.now() + 5000 });
+          await signedOut(scene);
+        },
+      },
+      {
         name: "an admin leaves the room",
         role: "admin",
+        oversees: true,
         readers: ["session", "email", "webhook"],
         hidden: ROOM,
         lose: (scene) => scene.request({ t: "leave" }, scene.sockets.session),

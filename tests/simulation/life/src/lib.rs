@@ -22,6 +22,7 @@
 //! | `key-once` | An imported message is stored once. |
 //! | `as-due` | Retention and erasure delete exactly what is due. |
 //! | `preserved` | An owner can export everything that a legal hold covers, whatever commands follow. |
+//! | `manageable` | Someone can rename each active room, and appoint a manager for it. |
 //! | `unread` | A room's unread count matches its messages. |
 //! | `erased` | An erased account keeps no personal details. |
 //!

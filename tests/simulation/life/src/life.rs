@@ -12,7 +12,7 @@ use proto::v1::{Batch, ExpireMessages};
 use crate::coverage::{Coverage, Goal};
 use crate::oracle::preserved::{self, Preserved};
 use crate::oracle::retries::Answers;
-use crate::oracle::{accepted, commands, history, queries, sign_in};
+use crate::oracle::{accepted, commands, history, manageable, queries, sign_in};
 use crate::origin::Origin;
 use crate::replica::Replica;
 use crate::step::{Content, Proposal, Step};
@@ -80,6 +80,7 @@ impl Life {
     pub(crate) fn end(mut self) -> Checked<Report> {
         self.check_preserved()?;
         let digest = self.replica.digest()?;
+        manageable::check(&self.team, &mut self.replica)?;
         Ok(Report {
             digest,
             coverage: self.coverage,
@@ -173,6 +174,8 @@ impl Life {
             sign_in::check(&self.team, command, outcome)?;
             self.coverage.count(&self.team, command, outcome, now_ms);
             self.team.learn(command, outcome, index, now_ms);
+            self.team
+                .learn_guest_ends(command, outcome, applied.time.confirmed_ms);
         }
         Ok(())
     }

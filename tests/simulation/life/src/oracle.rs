@@ -2,6 +2,7 @@
 
 pub(crate) mod commands;
 pub(crate) mod history;
+pub(crate) mod manageable;
 pub(crate) mod preserved;
 pub(crate) mod queries;
 pub(crate) mod retries;

@@ -62,6 +62,8 @@ pub(crate) struct Team {
     pub(crate) lease: (Vec<u8>, u64),
     /// The node and the slot of the latest report of an unreachable voter.
     pub(crate) silence: (u64, u64),
+    /// The end date of each guest who has one.
+    pub(crate) guest_ends: BTreeMap<u64, u64>,
     pub(crate) sign_in: sign_in::SignIn,
     pub(crate) history: history::History,
 }
@@ -91,6 +93,8 @@ pub(crate) struct Room {
     pub(crate) name: String,
     pub(crate) is_deleted: bool,
     pub(crate) creator: u64,
+    /// The latest list that the machine has announced. `None`: the creator may be the only manager.
+    pub(crate) managers: Option<Vec<u64>>,
     /// The bots of its webhooks.
     pub(crate) hooks: Vec<u64>,
     pub(crate) kind: RoomKind,
@@ -226,6 +230,14 @@ impl Team {
         let is_member =
             found.is_some_and(|found| found.members.contains(&user) && !found.is_deleted);
         self.is_active(user) && (is_member || room == RoomId::CLUSTER.0)
+    }
+
+    pub(crate) fn may_be_manager(&self, user: u64, room: u64) -> bool {
+        let is_listed = |room: &Room| match &room.managers {
+            Some(managers) => managers.contains(&user),
+            None => room.creator == user,
+        };
+        self.is(user, Account::is_moderator) || self.rooms.get(&room).is_some_and(is_listed)
     }
 
     /// As [`Self::may_read`], or as [`Self::may_see_room`] for the queries that preview public rooms.

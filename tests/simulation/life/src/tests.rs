@@ -3,8 +3,8 @@
 use proto::v1::command::Body;
 use proto::v1::proof::First;
 use proto::v1::{
-    Batch, Command, CreateAccount, CreateHook, CreateRoom, DeleteHook, DeleteMessage,
-    ExpireMessages, Nonce, PostMessage, Proof, Role, SetPassword, SetRetention, SetRole,
+    AddMember, Batch, Command, CreateAccount, CreateHook, CreateRoom, DeleteHook, DeleteMessage,
+    ExpireMessages, Nonce, PostMessage, Proof, Role, SetActive, SetPassword, SetRetention, SetRole,
     StartSession,
 };
 
@@ -171,6 +171,34 @@ fn reports_that_the_rules_of_1_1_lose_a_message_under_a_hold() {
         ];
         let ended = steps.iter().try_fold(life, Life::take).and_then(Life::end);
         assert_eq!(ended.err().map(|violation| violation.invariant), violated);
+    }
+}
+
+#[test]
+fn reports_that_the_rules_of_1_1_leave_a_room_without_a_manager() {
+    let added = AddMember { room: 2, user: 3 };
+    let left = SetActive {
+        user: 2,
+        ..Default::default()
+    };
+    for (version, violated) in [(14, Some("manageable")), (15, None)] {
+        let mut create = create_private_room(4);
+        create.author = 2;
+        let commands = vec![
+            sign_up(1),
+            sign_up(2),
+            sign_up(3),
+            create,
+            command(5, 2, Body::AddMember(added)),
+            command(6, 1, Body::SetActive(left)),
+        ];
+        let mut life =
+            Life::after(Origin::Empty, &[batch_of_version(version, 1024, commands)]).unwrap();
+        life.team.version = 15;
+        assert_eq!(
+            life.end().err().map(|violation| violation.invariant),
+            violated
+        );
     }
 }
 

@@ -39,6 +39,7 @@ mod features {
     mod first_message;
     mod grant_sources;
     mod groups;
+    mod guests;
     mod huddles;
     mod invitations;
     mod jobs;

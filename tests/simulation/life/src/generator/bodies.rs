@@ -112,7 +112,12 @@ impl Draw<'_> {
                 if team.version >= 13 && self.chance(300) {
                     let author = self.account(Account::is_admin);
                     let user = self.target(author);
-                    return (author, body!(ChangeProfile { user, status }));
+                    let name = if team.version >= 15 {
+                        name
+                    } else {
+                        String::new()
+                    };
+                    return (author, body!(ChangeProfile { user, status, name }));
                 }
                 (
                     self.account(anyone),
@@ -231,6 +236,27 @@ impl Draw<'_> {
                 let (author, room) = self.seat(Account::is_insider);
                 let user = self.target(author);
                 (author, body!(AddMember { room, user }))
+            }
+            Kind::AddMembers => {
+                let ((author, room), users) = (self.manager(), self.some_accounts());
+                (author, body!(AddMembers { room, users }))
+            }
+            Kind::SetManager => {
+                let (author, room) = self.manager();
+                let (user, manager) = (self.member(room, anyone), self.chance(600));
+                (
+                    author,
+                    body!(SetManager {
+                        room,
+                        user,
+                        manager
+                    }),
+                )
+            }
+            Kind::SetGuestEnd => {
+                let user = self.account(|account| account.role == v1::Role::Guest);
+                let (author, until_ms) = (self.account(Account::is_admin), self.time());
+                (author, body!(SetGuestEnd { user, until_ms }))
             }
             Kind::RemoveMember => {
                 let (author, room) = self.manager();
@@ -583,7 +609,10 @@ impl Draw<'_> {
 
             // Integrations.
             Kind::CreateHook => {
-                let (author, room) = self.seat(Account::is_admin);
+                let (author, room) = match team.version >= 15 && self.chance(300) {
+                    true => self.seat(Account::is_insider),
+                    false => self.seat(Account::is_admin),
+                };
                 let (name, secret_hash, calls_room) =
                     (self.person_name(), self.hash(), self.chance(500));
                 (
@@ -613,7 +642,10 @@ impl Draw<'_> {
                 (author, body)
             }
             Kind::DeleteHook => {
-                let author = self.account(Account::is_admin);
+                let author = match self.chance(700) {
+                    true => self.account(Account::is_admin),
+                    false => self.account(Account::is_insider),
+                };
                 let hook = if self.chance(600) {
                     self.account(is_webhook)
                 } else {
@@ -842,8 +874,11 @@ impl Draw<'_> {
         }
     }
 
-    /// An account and a room that it may be able to manage: as a moderator, or as its creator.
+    /// An account and a room that it may be able to manage: as an admin, a moderator or its manager.
     fn manager(&mut self) -> (u64, u64) {
+        if self.chance(200) {
+            return (self.account(Account::is_admin), self.room());
+        }
         if self.chance(700) {
             return self.seat(Account::is_moderator);
         }

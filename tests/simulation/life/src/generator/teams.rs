@@ -86,6 +86,7 @@ impl Draw<'_> {
             call_url: self.chance(500).then(|| self.word(&urls)),
             device_history: self.chance(300).then(|| self.chance(500)),
             huddles: self.chance(200).then(|| self.variant(&[0, 0, 1, 2])),
+            manager_webhooks: self.chance(200).then(|| self.chance(500)),
         };
         (self.account(Account::is_admin), Body::ChangeTeam(change))
     }
@@ -97,7 +98,7 @@ impl Draw<'_> {
         }
     }
 
-    fn some_accounts(&mut self) -> Vec<u64> {
+    pub(super) fn some_accounts(&mut self) -> Vec<u64> {
         let count = self.random.index(4);
         (0..count).map(|_| self.account(|_| true)).collect()
     }

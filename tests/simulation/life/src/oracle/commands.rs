@@ -7,7 +7,9 @@ use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
 use proto::v1::record_transfer::Kind as Transfer;
 use proto::v1::restore_access::Change;
-use proto::v1::{BotPermission, Command, Outcome, Role};
+use proto::v1::{
+    ArchiveRoom, BotPermission, Command, Outcome, RemoveMember, RenameRoom, Role, RoomKind,
+};
 
 use crate::oracle::accepted;
 use crate::team::{Account, GATEWAY, Purpose, Team};
@@ -37,6 +39,29 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
     let may_know_passwords = is_owner || is_admin && team.version < 15;
     let manages = |user: u64| {
         is_owner || is_admin && team.accounts.get(&user).is_some_and(|one| !one.is_admin())
+    };
+    let is_current = team.version >= 15;
+    let kind = |room: u64| {
+        team.rooms
+            .get(&room)
+            .filter(|room| !room.is_deleted)
+            .map(|room| room.kind)
+    };
+    let is_guest = |user: u64| {
+        team.accounts
+            .get(&user)
+            .is_some_and(|one| one.role == Role::Guest)
+    };
+    let is_manager = |room: u64| manages_rooms && is_in(room) && team.may_be_manager(author, room);
+    let oversees = |room: u64| {
+        is_current && is_admin && kind(room).is_some_and(|kind| kind != RoomKind::Direct)
+    };
+    let may_add = |room: u64, user: u64| {
+        let is_guarded = is_current && is_guest(user) && kind(room) == Some(RoomKind::Private);
+        manages_rooms
+            && is_in(room)
+            && (!is_guarded || is_manager(room) || team.may_read(user, room))
+            || oversees(room) && kind(room) != Some(RoomKind::Private)
     };
     match body {
         Body::PostNotice(_) => author == UserId::REPLICAS.0,
@@ -77,7 +102,9 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::RecordTransfer(record) => {
             author == GATEWAY
                 || match record.kind() {
-                    Transfer::ExportPublic | Transfer::ExportAudit => is_admin,
+                    Transfer::ExportPublic | Transfer::ExportAudit | Transfer::ListPrivate => {
+                        is_admin
+                    }
                     Transfer::ExportOwn | Transfer::ExportRoom => team.is_active(author),
                     _ => is_owner,
                 }
@@ -93,7 +120,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::ChangeGroup(_)
         | Body::DeleteGroup(_)
         | Body::ChangeTeam(_)
-        | Body::DeleteHook(_)
+        | Body::SetGuestEnd(_)
         | Body::RecordTestMail(_)
         | Body::SetBotPermissions(_)
         | Body::SetBotUrls(_)
@@ -116,7 +143,15 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
             let room = new.invitation.as_ref().map_or(0, |new| new.room);
             is_admin && (room == 0 || is_in(room))
         }
-        Body::CreateHook(new) => is_admin && is_in(new.room),
+        Body::CreateHook(new) => {
+            is_in(new.room) && (is_admin || is_current && is_manager(new.room))
+        }
+        Body::DeleteHook(delete) => {
+            let mut rooms = team.rooms.iter();
+            is_admin
+                || is_current
+                    && rooms.any(|(id, room)| room.hooks.contains(&delete.hook) && is_manager(*id))
+        }
         Body::CreateOutgoingHook(new) => is_admin && (!new.command.is_empty() || is_in(new.room)),
         Body::ChangeProfile(change) if change.user != 0 => is_admin,
         Body::SetPicture(set) => is_admin || (set.user == author && team.is_active(author)),
@@ -126,12 +161,23 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::RemoveLinkPreview(change) => is_in(change.room),
         Body::CreateRoom(_) => manages_rooms,
         Body::JoinRoom(join) => team.may_see_room(author, join.room),
-        Body::AddMember(change) => manages_rooms && is_in(change.room),
+        Body::AddMember(change) => is_in(change.room) && may_add(change.room, change.user),
+        Body::AddMembers(add) => add.users.iter().all(|user| may_add(add.room, *user)),
+        Body::SetManager(set) => is_insider && is_manager(set.room) || oversees(set.room),
         Body::SetTopic(change) => manages_rooms && is_in(change.room),
         Body::LeaveRoom(change) => is_in(change.room),
-        Body::RemoveMember(change) => is_in(change.room),
-        Body::RenameRoom(change) => is_in(change.room),
-        Body::ArchiveRoom(change) => is_in(change.room),
+        Body::RemoveMember(RemoveMember { room, .. })
+        | Body::RenameRoom(RenameRoom { room, .. })
+        | Body::ArchiveRoom(ArchiveRoom { room, .. })
+            if !is_current =>
+        {
+            is_in(*room)
+        }
+        Body::RemoveMember(change) => {
+            is_manager(change.room) || oversees(change.room) && is_guest(change.user)
+        }
+        Body::RenameRoom(change) => is_manager(change.room) || oversees(change.room),
+        Body::ArchiveRoom(change) => is_manager(change.room) || oversees(change.room),
         Body::ChangeRoomControls(change) => is_insider && is_in(change.room),
         Body::ConvertToPrivate(change) => is_admin && team.may_see_room(author, change.room),
         Body::DeleteRoom(change) => is_admin && team.may_see_room(author, change.room),

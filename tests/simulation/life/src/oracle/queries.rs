@@ -329,7 +329,7 @@ impl Inspection<'_> {
         let rooms = self.reader.room_table(&GetRoomTableRequest {
             user,
             page,
-            archived: None,
+            ..GetRoomTableRequest::default()
         })?;
         self.shows_admins(user, "room table", rooms.as_ref())?;
         let request = GetRetentionRequest {
@@ -362,7 +362,7 @@ impl Inspection<'_> {
         self.shows_admins(user, "sign-ins", sign_ins.map(drop).as_ref())?;
         let invitations = self.reader.invitations(id)?.value;
         self.shows_admins(user, "invitations", invitations.as_ref())?;
-        let incoming = self.reader.hooks(id)?.value;
+        let incoming = self.reader.hooks(id, RoomId(0))?.value;
         self.shows_admins(user, "hooks", incoming.as_ref())?;
         let outgoing = self.reader.outgoing_hooks(Caller::User(id))?.value;
         self.shows_admins(user, "hooks", outgoing.as_ref())?;

@@ -179,6 +179,33 @@ impl Team {
         }
     }
 
+    /// Call it after [`Self::learn`]. `confirmed_ms`: the time by which the machine ends accounts.
+    pub(crate) fn learn_guest_ends(
+        &mut self,
+        command: &Command,
+        outcome: &Outcome,
+        confirmed_ms: u64,
+    ) {
+        match accepted(outcome).and(command.body.as_ref()) {
+            Some(Body::SetGuestEnd(set)) => drop(self.guest_ends.insert(set.user, set.until_ms)),
+            Some(Body::ExpireMessages(step)) if step.room == 0 => {
+                let ends = self.guest_ends.iter().map(|(user, ms)| (*ms, *user));
+                if let Some((_, user)) = ends.filter(|(ms, _)| *ms <= confirmed_ms).min() {
+                    self.guest_ends.remove(&user);
+                    self.change(user, |account| account.active = false);
+                }
+            }
+            _ => {}
+        }
+        let is_guest = |user: &u64| {
+            self.accounts
+                .get(user)
+                .is_some_and(|one| one.role == Role::Guest)
+        };
+        self.guest_ends
+            .retain(|user, until_ms| *until_ms > 0 && is_guest(user));
+    }
+
     pub(crate) fn learn_effects(&mut self, effects: &[Effect]) {
         for one in effects {
             match &one.kind {
@@ -399,6 +426,9 @@ impl Team {
                 self.places.add(&new.name, Place::Room(room));
             }
             Some(room_event::Kind::Renamed(new)) => self.places.add(&new.name, Place::Room(room)),
+            Some(room_event::Kind::Topic(new)) if new.manager != 0 => {
+                self.rooms.entry(room).or_default().managers = Some(new.managers.clone());
+            }
             Some(room_event::Kind::Topic(new)) => self.places.add(&new.topic, Place::Room(room)),
             _ => {}
         }
@@ -419,6 +449,10 @@ impl Team {
                 self.history.learn_departure(event.user, *room, event.slot);
                 let left = self.rooms.entry(*room).or_default();
                 left.members.remove(&event.user);
+                if self.version >= 15 {
+                    let managers = left.managers.get_or_insert(vec![left.creator]);
+                    managers.retain(|user| *user != event.user);
+                }
                 // Earlier rules did not extend a hold to a deleted room.
                 if left.is_deleted && self.version < 15 {
                     self.history.uncertain.insert(*room);

@@ -20,7 +20,7 @@ impl Team {
             }
         }
         self.public_rooms_readable = reader.team(OWNER)?.value.public_rooms_readable;
-        let incoming = reader.hooks(OWNER)?.value.unwrap_or_default();
+        let incoming = reader.hooks(OWNER, RoomId(0))?.value.unwrap_or_default();
         let outgoing = reader.outgoing_hooks(Caller::Gateway)?.value;
         let mut webhook_rooms: BTreeMap<u64, u64> =
             incoming.iter().map(|one| (one.hook, one.room)).collect();

@@ -64,13 +64,15 @@ leave_room                 all      all     all       all        -       -      
 add_member                 OAMm     OAMm    -         -          -       -        -
 set_topic                  OAMm     OAMm    -         -          -       -        -
 remove_member              OAMm     OAM     -         -          -       -        -
-rename_room                OAMm     OAM     -         -          -       -        -
-archive_room               OAMm     OAM     OAM       OAMm       -       -        -
+add_members                OAMm     OAMm    -         -          -       -        OA
+rename_room                OAMm     OAM     -         -          -       -        OA
+archive_room               OAMm     OAM     OAM       OAMm       -       -        OA
+set_manager                OAMm     OAM     OAM       OAMm       -       -        OA
 change_room_controls       OAMm     OAM     -         -          -       -        -
 convert_to_private         OA       OA      OA        OA         -       -        OA
 delete_room                OA       OA      OA        OA         -       -        OA
 create_invitation          OA       OA      -         -          -       -        -
-create_hook                OA       OA      -         -          -       -        -
+create_hook                OAMm     OAM     -         -          -       -        -
 create_outgoing_hook       OA       OA      -         -          -       -        -
 history                    all      all     all       all        all     all      -
 pins                       all      all     all       all        all     all      -
@@ -198,16 +200,17 @@ fn cell(table: &'static str, row: &str, column: usize) -> &'static str {
 impl RoomCase {
     /// The expected result of a command in this room.
     fn expected(self, row: &'static str, letter: char) -> Result<(), RefusalCode> {
-        let may_invite = "OA".contains(letter);
-        if matches!(
-            row,
-            "create_invitation" | "create_hook" | "create_outgoing_hook"
-        ) && !may_invite
-        {
+        let is_admin = "OA".contains(letter);
+        if matches!(row, "create_invitation" | "create_outgoing_hook") && !is_admin {
             // The role is checked before the room.
             return Err(RefusalCode::Forbidden);
         }
+        let is_overseen = matches!(row, "rename_room" | "archive_room" | "set_manager");
         let column = match self {
+            Self::Hidden if is_admin && is_overseen => return Ok(()),
+            Self::OutsideArchived if is_admin && matches!(row, "rename_room" | "add_members") => {
+                return Err(RefusalCode::RoomArchived);
+            }
             Self::Hidden => return Err(RefusalCode::NotFound),
             Self::OutsideArchived => Self::Outside as usize,
             other => other as usize,
@@ -218,7 +221,11 @@ impl RoomCase {
         }
         Err(match self {
             Self::Outside | Self::OutsideArchived if "gb".contains(letter) => RefusalCode::NotFound,
-            Self::Outside | Self::OutsideArchived if cell.is_empty() => RefusalCode::NotMember,
+            Self::Outside | Self::OutsideArchived
+                if cell.is_empty() || is_overseen || row == "add_members" =>
+            {
+                RefusalCode::NotMember
+            }
             _ if row == "hide_room" => RefusalCode::Forbidden,
             Self::Archived | Self::ArchivedCreated if cell.is_empty() => RefusalCode::RoomArchived,
             _ => RefusalCode::Forbidden,
@@ -387,6 +394,8 @@ fn enforces_permissions_in_the_workspace() {
     assert!(missing.remove("add_emoji"));
     // These need a bot with a token, and its view: tests/suite/features/views.rs.
     assert!(missing.remove("write_view") && missing.remove("use_modal"));
+    // Needs a guest: tests/suite/features/guests.rs.
+    assert!(missing.remove("set_guest_end"));
     // Erasure cannot be undone, so the next test covers it with new accounts for each cell.
     assert!(missing.remove("erase_account"));
     assert_eq!(

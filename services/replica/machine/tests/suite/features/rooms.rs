@@ -3,9 +3,11 @@
 mod blocks;
 mod controls;
 mod deletion;
+mod former_names;
 mod group_sync;
 mod hourly_limits;
 mod long_lists;
+pub(crate) mod managers;
 mod room_settings;
 mod sections;
 

@@ -89,6 +89,9 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::ChangeTeam(_) => "change_team",
         Body::OpenDirectRoom(_) => "open_direct_room",
         Body::AddMember(_) => "add_member",
+        Body::AddMembers(_) => "add_members",
+        Body::SetManager(_) => "set_manager",
+        Body::SetGuestEnd(_) => "set_guest_end",
         Body::RemoveMember(_) => "remove_member",
         Body::RenameRoom(_) => "rename_room",
         Body::SetTopic(_) => "set_topic",
@@ -413,6 +416,15 @@ pub(crate) fn room_commands(
         Body::SetTopic(SetTopic {
             room,
             topic: "topic".to_owned(),
+        }),
+        Body::AddMembers(proto::v1::AddMembers {
+            room,
+            users: vec![ELSEWHERE],
+        }),
+        Body::SetManager(proto::v1::SetManager {
+            room,
+            user,
+            manager: true,
         }),
         Body::RemoveMember(RemoveMember { room, user }),
         Body::RenameRoom(RenameRoom {
