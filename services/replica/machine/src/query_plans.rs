@@ -143,6 +143,16 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "once, when Rule::DEPENDENT_GRANTS takes effect",
     ),
     (
+        "INSERT INTO room_managers",
+        "SCAN r",
+        "once, when Rule::MANAGERS takes effect",
+    ),
+    (
+        "FROM former_room_names",
+        "SCAN n",
+        "the rooms that have had one name",
+    ),
+    (
         "SELECT id FROM invitations WHERE uses_left > 0 AND room = ?1",
         "SCAN invitations",
         "the open invitations, when a room becomes private",
@@ -354,7 +364,7 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "admins count, search and sort all accounts",
     ),
     (
-        "SELECT created_ms, ifnull((SELECT ts FROM events",
+        "SELECT ts FROM events INDEXED BY messages_by_room",
         "messages_by_room",
         "takes the first row",
     ),

@@ -124,6 +124,14 @@ impl Generator {
             // An empty cluster then has accounts before it has an owner.
             founding.push(Kind::Import);
         }
+        if random.per_mille(200) {
+            // A sync needs a provider and a linked account, which few lives reach by chance.
+            let sso = [
+                [Kind::ApplyIdentity; 5].as_slice(),
+                &[Kind::ChangeSignIn; 3],
+            ];
+            founding.splice(0..0, sso.concat());
+        }
         Self {
             serial: 0,
             kinds,

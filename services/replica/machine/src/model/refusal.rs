@@ -511,7 +511,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=17).chain(21..=200).collect();
+        let expected: Vec<u64> = (1..=17).chain(21..=207).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -520,7 +520,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 201] {
+        for unknown in [0, 208] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

@@ -54,6 +54,7 @@ fn reads_the_state_of_a_user() {
         head: 6,
         members: 2,
         read_seq: 6,
+        managers: vec![1],
         kind: RoomKind::Public.into(),
         ..JoinedRoom::default()
     };
@@ -84,6 +85,7 @@ fn lists_rooms() {
         head,
         kind: RoomKind::Public.into(),
         created_by: 1,
+        managers: if joined { vec![1] } else { Vec::new() },
         ..RoomSummary::default()
     };
     let mut found = reader.rooms(UserId(2)).unwrap().value;

@@ -23,18 +23,18 @@ impl Context<'_> {
         let room = self.overseen_room(author, command.room)?;
         let user = UserId(command.user);
         let before = managers::of(self.connection, self.rules, room)?;
-        if before.contains(&user.0) == command.manager {
-            return Ok(Answer::room_changed(room));
-        }
         if command.manager {
             let is_member = self.cache.is_member(self.connection, room, user)?;
             let account = self.cache.account(self.connection, user)?;
             if !is_member || !account.is_some_and(|one| one.active && one.role.is_insider()) {
                 return Err(CommandRefusal::ManagerInvalid.into());
             }
-            if before.len() >= limits::MANAGERS_MAX {
-                return Err(CommandRefusal::TooManyManagers.into());
-            }
+        }
+        if before.contains(&user.0) == command.manager {
+            return Ok(Answer::room_changed(room));
+        }
+        if command.manager && before.len() >= limits::MANAGERS_MAX {
+            return Err(CommandRefusal::TooManyManagers.into());
         }
         self.change_manager(author, room, user, command.manager)?;
         let action = match command.manager {

@@ -54,6 +54,8 @@ fn joined_room(room: u64, name: &str, head: u64, members: u64) -> user_event::Ki
         head,
         members,
         read_seq: head,
+        // The first account creates every room.
+        managers: vec![1],
         kind: RoomKind::Public.into(),
         ..JoinedRoom::default()
     })

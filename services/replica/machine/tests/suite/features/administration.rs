@@ -130,6 +130,7 @@ fn lists_no_direct_room_and_no_private_room_of_others() {
         user: ADMIN,
         page: Some(latest_first()),
         archived: None,
+        ..GetRoomTableRequest::default()
     };
     let found = team.reader().room_table(&request).unwrap().unwrap();
     assert_eq!((found.total, found.rows[0].active_ms), (3, team.now_ms()));

@@ -372,11 +372,20 @@ fn notified_users(effects: &[Effect], room: u64) -> Vec<u64> {
     notified
 }
 
+fn is_oversight(step: (u8, u64, u64)) -> bool {
+    let command = step_of(0, 0, step);
+    command.author == 1
+        && matches!(
+            command.body,
+            Some(Body::RenameRoom(_) | Body::ArchiveRoom(_))
+        )
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
 
     /// Property: to users outside, a private room looks like an unused id, in every read and every rejection.
-    /// Only users who join or leave it are notified.
+    /// Only users who join or leave it are notified. The exception is the owner's oversight.
     #[test]
     fn hides_private_rooms_from_others(steps in prop::collection::vec(any_step(), 0..24)) {
         let mut f = Fixture::with_people(&["Owner", "Ann", "Bob", "Cleo"]);
@@ -387,7 +396,7 @@ proptest! {
             let (done, effects) = f.one_applied(step_of(200 + index as u64, room, step));
             let notified = notified_users(&effects, room);
             let refused = matches!(done.result, Some(outcome::Result::Refusal(_)));
-            prop_assert!(refused || inside.contains(&author), "{step:?} by an outsider");
+            prop_assert!(refused || inside.contains(&author) || is_oversight(step), "{step:?} by an outsider");
             prop_assert!(!refused || effects.is_empty());
             for user in notified {
                 prop_assert!(inside.remove(&user) || inside.insert(user));
@@ -397,7 +406,7 @@ proptest! {
         for user in (1..5_u64).filter(|user| !inside.contains(user)) {
             let mut reader = f.machine.reader().unwrap();
             prop_assert_eq!(seen(&mut reader, UserId(user), RoomId(room)), Vec::<String>::new());
-            for what in 0..9 {
+            for what in (0..9).filter(|what| !is_oversight((*what, user, 1))) {
                 let number = 1000 + user * 100 + u64::from(what);
                 let real = f.refused(step_of(number, room, (what, user, 1)));
                 let unreal = f.refused(step_of(number + 5000, nowhere.0, (what, user, 1)));

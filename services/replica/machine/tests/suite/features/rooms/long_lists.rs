@@ -68,6 +68,7 @@ fn filters_rooms_before_the_limit_and_pages_the_rest() {
             ..TablePage::default()
         }),
         archived: None,
+        ..GetRoomTableRequest::default()
     };
     assert_eq!(reader.room_table(&table).unwrap().unwrap().total, 1);
 

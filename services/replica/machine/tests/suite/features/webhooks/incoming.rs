@@ -62,8 +62,22 @@ fn posts_as_a_bot_until_it_is_deleted() {
         (found.hook, found.name.as_str(), found.room),
         (hook, "CI", GENERAL)
     );
-    assert!(reader.hooks(UserId(BEN)).unwrap().value.is_none());
-    assert_eq!(reader.hooks(UserId(ANN)).unwrap().value.unwrap().len(), 1);
+    assert!(
+        reader
+            .hooks(UserId(BEN), machine::RoomId(0))
+            .unwrap()
+            .value
+            .is_none()
+    );
+    assert_eq!(
+        reader
+            .hooks(UserId(ANN), machine::RoomId(0))
+            .unwrap()
+            .value
+            .unwrap()
+            .len(),
+        1
+    );
     drop(reader);
     assert_eq!(posted(&mut fixture, hook, false).shown_name, "Alertmanager");
     let same = fixture.refused(create(901, ANN, "ci", false));

@@ -146,7 +146,11 @@ impl Team {
     fn accepts_incoming(&self) -> bool {
         let mut reader = self.fixture.machine.reader().unwrap();
         let is_accepted = reader.hook(&token(SECRET)).unwrap().value.is_some();
-        let listed = reader.hooks(UserId(OWNER)).unwrap().value.unwrap();
+        let listed = reader
+            .hooks(UserId(OWNER), machine::RoomId(0))
+            .unwrap()
+            .value
+            .unwrap();
         assert_eq!(listed[0].suspended, !is_accepted);
         is_accepted
     }
@@ -390,7 +394,7 @@ fn suspends_webhooks_while_their_creator_could_not_create_them() {
         (remove(ADMIN), add(ADMIN), vec![slash]),
         (set_active(ADMIN, false), set_active(ADMIN, true), vec![]),
         (
-            set_role(ADMIN, Role::Moderator),
+            set_role(ADMIN, Role::Member),
             set_role(ADMIN, Role::Admin),
             vec![],
         ),
