@@ -362,6 +362,7 @@ export const ROUNDS = [
       {
         name: "demotion of an owner who could export the room",
         role: "owner",
+        oversees: true,
         isOutsider: true,
         readers: ["session"],
         hidden: ROOM,
@@ -582,6 +583,7 @@ export const ROUNDS = [
       {
         name: "an import closes a team that the reader is not in",
         role: "admin",
+        oversees: true,
         readers: ["token", "webhook"],
         hidden: ROOM,
         prepare: imported(twoTeams),

@@ -98,6 +98,7 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     working_day::add(&base, &people).await?;
     rooms[0].extend(history::add(&cluster, programs, &people[0].1).await?);
     working_day::restrict(&base, &people, emil.user).await?;
+    working_day::manage(&base, &people, emil.user).await?;
     working_day::vote(&base, &people).await?;
     working_day::start_huddle(&base, &people).await?;
     let mut seen = Seen {

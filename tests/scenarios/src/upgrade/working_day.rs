@@ -53,6 +53,42 @@ pub(super) async fn add(base: &str, people: &[(Client, Account)]) -> Result<()> 
     fail_to_send_later(base, ben, ben_client).await
 }
 
+/// The owner renames a room and makes Ben its second manager, and `stranger` becomes a guest with an end date.
+pub(super) async fn manage(base: &str, people: &[(Client, Account)], stranger: u64) -> Result<()> {
+    let (owner, ben) = (&people[0].1.token, people[1].1.user);
+    let room = ask(base, owner, "POST", "rooms", json!({"name": "cellar"})).await?["room"].take();
+    for (method, path, body) in [
+        (
+            "PUT",
+            format!("rooms/{room}/name"),
+            json!({"name": "attic"}),
+        ),
+        (
+            "POST",
+            format!("rooms/{room}/add-people"),
+            json!({"people": [ben]}),
+        ),
+        (
+            "PUT",
+            format!("rooms/{room}/managers/{ben}"),
+            json!({"manager": true}),
+        ),
+        (
+            "PATCH",
+            format!("people/{stranger}"),
+            json!({"role": "guest"}),
+        ),
+        (
+            "PATCH",
+            format!("people/{stranger}"),
+            json!({"until_ms": FAR_MS}),
+        ),
+    ] {
+        ask(base, owner, method, &path, body).await?;
+    }
+    Ok(())
+}
+
 /// The owner posts a poll, and Ben votes in it.
 pub(super) async fn vote(base: &str, people: &[(Client, Account)]) -> Result<()> {
     let (owner, ben) = (&people[0].1, &people[1].1);

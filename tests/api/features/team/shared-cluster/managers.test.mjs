@@ -15,7 +15,8 @@ test("an admin hands a leaver's private room to a member, who then runs it", asy
   const room = await ann.create(team.newName("plans"), { private: true, members: [bob] });
   const path = `/rooms/${room.id}`;
   const people = { people: [guest.id] };
-  assertFields(await expectStatus(bob, 403, `POST ${path}/add-people`, people), { reason: "guest_requires_manager" });
+  const { error } = await expectStatus(bob, 403, `POST ${path}/add-people`, people);
+  assert.equal(error.reason, "guest_requires_manager");
 
   const { rows } = await admin.ok("GET", `/admin/rooms?only_manager=${ann.id}`);
   assert.deepEqual(column(column(rows, "room"), "name"), [room.name]);
