@@ -102,3 +102,33 @@ test("plays a QuickTime movie, and offers to save one that the browser cannot pl
   // The sender has measured it, so that its space is right before it is loaded.
   await expect(message.getByTestId("file-video")).toHaveCSS("aspect-ratio", "300 / 150");
 });
+
+test("plays a recording without a picture as a sound", async () => {
+  const record = async (mimeType) => {
+    const context = new AudioContext();
+    const [tone, output] = [context.createOscillator(), context.createMediaStreamDestination()];
+    tone.connect(output);
+    tone.start();
+    const recorder = new MediaRecorder(output.stream, { mimeType });
+    const recorded = new Promise((resolve) => (recorder.ondataavailable = ({ data }) => resolve(data)));
+    recorder.onstart = () => setTimeout(() => recorder.stop(), 500);
+    recorder.start();
+    return [...new Uint8Array(await (await recorded).arrayBuffer())];
+  };
+  const mp4 = Buffer.from(await alice.page.evaluate(record, "audio/mp4"));
+  const webm = Buffer.from(await alice.page.evaluate(record, "audio/webm"));
+  // Its list of tracks comes after the first chunk, where the gateway does not look.
+  const padding = Buffer.alloc(2 << 20);
+  padding.writeUInt32BE(padding.length);
+  padding.write("free", 4);
+  const at = mp4.readUInt32BE();
+  const late = Buffer.concat([mp4.subarray(0, at), padding, mp4.subarray(at)]);
+  const files = Object.entries({ "memo.mp4": mp4, "memo.webm": webm, "late.mp4": late });
+  await pick(files.map(([name, buffer]) => ({ name, mimeType: `video/${name.split(".")[1]}`, buffer })));
+  const sounds = (await send("three memos")).getByTestId("file-audio");
+  await expect(sounds).toHaveCount(3);
+  const types = await sounds.evaluateAll((players) =>
+    Promise.all(players.map(async ({ src }) => (await fetch(src)).headers.get("content-type"))),
+  );
+  assert.deepEqual(types, ["audio/mp4", "audio/webm", "video/mp4"]);
+});

@@ -54,6 +54,8 @@ pub fn of(start: &[u8]) -> &'static str {
     let known = KNOWN.iter().find(|(inferred, _)| Some(*inferred) == found);
     match known {
         Some((_, "image/bmp")) if !has_bmp_header(start) => UNKNOWN,
+        Some((_, "video/mp4" | "video/quicktime")) if is_mp4_sound(start) => "audio/mp4",
+        Some((_, "video/webm")) if is_webm_sound(start) => "audio/webm",
         Some((_, name)) => name,
         None if is_utf16(start) => TEXT,
         None => UNKNOWN,
@@ -120,6 +122,42 @@ fn has_bmp_header(start: &[u8]) -> bool {
     )
 }
 
+/// Voice recorders use the same signature as cameras, so only the tracks tell a sound from a video. They are
+/// listed in the box `moov`, which a large file may have after its first chunk.
+fn is_mp4_sound(mut rest: &[u8]) -> bool {
+    while let Some(size) = rest
+        .first_chunk()
+        .map(|size| u32::from_be_bytes(*size) as usize)
+        && let Some(found) = rest.split_off(..size.max(8))
+    {
+        if &found[4..8] == b"moov" {
+            let has_track = |kind: &[u8]| {
+                let mut places = found.windows(16);
+                places.any(|place| place.starts_with(b"hdlr") && place.ends_with(kind))
+            };
+            return has_track(b"soun") && !has_track(b"vide");
+        }
+    }
+    false
+}
+
+/// Each track names its codec, such as `A_OPUS` or `V_VP9`, before the first cluster of frames.
+fn is_webm_sound(start: &[u8]) -> bool {
+    const CLUSTER: &[u8] = b"\x1f\x43\xb6\x75";
+    const CODEC_ID: u8 = 0x86;
+    // The index at the beginning also contains the id of a cluster, so the search starts at the first codec.
+    let places = start.windows(4);
+    let codec = |place: &[u8]| match *place {
+        [CODEC_ID, 0x80..=0xbf, kind @ (b'A' | b'V'), b'_'] => Some(kind),
+        _ => None,
+    };
+    let mut kinds = places
+        .skip_while(|place| codec(place).is_none())
+        .take_while(|place| *place != CLUSTER)
+        .filter_map(codec);
+    kinds.next() == Some(b'A') && kinds.all(|kind| kind == b'A')
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -163,6 +201,41 @@ mod tests {
         }
         assert!(is_shown("image/png") && is_shown(PDF));
         assert!(!is_shown(TEXT) && !is_shown(SVG) && !is_shown(UNKNOWN));
+    }
+
+    #[test]
+    fn tells_a_sound_from_a_video_by_its_tracks() {
+        let mp4 = |kinds: &[&str]| {
+            let tracks: String = kinds
+                .iter()
+                .map(|kind| format!("\0\0\0\x14hdlr\0\0\0\0\0\0\0\0{kind}"))
+                .collect();
+            let size = (8 + tracks.len() as u32).to_be_bytes();
+            [
+                b"\0\0\0\x10ftypisom\0\0\0\0".as_slice(),
+                &size,
+                b"moov",
+                tracks.as_bytes(),
+            ]
+            .concat()
+        };
+        assert_eq!(of(&mp4(&["soun"])), "audio/mp4");
+        let both = mp4(&["soun", "vide"]);
+        assert_eq!(of(&both), "video/mp4");
+        assert_eq!(of(&both[..both.len() - 4]), "video/mp4");
+
+        let webm = |tracks: &[u8]| {
+            // The frames contain the id of a video codec by chance.
+            [
+                b"\x1a\x45\xdf\xa3\x42\x82\x84webm".as_slice(),
+                &[0; 256],
+                tracks,
+                b"\x1f\x43\xb6\x75\x86\x85V_",
+            ]
+            .concat()
+        };
+        assert_eq!(of(&webm(b"\x86\x86A_OPUS")), "audio/webm");
+        assert_eq!(of(&webm(b"\x86\x86A_OPUS\x86\x85V_VP9")), "video/webm");
     }
 
     #[test]

@@ -22,6 +22,8 @@ export { WaitingFiles } from "./waiting-files.tsx";
 export function MessageFiles({ files }: { files: readonly File[] }) {
   /** Pictures and videos that this browser cannot show. They become cards. */
   const failed = useSignal<readonly FileId[]>([]);
+  /** Videos that turned out to have only sound. The gateway cannot always tell, and earlier releases never did. */
+  const soundOnly = useSignal<readonly FileId[]>([]);
   const previewed = useSignal<FileId | undefined>(undefined);
   const { status } = useWorkspace();
   const hasFailedOffline = useSignal(false);
@@ -34,8 +36,14 @@ export function MessageFiles({ files }: { files: readonly File[] }) {
     hasFailedOffline.value = false;
     failed.value = [];
   });
+  const typeOf = ({ id, type }: File) => (soundOnly.value.includes(id) ? "audio/" : type);
   const shownAs = (kind: string) =>
-    files.filter(({ id, type }) => type.startsWith(kind) && !failed.value.includes(id));
+    files.filter((file) => typeOf(file).startsWith(kind) && !failed.value.includes(file.id));
+  const hasNoPicture = (file: File) => {
+    // If the sender has measured a picture, this browser only lacks its codec.
+    if (file.width) fail(file);
+    else soundOnly.value = [...soundOnly.value, file.id];
+  };
   const pictures = shownAs("image/").filter(hasPreview);
   const stacked = isStacked(pictures);
   const heightMax = pictures.length === 1 ? LONE_HEIGHT : undefined;
@@ -59,7 +67,12 @@ export function MessageFiles({ files }: { files: readonly File[] }) {
       {videos.length > 0 && (
         <div class="file-row">
           {videos.map((file) => (
-            <Video key={file.id} file={file} fail={() => fail(file)} />
+            <Video
+              key={file.id}
+              file={file}
+              fail={() => fail(file)}
+              hasNoPicture={() => hasNoPicture(file)}
+            />
           ))}
         </div>
       )}
@@ -132,7 +145,7 @@ function Picture({ file, box, fail }: PictureProps) {
   );
 }
 
-function Video({ file, fail }: MediaProps) {
+function Video({ file, fail, hasNoPicture }: MediaProps & { hasNoPicture(): void }) {
   return (
     // biome-ignore lint/a11y/useMediaCaption: A user's recording comes without captions.
     <video
@@ -147,7 +160,7 @@ function Video({ file, fail }: MediaProps) {
       playsInline
       onLoadedMetadata={({ currentTarget }) => {
         // A browser that knows only the sound reports no error.
-        if (currentTarget.videoWidth === 0) fail();
+        if (currentTarget.videoWidth === 0) hasNoPicture();
       }}
       onError={fail}
     />
