@@ -1,9 +1,11 @@
 // People find their account, by address, by a mapping file or by a link, and gain no right by an import.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
 import { newCid, PASSWORD } from "../../support/credentials.mjs";
+import { png } from "../../support/exports/contents.mjs";
 import { MattermostExport } from "../../support/exports/mattermost.mjs";
 import { readHistory } from "../../support/exports/readback.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
@@ -165,6 +167,31 @@ test("takes over no password, and raises no account that exists", async () => {
   assert.equal((await owner.person("Humble")).role, "member");
   assert.equal((await team.visitor().send("POST", "/sign-up", { name: "pat", password })).code, "name_taken");
   assert.ok(!(await team.cluster.ctl("log", "r1")).includes(password));
+});
+
+test("profile photos and custom emoji lose their location, by command and over HTTP", async () => {
+  const picture = png("lime", 300, 300, "53.55N 9.99E");
+  const ways = {
+    command: (source) => importAndCheck(team, source),
+    route: async (source) => {
+      const body = await readFile(await source.writeZip(team.path()));
+      await (await owner.fetch("/import?format=mattermost", { method: "POST", body })).text();
+    },
+  };
+  for (const [way, run] of Object.entries(ways)) {
+    const source = new MattermostExport(way);
+    source.user(`located-${way}`, { picture });
+    source.user(`damaged-${way}`, { picture: picture.subarray(0, 90) });
+    source.emoji(`located-${way}`, picture);
+    await run(source);
+    const emoji = (await owner.ok("GET", "/emoji")).emoji.find(({ name }) => name === `located-${way}`);
+    for (const one of [await owner.person(`located-${way}`), emoji]) {
+      const stored = await owner.fetch(`/files/${one.picture}`);
+      assert.match(stored.headers.get("content-type"), /^image\//);
+      assert.ok(!Buffer.from(await stored.arrayBuffer()).includes("53.55N"), way);
+    }
+    assert.equal((await owner.person(`damaged-${way}`)).picture, undefined);
+  }
 });
 
 test("after an import into an empty cluster, only the setup link creates the owner", async (t) => {

@@ -21,8 +21,8 @@ function chunk(type, data) {
   return bytes;
 }
 
-/** A picture of one colour. @type {(colour: keyof COLOURS, width?: number, height?: number) => Buffer} */
-export function png(colour, width = 64, height = width) {
+/** A picture of one colour. @type {(colour: keyof COLOURS, width?: number, height?: number, location?: string) => Buffer} */
+export function png(colour, width = 64, height = width, location = "") {
   const header = Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 8, 2, 0, 0, 0]);
   header.writeUInt32BE(width);
   header.writeUInt32BE(height, 4);
@@ -30,6 +30,7 @@ export function png(colour, width = 64, height = width) {
   return Buffer.concat([
     Buffer.from("\x89PNG\r\n\x1a\n", "latin1"),
     chunk("IHDR", header),
+    ...(location ? [chunk("tEXt", Buffer.from(`Location\0${location}`))] : []),
     chunk("IDAT", deflateSync(Buffer.alloc(height * row.length, row))),
     chunk("IEND", Buffer.alloc(0)),
   ]);

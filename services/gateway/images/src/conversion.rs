@@ -1,11 +1,13 @@
 //! What the process of previews makes of a profile picture, a custom emoji and the picture of a link.
 //!
 //! Must hold: a still picture is encoded anew from its pixels and its colour profile, so that nothing
-//! else in it, such as the place where it was taken, reaches other users.
+//! else in it, such as the place where it was taken, reaches other users. An animated emoji
+//! keeps only its frames.
 
 use content::media_type::OF_BROWSERS;
 use image::{DynamicImage, ImageDecoder as _, ImageError};
 
+use super::animation;
 use super::process::{self, PIXELS_MAX, SIDE, SIDE_MAX};
 use crate::limits::{
     EMOJI_PICTURE_BYTES_MAX, EMOJI_SIDE, EMOJI_SOURCE_SIDE_MAX, LINK_RESPONSE_BYTES_MAX,
@@ -107,7 +109,8 @@ pub(crate) fn convert(purpose: Purpose, content: &[u8]) -> Result<Picture, Image
         Purpose::Emoji | Purpose::Link | Purpose::Logo => process::within(picture, side),
     })?;
     if purpose == Purpose::Emoji && process::is_animation(content) {
-        let content = content.to_vec();
+        let damaged = || std::io::Error::from(std::io::ErrorKind::InvalidData);
+        let content = animation::without_metadata(content).ok_or_else(damaged)?;
         return Ok(Picture {
             width,
             height,

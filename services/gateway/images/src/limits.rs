@@ -9,7 +9,7 @@ pub(crate) const PROFILE_PICTURE_BYTES_MAX: usize = 10 << 20;
 /// In pixels: a profile's card on a dense screen.
 pub(crate) const PROFILE_PICTURE_SIDE: u32 = 256;
 
-/// An animation is stored as it arrives, and a picker shows dozens of them.
+/// An animation keeps its frames, and a picker shows dozens of them.
 pub(crate) const EMOJI_PICTURE_BYTES_MAX: usize = 256 << 10;
 
 /// In pixels, of the picture that arrives.

@@ -5,7 +5,9 @@
 
 use std::ffi::OsString;
 use std::io::{Cursor, Read as _, Write as _};
-use std::process::ExitCode;
+use std::os::unix::process::CommandExt as _;
+use std::path::PathBuf;
+use std::process::{Command, ExitCode, Stdio};
 
 use image::codecs::jpeg::JpegEncoder;
 use image::codecs::png::{PngDecoder, PngEncoder};
@@ -52,6 +54,35 @@ pub const DECODED: &[&str] = &[
     "image/tiff",
     "image/webp",
 ];
+
+/// Starts this process, with pipes for the picture and the result.
+pub fn command(purpose: Option<Purpose>) -> std::io::Result<Command> {
+    // On Linux, this path works even after an update has replaced the program's file.
+    let mut command = Command::new(match cfg!(target_os = "linux") {
+        true => PathBuf::from("/proc/self/exe"),
+        false => std::env::current_exe()?,
+    });
+    command
+        .arg0("gateway")
+        .arg(COMMAND)
+        .args(purpose.map(Purpose::argument))
+        .env_clear()
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::null());
+    Ok(command)
+}
+
+/// Runs this process, for callers that may block. `None`: the picture is damaged, or has too many pixels.
+pub fn convert(purpose: Purpose, content: &[u8]) -> std::io::Result<Option<Picture>> {
+    let mut child = command(Some(purpose))?.spawn()?;
+    // The process reads all of its input before it writes, and its exit status reports any failure.
+    if let Some(mut input) = child.stdin.take() {
+        input.write_all(content).unwrap_or_default();
+    }
+    let output = child.wait_with_output()?;
+    Ok(Picture::from_output(&output.stdout).filter(|_| output.status.success()))
+}
 
 /// `argument`: names a [`Purpose`]. Without one, the process makes the preview of a file.
 pub fn main(argument: Option<&OsString>) -> ExitCode {

@@ -26,6 +26,16 @@ pub trait Cluster {
     fn store_chunk(&self, file: u64, data: Bytes) -> Result<FileChunk, Error>;
 
     fn read_chunk(&self, file: u64, sha256: &[u8]) -> Result<Bytes, Error>;
+
+    /// The image as an upload would store it: small, and without its location and other metadata. `None`: it is
+    /// damaged, or has too many pixels.
+    fn convert_picture(&self, kind: PictureKind, content: Bytes) -> Result<Option<Vec<u8>>, Error>;
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PictureKind {
+    Profile,
+    Emoji,
 }
 
 /// The result as [`Cluster::submit`] returns it.

@@ -13,7 +13,7 @@ pub mod limits;
 mod progress;
 mod source;
 
-pub use cluster::{Cluster, accepted, outline, unclaimed};
+pub use cluster::{Cluster, PictureKind, accepted, outline, unclaimed};
 pub use error::Error;
 pub use progress::Watcher;
 pub use source::Format;

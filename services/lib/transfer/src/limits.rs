@@ -19,7 +19,7 @@ pub(crate) const FOLDER_DEPTH_MAX: usize = 32;
 pub const MAPPING_BYTES_MAX: usize = 8 << 20;
 /// The name of a source.
 pub(crate) const SOURCE_BYTES_MAX: usize = 40;
-/// Pictures are stored as they are, and every page loads them.
+/// As for an uploaded profile photo.
 pub(crate) const PROFILE_PICTURE_BYTES_MAX: u64 = 10 << 20;
 /// As Mattermost allows.
 pub(crate) const EMOJI_PICTURE_BYTES_MAX: u64 = 512 << 10;

@@ -11,6 +11,8 @@ use cluster_client::remote;
 use cluster_client::status::{Services, collect};
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
+use gateway_images::conversion::Purpose;
+use gateway_images::process;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::files_client::FilesClient;
 use proto::v1::{
@@ -21,8 +23,8 @@ use sha2::{Digest as _, Sha256};
 use tokio::runtime::Handle;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
-use transfer::Error;
 use transfer::limits::OUTAGE_MAX;
+use transfer::{Error, PictureKind};
 use uuid::Uuid;
 
 use crate::user::errors::explain;
@@ -208,6 +210,19 @@ impl transfer::Cluster for Operator {
             size,
             holders,
         })
+    }
+
+    fn convert_picture(&self, kind: PictureKind, content: Bytes) -> Result<Option<Vec<u8>>, Error> {
+        let purpose = match kind {
+            PictureKind::Profile => Purpose::Profile,
+            PictureKind::Emoji => Purpose::Emoji,
+        };
+        let converted = process::convert(purpose, &content).map_err(|error| {
+            Error::Cluster(format!(
+                "cannot start the process that converts images: {error}"
+            ))
+        })?;
+        Ok(converted.map(|picture| picture.content))
     }
 
     fn read_chunk(&self, file: u64, sha256: &[u8]) -> Result<Bytes, Error> {

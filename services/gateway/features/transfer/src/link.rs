@@ -9,13 +9,14 @@ use proto::v1::{
 };
 use tokio::runtime::Handle;
 use tokio::time::Instant;
+use transfer::PictureKind;
 use transfer::limits::OUTAGE_MAX;
 use uuid::Uuid;
 
 use super::Transfers;
 use crate::limits::TRANSFER_RIGHT_KEPT_FOR;
-use frames::AccountRole;
 use frames::ids::{Cid, FileId, RoomId, Seq, Slot, UserId};
+use frames::{AccountRole, ErrorCode};
 use gateway_core::auth::Identity;
 use gateway_core::errors::Error;
 use gateway_core::limits::COMMAND_RETRY_PAUSE;
@@ -24,6 +25,7 @@ use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::reads::Page;
 use gateway_core::replicas::router::for_client;
 use gateway_core::replicas::with_retries;
+use gateway_images::conversion::Purpose;
 
 /// Whether a role is enough for the work.
 pub(super) type Right = fn(AccountRole) -> bool;
@@ -191,6 +193,32 @@ impl transfer::Cluster for Link {
         self.wait(move |transfers| {
             let data = data.clone();
             async move { transfers.files.store(FileId(file), data).await }
+        })
+    }
+
+    fn convert_picture(
+        &self,
+        kind: PictureKind,
+        content: Bytes,
+    ) -> Result<Option<Vec<u8>>, transfer::Error> {
+        let user = self.user;
+        let purpose = match kind {
+            PictureKind::Profile => Purpose::Profile,
+            PictureKind::Emoji => Purpose::Emoji,
+        };
+        self.wait(move |transfers| {
+            let content = content.clone();
+            async move {
+                match transfers.files.convert(user, purpose, content).await {
+                    Ok(picture) => Ok(Some(picture.content)),
+                    Err(error)
+                        if matches!(error.code, ErrorCode::BadRequest | ErrorCode::TooLarge) =>
+                    {
+                        Ok(None)
+                    }
+                    Err(error) => Err(error),
+                }
+            }
         })
     }
 

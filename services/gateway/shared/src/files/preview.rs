@@ -3,8 +3,7 @@
 //! Must hold: a picture that breaks its decoder costs its preview and nothing else. So [`process`]
 //! runs as a process of its own, one at a time.
 
-use std::path::PathBuf;
-use std::process::{ExitStatus, Stdio};
+use std::process::ExitStatus;
 
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
@@ -154,17 +153,8 @@ pub(super) async fn run_process(
         tracing::warn!(%error, "cannot start the thumbnail process");
         Error::internal("cannot create a thumbnail right now; try again later")
     };
-    let mut command = Command::new(program().map_err(failed)?);
-    command
-        .arg0("gateway")
-        .arg(process::COMMAND)
-        .args(purpose.map(Purpose::argument))
-        .env_clear()
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::null())
-        .kill_on_drop(true);
-    let mut child = command.spawn().map_err(failed)?;
+    let mut command = Command::from(process::command(purpose).map_err(failed)?);
+    let mut child = command.kill_on_drop(true).spawn().map_err(failed)?;
     let (input, output) = (child.stdin.take(), child.stdout.take());
     let write = async {
         let Some(mut input) = input else {
@@ -198,12 +188,4 @@ pub(super) async fn run_process(
     };
     written?;
     ended.map_err(failed)
-}
-
-/// This program, also after an update has replaced its file.
-fn program() -> std::io::Result<PathBuf> {
-    match cfg!(target_os = "linux") {
-        true => Ok(PathBuf::from("/proc/self/exe")),
-        false => std::env::current_exe(),
-    }
 }

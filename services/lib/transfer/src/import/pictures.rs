@@ -13,9 +13,9 @@ use proto::v1::{ImportPicture, Role};
 
 use super::uploads::Lack;
 use super::{Mode, Run};
-use crate::Error;
 use crate::limits::{EMOJI_PICTURE_BYTES_MAX, PROFILE_PICTURE_BYTES_MAX};
 use crate::source::{Content, keys};
+use crate::{Error, PictureKind};
 
 struct Picture<'c> {
     key: String,
@@ -145,10 +145,10 @@ impl<'a> Run<'a> {
         {
             return Ok(());
         }
-        let bytes_max = if emoji.is_empty() {
-            PROFILE_PICTURE_BYTES_MAX
+        let (kind, bytes_max) = if emoji.is_empty() {
+            (PictureKind::Profile, PROFILE_PICTURE_BYTES_MAX)
         } else {
-            EMOJI_PICTURE_BYTES_MAX
+            (PictureKind::Emoji, EMOJI_PICTURE_BYTES_MAX)
         };
         let read = match self.lack(content, bytes_max) {
             Some(lack) => Err(lack),
@@ -164,19 +164,23 @@ impl<'a> Run<'a> {
             Ok(bytes) if !media_type::OF_BROWSERS.contains(&media_type::of(&bytes)) => {
                 "it is not PNG, JPEG, GIF or WebP".to_owned()
             }
-            Ok(bytes) if is_import => {
-                let name = media_type::of(&bytes).replace("image/", "picture.");
-                let file = self.upload(owner, &name, bytes.len() as u64, &mut bytes.as_slice())?;
-                return self
-                    .submit(owner, Step::Picture(ImportPicture { key, file, emoji }))
-                    .map(drop);
-            }
-            Ok(_) if self.options.mode == Mode::Check => {
-                return self
-                    .contents
-                    .note(None, &place, FindingReason::Missing, "picture");
-            }
-            Ok(_) => return Ok(()),
+            Ok(bytes) => match self.cluster.convert_picture(kind, bytes.into())? {
+                None => "it is damaged, or has too many pixels".to_owned(),
+                Some(bytes) if is_import => {
+                    let name = media_type::of(&bytes).replace("image/", "picture.");
+                    let file =
+                        self.upload(owner, &name, bytes.len() as u64, &mut bytes.as_slice())?;
+                    return self
+                        .submit(owner, Step::Picture(ImportPicture { key, file, emoji }))
+                        .map(drop);
+                }
+                Some(_) if self.options.mode == Mode::Check => {
+                    return self
+                        .contents
+                        .note(None, &place, FindingReason::Missing, "picture");
+                }
+                Some(_) => return Ok(()),
+            },
             Err(Lack::FetchFailed(why)) => why,
             Err(Lack::Stated(Reason::TooLarge)) => {
                 format!("it is larger than {} KiB", bytes_max >> 10)

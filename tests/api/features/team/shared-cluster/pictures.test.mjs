@@ -55,10 +55,11 @@ test("offers custom emoji to users and webhooks", async () => {
     [guest, "of_a_guest/picture", GIF, 403],
   ])
     await expectStatus(user, status, `PUT /emoji/${path}`, content);
-  assert.equal((await used()) - usedBefore, GIF.length, "no upload is left behind");
+  const withoutComment = Buffer.from(GIF.toString("latin1").replace("!\xfe\x06secret\0", ""), "latin1");
+  assert.equal((await used()) - usedBefore, withoutComment.length, "no upload is left behind");
   const { emoji } = await guest.ok("GET", "/emoji");
   assert.deepEqual(column(emoji, "name"), ["ship_it_now"]);
-  assert.deepEqual(await guest.bytes(`/files/${emoji[0].picture}`), GIF);
+  assert.deepEqual(await guest.bytes(`/files/${emoji[0].picture}`), withoutComment);
 
   const { url } = await createHook(team, admin, room);
   for (const [text, shown_emoji] of [
