@@ -191,6 +191,10 @@ testWith("oathtool", "a required factor takes the place of the chat, and the dra
   await checkScreen(gus.page, "required-factor");
   await gus.id("required-sign-out").click();
   await enterPassword(gus, "gus");
+  await gus.id("required-factor").waitFor();
+  await team.setPolicy();
+  await gus.id("composer").waitFor();
+  await team.setPolicy({ second_factor: "all" });
   await gus.id("app-set-up").click();
   await gus.id("required-other").click();
   await gus.id("app-set-up").click();

@@ -1,9 +1,11 @@
 // Takes the place of the chat until the user has the second factor that the team requires.
 
 import { useSignal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
 
 import type { Me, TotpOffer } from "../../generated/api.ts";
-import { signOut } from "../../core/http/api.ts";
+import { me, signOut } from "../../core/http/api.ts";
+import { poll } from "../../core/http/poll.ts";
 import { offerTotp } from "./http.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { signInWords } from "./texts/words.ts";
@@ -16,6 +18,8 @@ import { AppSetup } from "./app-setup.tsx";
 import { Heading } from "./heading.tsx";
 import { createPasskey, hasPasskeys } from "./passkey.ts";
 import { RecoveryCodes } from "./recovery-codes.tsx";
+
+const CHECK_INTERVAL_MS = 3_000;
 
 export function RequiredFactor({ user }: { user: Me }) {
   const { required: text, passkeys, recovery } = signInWords.value;
@@ -32,6 +36,17 @@ export function RequiredFactor({ user }: { user: Me }) {
     if (created.length > 0) codes.value = created;
     else void loadSession();
   };
+  // An owner may lift the requirement, or the user may meet it on another device. During a setup the screen stays,
+  // because it must still show the recovery codes.
+  const isWaiting = offer.value === undefined && codes.value === undefined && !busy.value;
+  useEffect(() => {
+    if (!isWaiting) return;
+    return poll(CHECK_INTERVAL_MS, async () => {
+      const current = await me().catch(noticeEnd);
+      const isSettingUp = busy.peek() || offer.peek() !== undefined || codes.peek() !== undefined;
+      if (!current.second_factor_missing && !isSettingUp) void loadSession();
+    });
+  }, [isWaiting]);
 
   if (codes.value !== undefined)
     return (
