@@ -3,7 +3,7 @@ import { render } from "preact";
 import { loadLanguage, withTexts } from "./core/i18n/language.ts";
 import "./ui/appearance.ts";
 import { showFromSidebar } from "./ui/navigation/open-list.ts";
-import { invitation, openRoom, passwordLink } from "./ui/navigation/route.ts";
+import { invitation, leftoverInvitation, openRoom, passwordLink } from "./ui/navigation/route.ts";
 import { startSession } from "./core/store/session.ts";
 import { App } from "./app/app.tsx";
 import { ignoreInputMethodKeys } from "./app/input-method.ts";
@@ -22,8 +22,11 @@ startSession({
   invitation,
   passwordLink,
   started: forwardWindowEvents,
-  // The next user of this device may not be in the open room.
-  signedOut: () => showFromSidebar(undefined),
+  signedOut: () => {
+    leftoverInvitation.value = invitation.value;
+    // The next user of this device may not be in the open room.
+    showFromSidebar(undefined);
+  },
 });
 void withTexts(import("./app/after-start.ts")).then(
   ({ afterStart }) => afterStart(),

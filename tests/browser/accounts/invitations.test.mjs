@@ -8,6 +8,7 @@ import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { checkScreen } from "../src/screens.mjs";
+import { signOut } from "../src/sign-in-steps.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const DAY_MS = 86_400_000;
@@ -115,6 +116,28 @@ test("keeps the link through a reload and the sign-in form, and says when it is 
   await again.id("composer").waitFor();
 });
 
+test("forgets a dead link on a later visit and after a sign-out, but keeps one that works", async (t) => {
+  const [dead, valid] = [await invite(), await invite()];
+  await dead.revoke();
+  const visitor = await visit(t, dead.link);
+  await expectDead(visitor, /has been revoked/);
+  await visitor.page.reload();
+  for (const [link, next] of [
+    [dead.link, "sign-in-name"],
+    [valid.link, "sign-up-name"],
+  ]) {
+    await visitor.id("sign-in-name").fill("Olga");
+    await visitor.id("sign-in-password").fill(PASSWORD);
+    await visitor.id("sign-in-submit").click();
+    await visitor.id("composer").waitFor();
+    await visitor.page.goto(link);
+    const checked = visitor.page.waitForResponse(/invitation/);
+    await signOut(visitor);
+    await checked;
+    await visitor.id(next).waitFor();
+  }
+});
+
 test("says on opening why a link does not work", async (t) => {
   const expiring = await invite({ until_ms: Date.now() + 2_000 });
   const revoked = await invite();
@@ -133,9 +156,9 @@ test("says on opening why a link does not work", async (t) => {
   await expectDead(visitor, /isn't taking new accounts/);
   await setSignUp("invitation");
 
-  await visitor.page.goto(expiring.link);
   await expect(async () => {
-    await visitor.page.reload();
+    await visitor.page.goto("about:blank");
+    await visitor.page.goto(expiring.link);
     await expect(visitor.id("invitation-dead")).toBeVisible({ timeout: 1_000 });
   }).toPass();
   await expectDead(visitor, "This link has expired. Ask for a new one.");

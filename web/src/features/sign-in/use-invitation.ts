@@ -5,7 +5,8 @@ import { useEffect } from "preact/hooks";
 
 import type { InvitationCheck } from "../../generated/api.ts";
 import { checkInvitation } from "../../core/http/team.ts";
-import { invitation } from "../../ui/navigation/route.ts";
+import { storedName } from "../../core/store/stored-name.ts";
+import { invitation, leftoverInvitation } from "../../ui/navigation/route.ts";
 
 /** `refused`: a sign-up failed because of the link, and the gateway cannot say why. */
 export type DeadReason = Exclude<InvitationCheck["state"], "valid"> | "refused";
@@ -28,6 +29,10 @@ export function useInvitation() {
     // A link that cannot be checked gets its chance: the sign-up decides.
     const state = wasRefused && !isDead(answer) ? "refused" : (answer ?? before ?? "member");
     checked.value = { secret, state };
+    if (!isDead(answer)) return;
+    // A dead link is explained to the visitor who has opened it, but not on a later visit or after a sign-out.
+    sessionStorage.removeItem(storedName("invitation"));
+    if (leftoverInvitation.peek() === secret) invitation.value = leftoverInvitation.value = undefined;
   };
 
   useEffect(() => {

@@ -39,6 +39,9 @@ export function permalink(room: RoomId, seq: Seq): string {
 /** The secret of an invitation link. */
 export const invitation = secretOf("invitation");
 
+/** The invitation that this tab had when its user signed out. */
+export const leftoverInvitation = signal<string | undefined>(undefined);
+
 /** The secret of a link that sets a new password. */
 export const passwordLink = secretOf("password");
 
