@@ -91,8 +91,10 @@ test("removes a lost second factor, after which the password suffices", async ()
 
 test("names admins, visitors and operators in the audit log", async () => {
   await promisify(execFile)(CHATTERBOX, ["user", "reset-password", "--data", cluster.data, "Dan"]);
+  await assert.rejects(api(olga, "POST", "/me/confirm", { password: "not her password" }));
   await olga.id("open-audit").click();
   for (const sentence of [
+    "Olga failed to confirm their identity",
     "Olga created a password reset link for Dan",
     "Dan set a new password with a reset link",
     "A visitor failed to sign in as Dan with a password",

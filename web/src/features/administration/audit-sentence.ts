@@ -9,6 +9,9 @@ import { exactDate } from "../../ui/dates.ts";
 export function sentenceOf(entry: AuditEntry): string {
   const { author, action, user, room_name, role, group, emoji, method, provider, detail = "" } = entry;
   const { sentences } = administration.value.audit;
+  // The gateway records a failure of someone who is signed in with this reason.
+  if (action === "sign_in_failed" && user !== undefined && entry.reason?.startsWith("re-authentication"))
+    return administration.value.audit.notConfirmed(isolated(user.name));
   // The gateway may be newer than this page.
   return fill(sentences[action] ?? sentences.other, {
     author: authorOf(entry),

@@ -18,6 +18,9 @@ use gateway_core::telemetry::metrics::METRICS;
 use gateway_shared::api::extract::{Device, JsonBody, TrustedOrigin};
 use gateway_shared::api::routes::{Routes, api_routes};
 
+/// Begins the audit log's reason for a failure of someone who is signed in. The web app looks for it.
+pub(crate) const REAUTHENTICATION: &str = "re-authentication";
+
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
         tag "account";
@@ -99,7 +102,7 @@ impl SignIn {
     /// Counts and records a wrong password of a caller who is signed in.
     pub(crate) async fn wrong_password(&self, user: UserId) -> Error {
         METRICS.wrong_passwords.inc();
-        self.note_failure(user, SignInMethod::Password, 0, String::new())
+        self.note_failure(user, SignInMethod::Password, 0, REAUTHENTICATION.to_owned())
             .await;
         Error::wrong_credentials()
     }

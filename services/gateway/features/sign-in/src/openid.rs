@@ -29,6 +29,7 @@ use reqwest::Url;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use super::confirmation::REAUTHENTICATION;
 use super::password::credentials_of;
 use super::sessions::{FirstFactor, NewSession, Pending};
 use super::trouble::Trouble;
@@ -36,6 +37,7 @@ use super::{NO_USER, SignIn};
 use crate::limits::{CLOCK_LEEWAY, FLOWS_PER_BROWSER_MAX, REDIRECT_FOR};
 use exchange::{Secrets, Vouched};
 use frames::ids::{Cid, UserId};
+use frames::limits::SIGN_IN_REASON_CHARS_MAX;
 use frames::{ErrorCode, ProviderProblem, RedirectAnswer, RedirectPurpose, StartRedirect};
 use gateway_core::auth::cookies::{self, WithCookies, with_cookies};
 use gateway_core::errors::Error;
@@ -339,10 +341,12 @@ impl SignIn {
     ) -> &'static str {
         // Any visitor can begin a flow and spoil it, which must not fill the logs.
         if self.auth.rate_limiter.attempt_from(client).is_ok() {
-            let (user, reason) = (
-                flow.caller.map_or(NO_USER, |(user, _)| user),
-                trouble.reason(provider),
-            );
+            let user = flow.caller.map_or(NO_USER, |(user, _)| user);
+            let mut reason = trouble.reason(provider);
+            if flow.purpose == RedirectPurpose::Confirm {
+                let whole = format!("{REAUTHENTICATION}: {reason}");
+                reason = whole.chars().take(SIGN_IN_REASON_CHARS_MAX).collect();
+            }
             tracing::warn!(provider = provider.name, reason, "an SSO sign-in failed");
             self.note_failure(user, SignInMethod::Provider, provider.id, reason)
                 .await;
@@ -412,7 +416,9 @@ impl SignIn {
         }
         // An account with a second factor has a better way than a provider that does not say.
         if !is_recent.unwrap_or_else(|| !account.has_second_factor()) {
-            let reason = "the identity provider did not re-authenticate the user".to_owned();
+            let reason = format!(
+                "{REAUTHENTICATION}: the identity provider did not ask the user to sign in again"
+            );
             self.note_failure(user, SignInMethod::Provider, provider.id, reason)
                 .await;
             return Ok("invalid");

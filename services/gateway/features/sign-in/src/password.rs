@@ -107,9 +107,11 @@ async fn sign_in(
         if let Some(started) = state.started(&new).await? {
             return Ok(started);
         }
-        proof.second = Some(state.verify_code(&account, code).await?);
+        proof.second = Some(state.verify_code(&account, code, "").await?);
     }
-    Ok(state.start_session(&new, user, proof).await?)
+    let mut signed_in = state.start_session(&new, user, proof).await?;
+    signed_in.0.claimed = claimed;
+    Ok(signed_in)
 }
 
 impl SignIn {

@@ -11,6 +11,7 @@ use proto::v1::get_credentials_request::Of;
 use proto::v1::proof::Second;
 use proto::v1::{Factors, GetCredentialsResponse, Proof, SignInMethod};
 
+use super::confirmation::REAUTHENTICATION;
 use super::passkeys::{self, Site};
 use super::password::{credentials, credentials_of};
 use super::sessions::{NewSession, SignedIn};
@@ -151,8 +152,14 @@ impl SignIn {
         headers: &HeaderMap,
     ) -> Result<Proof, Error> {
         let mut proof = Proof::default();
+        let reason = match purpose {
+            PasskeyPurpose::Confirm => REAUTHENTICATION,
+            _ => "",
+        };
         match factor {
-            (Some(code), None) => proof.second = Some(self.verify_code(account, code).await?),
+            (Some(code), None) => {
+                proof.second = Some(self.verify_code(account, code, reason).await?)
+            }
             (None, Some(assertion)) => {
                 let (user, site) = (UserId(account.user), self.site(headers).await?);
                 match site.verify(purpose, user, &factors_of(account).passkeys, assertion) {
@@ -161,7 +168,7 @@ impl SignIn {
                     }
                     Err(error) => {
                         tracing::debug!(%user, %error, "rejected a passkey");
-                        self.note_failure(user, SignInMethod::Passkey, 0, String::new())
+                        self.note_failure(user, SignInMethod::Passkey, 0, reason.to_owned())
                             .await;
                         let message =
                             "the passkey was rejected: try again, or use another sign-in method";
@@ -176,15 +183,17 @@ impl SignIn {
         Ok(proof)
     }
 
+    /// `reason`: for the audit log, if the code is wrong.
     pub(super) async fn verify_code(
         &self,
         account: &GetCredentialsResponse,
         code: &Password,
+        reason: &str,
     ) -> Result<Second, Error> {
         match codes::check(&factors_of(account), code, now_ms()) {
             Ok(proved) => Ok(proved),
             Err(method) => {
-                self.record_failure(UserId(account.user), method, 0, String::new())
+                self.record_failure(UserId(account.user), method, 0, reason.to_owned())
                     .await?;
                 Err(wrong_code())
             }
