@@ -302,8 +302,13 @@ test("a person with an address claims the account alone, as if the password were
   slack.user("Solo", { email: "solo@example.org" });
   await importAndCheck(team, slack);
   await team.visitor().ok("POST", "/sign-in/forgot", { name: "solo@example.org" });
-  assert.equal(await useLink(secretIn(await mail.next())), 200);
+  const check = (link) => team.visitor().ok("POST", "/sign-in/check-link", { link });
+  const link = secretIn(await mail.next());
+  assert.deepEqual(await check(link), { name: "Solo", unclaimed: true });
+  assert.equal(await useLink(link), 200);
   assert.equal(await team.visitor().signIn("Solo", PASSWORD), "signed_in");
+  const later = await team.run("user", "reset-password", "Solo").output();
+  assert.deepEqual(await check(secretIn(later)), { name: "Solo" });
 });
 
 test("a later export ends the access that has ended in Slack, before newer messages arrive", async () => {

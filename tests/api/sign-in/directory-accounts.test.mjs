@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
 import { PASSWORD } from "../../support/credentials.mjs";
+import { SlackExport } from "../../support/exports/slack.mjs";
+import { runImport } from "../../support/exports/steps.mjs";
 import { Directory, DIRECTORY_PASSWORD, needDirectory } from "../../support/servers/directory.mjs";
 import { addProvider, checkHidden, groupMembers, signInResponse, startTeam } from "./providers.mjs";
 
@@ -100,6 +102,20 @@ test("uses the addresses of a directory only if they are trusted", async (t) => 
   await provider.save({ trusts_addresses: true, links_by_address: true, allowed_domains: ["example.org"] });
   assert.equal((await enter("cal@example.org")).me.id, cal.id);
   assert.equal((await enter("dee")).result, "not_admitted");
+});
+
+test("says when a sign-in claims an imported account", async (t) => {
+  const slack = new SlackExport();
+  slack.user("Imported", { email: "imp@example.org" });
+  await runImport(team, slack);
+  await directory.addPeople({ imp: { mail: "imp@example.org" } });
+  await addProvider(team, t, directory, { trusts_addresses: true, links_by_address: true });
+  for (const expected of [true, undefined]) {
+    const { user, claimed } = await team
+      .visitor()
+      .ok("POST", "/sign-in", { name: "imp", password: DIRECTORY_PASSWORD });
+    assert.deepEqual([user.name, claimed], ["Imported", expected]);
+  }
 });
 
 test("admits and maps by groups, named in full or by their first value", async (t) => {

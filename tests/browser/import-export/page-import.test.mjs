@@ -157,7 +157,7 @@ test("an admin cannot import, but emails the links and sees why one has failed",
     assert.ok(mail.includes(`${cluster.url}/#/password/`), mail);
 });
 
-test("a link from the file lets its person in, and no name in it is a formula", async (t) => {
+test("a link from the file lets its person in with a welcome, and no name in it is a formula", async (t) => {
   await olga.id("open-import").click();
   await olga.id("unclaimed-rest").click();
   const { bytes } = await downloaded(olga, () => olga.id("confirm").click());
@@ -167,8 +167,12 @@ test("a link from the file lets its person in, and no name in it is a formula", 
   const cem = await Person.visit(browser, cluster, link);
   users.push(cem);
   t.after(() => cem.close());
+  await expect(cem.id("link-account")).toHaveText(/^Your account Cem is ready/);
+  await checkScreen(cem.page, "claim-link", SIZES);
   await cem.id("link-password").fill(PASSWORD);
   await cem.id("link-password").press("Enter");
+  await expect(cem.id("member-welcome")).toContainText("Set up notifications");
+  await checkScreen(cem.page, "claim-welcome", SIZES);
   await cem.enter("berths");
   await cem.sees("Older papers");
   await expect(cem.page.locator('[data-testid="room-item"][data-unread="true"]')).toHaveCount(0);

@@ -2218,6 +2218,8 @@ export interface components {
         };
         /** @description Response to `sign-up`, `sign-in` and `me`. */
         MeAnswer: {
+            /** @description This sign-in through LDAP has claimed an imported account. */
+            claimed?: boolean;
             user: components["schemas"]["Me"];
         };
         /** @description Response to `GET /api/v1/rooms/{room}/members`. */
@@ -2561,6 +2563,8 @@ export interface components {
         /** @description The account that a password reset link belongs to. */
         PasswordLinkAnswer: {
             name: string;
+            /** @description No one can sign in to the account yet, as after an import. Only `check-link` sets it. */
+            unclaimed?: boolean;
         };
         /** @description Response to `GET /api/v1/sign-in/pending`. Lists the second factors that can complete the  sign-in. A recovery code is always an option. */
         PendingSignIn: {

@@ -36,6 +36,9 @@ pub struct SignUp {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct MeAnswer {
     pub user: Me,
+    /// This sign-in through LDAP has claimed an imported account.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub claimed: bool,
 }
 
 /// Response to `GET /api/v1/rooms`.

@@ -271,6 +271,9 @@ pub struct UsePasswordLink {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct PasswordLinkAnswer {
     pub name: String,
+    /// No one can sign in to the account yet, as after an import. Only `check-link` sets it.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub unclaimed: bool,
 }
 
 /// Why the browser is redirected to an identity provider.

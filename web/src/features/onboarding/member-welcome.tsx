@@ -15,6 +15,7 @@ import { IconButton } from "../../ui/buttons.tsx";
 import { composerField } from "../../ui/composer-field.ts";
 import { Failure } from "../../ui/failure.tsx";
 import { CloseIcon } from "../../ui/icons.tsx";
+import { hasClaimed } from "../../ui/navigation/browser-history.ts";
 import { showRoom } from "../../ui/navigation/route.ts";
 import { openDialog } from "../../ui/navigation/view-state.ts";
 import { useRequest } from "../../ui/use-request.ts";
@@ -23,12 +24,12 @@ import { hasJustJoined, suggestedRooms } from "./newcomer.ts";
 import { onboardingWords } from "./texts/words.ts";
 import "./member-welcome.css";
 
-/** Stores `due` after `signUp` in features/sign-in/state.ts, then the id of the card's room, and finally `hidden`. */
+/** Stores `due` after `prepareWelcome` in features/sign-in/state.ts, then the id of the card's room, and finally `hidden`. */
 const KEY = "member-welcome";
 
 export function MemberWelcome({ room }: { room: RoomSync }) {
   const { storage, user } = useWorkspace();
-  const state = useSignal(storage.read(KEY));
+  const state = useSignal(storage.read(KEY) ?? (hasClaimed && !user.has_password ? "due" : undefined));
   const setState = (value: string) => {
     storage.write(KEY, value);
     state.value = value;

@@ -10,7 +10,7 @@ import { CloseIcon } from "../../ui/icons.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { OwnPicture } from "./own-photo.tsx";
 
-/** `signUp` in core/store/session.ts sets it. */
+/** `prepareWelcome` in features/sign-in/state.ts sets it. */
 const OFFER_KEY = "picture-offer";
 
 export function PictureOffer() {

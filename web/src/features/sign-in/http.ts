@@ -32,8 +32,8 @@ export function methods(): Promise<SignInMethods> {
   return get("api/v1/sign-in/methods");
 }
 
-export async function signIn(body: SignIn): Promise<Me> {
-  return (await post<MeAnswer>("sign-in", body)).user;
+export function signIn(body: SignIn): Promise<MeAnswer> {
+  return post("sign-in", body);
 }
 
 export function pending(): Promise<PendingSignIn> {
@@ -56,9 +56,8 @@ export async function forgotPassword(body: ForgotPassword): Promise<void> {
   await post("sign-in/forgot", body);
 }
 
-/** Returns the name of the account. */
-export async function checkPasswordLink(link: string): Promise<string> {
-  return (await post<PasswordLinkAnswer>("sign-in/check-link", { link })).name;
+export function checkPasswordLink(link: string): Promise<PasswordLinkAnswer> {
+  return post("sign-in/check-link", { link });
 }
 
 /** Returns the name of the account. */

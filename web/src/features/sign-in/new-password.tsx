@@ -3,6 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
+import type { PasswordLinkAnswer } from "../../generated/api.ts";
 import { signOut } from "../../core/http/api.ts";
 import { checkPasswordLink, setPasswordByLink } from "./http.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
@@ -10,7 +11,7 @@ import { signInWords } from "./texts/words.ts";
 import { cachedUser, clearCachedUser } from "../../core/store/offline-cache.ts";
 import { passwordLink } from "../../ui/navigation/route.ts";
 import { newCid } from "../../core/store/session.ts";
-import { checkPassword, isAtSecondStep, setback } from "./state.ts";
+import { checkPassword, isAtSecondStep, prepareWelcome, setback } from "./state.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
 import { RequestCancelled } from "../../core/sync/requests.ts";
 import { Failure } from "../../ui/failure.tsx";
@@ -29,7 +30,7 @@ export function NewPassword({ link }: { link: string }) {
     isDead.value = true;
     throw new RequestCancelled();
   };
-  const { found: name, failure, reload } = useLoaded(() => checkPasswordLink(link).catch(noticeDeath));
+  const { found, failure, reload } = useLoaded(() => checkPasswordLink(link).catch(noticeDeath));
   useEffect(() => {
     isAtSecondStep.value = false;
   }, []);
@@ -46,11 +47,17 @@ export function NewPassword({ link }: { link: string }) {
         </button>
       </>
     );
+  const account = found.value;
+  // The title depends on the account, and must not change before the visitor's eyes.
+  if (account === undefined && failure.value === undefined) return null;
   return (
     <>
-      <Heading>{text.title}</Heading>
-      {name.value !== undefined && (
-        <PasswordForm name={name.value} save={(password) => save(link, password).catch(noticeDeath)} />
+      <Heading>{account?.unclaimed ? text.claimTitle : text.title}</Heading>
+      {account !== undefined && (
+        <PasswordForm
+          account={account}
+          save={(password) => save(link, password, account).catch(noticeDeath)}
+        />
       )}
       <Failure of={failure} />
       {failure.value !== undefined && (
@@ -65,7 +72,12 @@ export function NewPassword({ link }: { link: string }) {
   );
 }
 
-function PasswordForm({ name, save }: { name: string; save(password: string): Promise<void> }) {
+interface PasswordFormProps {
+  account: PasswordLinkAnswer;
+  save(password: string): Promise<void>;
+}
+
+function PasswordForm({ account: { name, unclaimed }, save }: PasswordFormProps) {
   const text = signInWords.value.link;
   const { signIn, account } = allWords.value.people;
   const { busy, failure, send, refuse } = useRequest({ bad_request: signIn.passwordRefused });
@@ -81,7 +93,7 @@ function PasswordForm({ name, save }: { name: string; save(password: string): Pr
   return (
     <form noValidate onSubmit={submit}>
       <p class="lead" data-testid="link-account">
-        {text.lead(name)}
+        {unclaimed ? text.claimLead(name) : text.lead(name)}
       </p>
       {present !== undefined && present !== name && (
         <p class="warning" data-testid="link-other-user">
@@ -92,7 +104,7 @@ function PasswordForm({ name, save }: { name: string; save(password: string): Pr
       <PasswordField
         field={field}
         name="password"
-        label={account.next}
+        label={unclaimed ? signIn.password : account.next}
         hint={signIn.passwordHint}
         failure={failure.value}
         is_new
@@ -105,15 +117,16 @@ function PasswordForm({ name, save }: { name: string; save(password: string): Pr
   );
 }
 
-async function save(link: string, password: string): Promise<void> {
+async function save(link: string, password: string, { unclaimed }: PasswordLinkAnswer): Promise<void> {
   const text = signInWords.value.link;
   const name = await setPasswordByLink({ cid: newCid(), link, password });
   // A session that only lost its cookie would go on sending its notifications to this browser.
   await signOut().catch(() => {});
   clearCachedUser();
   try {
-    await checkPassword(name, password);
-    tell(text.saved);
+    const user = await checkPassword(name, password);
+    if (unclaimed && user !== undefined) prepareWelcome(user);
+    else tell(text.saved);
   } catch {
     // The link is used up, so this screen cannot help any more.
     setback.value = text.signInNow;

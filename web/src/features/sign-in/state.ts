@@ -10,7 +10,8 @@ import { RequestFailed } from "../../core/protocol/history.ts";
 import { invitation } from "../../ui/navigation/route.ts";
 import { createWorkspace, enter, newCid, openWorkspace, session } from "../../core/store/session.ts";
 import { makeSecret } from "../../core/store/secret.ts";
-import { storedName } from "../../core/store/stored-name.ts";
+import { DeviceStorage } from "../../core/store/device-storage.ts";
+import { accountName, storedName } from "../../core/store/stored-name.ts";
 
 const SIGN_UP_KEY = storedName("sign-up");
 const SECOND_STEP_KEY = storedName("second-step");
@@ -60,13 +61,19 @@ export async function signUp(name: string, password: string, secret?: string): P
   await workspace.clearStorage().catch(() => {
     // A browser without storage has no old data either.
   });
-  workspace.storage.write("picture-offer", "due");
-  if (user.role !== "owner") workspace.storage.write("member-welcome", "due");
-  workspace.storage.write(ZONE_DUE_KEY, "due");
+  prepareWelcome(user);
   if (user.second_factor_missing) {
     workspace.stop();
     enter(user);
   } else openWorkspace(workspace);
+}
+
+/** For someone who has signed up, or has claimed an imported account. */
+export function prepareWelcome(user: Me): void {
+  const storage = new DeviceStorage(accountName(user.id));
+  storage.write("picture-offer", "due");
+  if (user.role !== "owner") storage.write("member-welcome", "due");
+  storage.write(ZONE_DUE_KEY, "due");
 }
 
 /** Keeps the account's data on this device, such as drafts. */
@@ -78,7 +85,9 @@ export async function signIn(name: string, password: string): Promise<void> {
 /** Undefined if the account has a second factor, which is asked for next. */
 export async function checkPassword(name: string, password: string): Promise<Me | undefined> {
   try {
-    return await routes.signIn({ cid: newCid(), secret: makeSecret(), name, password });
+    const { user, claimed } = await routes.signIn({ cid: newCid(), secret: makeSecret(), name, password });
+    if (claimed) prepareWelcome(user);
+    return user;
   } catch (error) {
     if (!(error instanceof RequestFailed && error.code === "second_factor_needed")) throw error;
     isAtSecondStep.value = true;

@@ -5,7 +5,7 @@ import { changeMe } from "../../core/http/accounts.ts";
 import { newCid, session } from "../../core/store/session.ts";
 import { deviceZoneName } from "./zone-names.ts";
 
-/** Set at sign-up. The profile cannot be changed until a required second factor is set up. */
+/** Set at sign-up, or when an imported account is claimed. The profile cannot be changed until a required second factor is set up. */
 export const ZONE_DUE_KEY = "time-zone";
 
 export function saveFirstZone(): void {

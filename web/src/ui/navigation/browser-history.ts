@@ -31,6 +31,8 @@ export const PLACE_KEY = storedName("place");
 
 /** What the gateway reports when the browser returns from such a provider. */
 export const signInResult = new URLSearchParams(location.search).get("sign_in");
+/** That sign-in has claimed an imported account. */
+export const hasClaimed = location.search.endsWith("&claimed");
 if (signInResult !== null) history.replaceState(null, "", `./${sessionStorage.getItem(PLACE_KEY) ?? ""}`);
 
 let place = "";

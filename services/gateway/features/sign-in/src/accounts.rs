@@ -110,7 +110,13 @@ async fn sign_up(
     let user = created_user(&auth, &token, outcome).await?;
     tracing::info!(user = %user.id, "signed up");
     let cookies = auth.cookies().signed_in(&headers, &token);
-    Ok(with_cookies(Created(MeAnswer { user }), cookies))
+    Ok(with_cookies(
+        Created(MeAnswer {
+            user,
+            claimed: false,
+        }),
+        cookies,
+    ))
 }
 
 async fn is_valid_invitation(auth: &Auth, secret_hash: &[u8]) -> Result<bool, Error> {
@@ -206,7 +212,13 @@ async fn me(
     auth.token_uses
         .note_activity(&caller.user, caller.token_hash);
     let missing = auth.cookies().missing(&headers, &caller.token_hash);
-    with_cookies(Json(MeAnswer { user: caller.user }), missing)
+    with_cookies(
+        Json(MeAnswer {
+            user: caller.user,
+            claimed: false,
+        }),
+        missing,
+    )
 }
 
 async fn change_me(

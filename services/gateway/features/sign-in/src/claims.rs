@@ -3,14 +3,19 @@
 use axum::Json;
 use axum::extract::State;
 use futures_util::{StreamExt as _, stream};
+use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
+use proto::v1::get_credentials_request::Of;
 use proto::v1::restore_access::Change;
 use proto::v1::{
-    OutlineRequest, RestoreAccess, TransferRequest, transfer_request, transfer_response,
+    ListSessionsRequest, OutlineRequest, Provider, RestoreAccess, TransferRequest,
+    transfer_request, transfer_response,
 };
 
 use super::{SignIn, password_links};
+use crate::admission::Person;
 use crate::limits::CLAIM_LINKS_PARALLEL;
+use crate::password::credentials;
 use crate::password_links::LinkEmail;
 use frames::ids::UserId;
 use frames::{
@@ -73,6 +78,36 @@ async fn make_links(
 }
 
 impl SignIn {
+    /// The account, if no one can use it yet. The web app welcomes the user who claims it.
+    pub(super) async fn unclaimed_account(&self, of: Of) -> Result<Option<UserId>, Error> {
+        let found = credentials(&self.auth, of).await?;
+        let Some(account) = found.filter(|one| {
+            one.password.is_empty() && one.sign_in.iter().all(|ways| ways.identities.is_empty())
+        }) else {
+            return Ok(None);
+        };
+        // An account of an early release can have a session, but no password.
+        let request = ListSessionsRequest { user: account.user };
+        let sessions = self.replicas().reads.query(request).await?.sessions;
+        Ok(sessions.is_empty().then_some(UserId(account.user)))
+    }
+
+    /// Admits a person who signs in, and says whether they claim an imported account by its email address.
+    pub(super) async fn admit_to_sign_in(
+        &self,
+        provider: &Provider,
+        person: &Person,
+    ) -> Result<(UserId, bool), Error> {
+        let mut unclaimed = None;
+        if provider.links_by_address && !person.address.is_empty() {
+            unclaimed = self
+                .unclaimed_account(Of::Name(person.address.clone()))
+                .await?;
+        }
+        let user = self.admit(provider, person, Occasion::SignIn, None).await?;
+        Ok((user, unclaimed == Some(user)))
+    }
+
     /// The outline has no check of its own, and the cache of sessions may still have the admin's earlier role.
     async fn unclaimed(&self, admin: &Identity) -> Result<Vec<UnclaimedPerson>, Error> {
         let request = TransferRequest {

@@ -369,9 +369,7 @@ impl SignIn {
         page: &Url,
         headers: &HeaderMap,
     ) -> Result<Next, Error> {
-        let user = self
-            .admit(provider, &vouched.person, Occasion::SignIn, None)
-            .await?;
+        let (user, claimed) = self.admit_to_sign_in(provider, &vouched.person).await?;
         let by = FirstFactor::Provider(provider.id);
         let provider_session = vouched.provider_session;
         let proof = Proof {
@@ -381,6 +379,7 @@ impl SignIn {
         };
         let new = NewSession::new(Cid(Uuid::now_v7()), None, headers)?;
         match self.start_session(&new, user, proof).await {
+            Ok(signed_in) if claimed => Ok((result_url(page, "signed_in&claimed"), signed_in.1)),
             Ok(signed_in) => Ok((result_url(page, "signed_in"), signed_in.1)),
             Err(error) if error.code == ErrorCode::SecondFactorNeeded => {
                 let pending = Pending {

@@ -9,7 +9,6 @@ use axum::Extension;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
-use proto::v1::apply_identity::Occasion;
 use proto::v1::get_credentials_request::Of;
 use proto::v1::{GetCredentialsRequest, GetCredentialsResponse, Proof, Role, SignInMethod};
 use tokio::sync::Semaphore;
@@ -41,7 +40,12 @@ const RESERVE_FAILURE_TIME: Duration = Duration::from_secs(1);
 /// The sign-ins with [`Allowance::Reserve`] that ask LDAP servers, where any name may exist.
 static RESERVE_LOOKUPS: Semaphore = Semaphore::const_new(2);
 
-type Verified = (GetCredentialsResponse, FirstFactor);
+struct Verified {
+    account: GetCredentialsResponse,
+    by: FirstFactor,
+    /// As in `MeAnswer`.
+    claimed: bool,
+}
 
 pub(crate) fn routes() -> Routes<SignIn> {
     api_routes! {
@@ -80,7 +84,11 @@ async fn sign_in(
     JsonBody(request): JsonBody<frames::SignIn>,
 ) -> Result<SignedIn, Refusal> {
     let new = NewSession::new(request.cid, request.secret.as_deref(), &headers)?;
-    let (account, by) = state
+    let Verified {
+        account,
+        by,
+        claimed,
+    } = state
         .verify_password(client, &headers, &request.name, &request.password)
         .await?;
     let user = UserId(account.user);
@@ -215,7 +223,11 @@ impl SignIn {
             let is_blocked = identities.any(|one| one.state.iter().any(|state| state.is_rejected));
             if !is_blocked && setup.policy.allows_password(role.unwrap_or_default()) {
                 let by = FirstFactor::Password(found.password_slot);
-                return Ok((found, by));
+                return Ok(Verified {
+                    account: found,
+                    by,
+                    claimed: false,
+                });
             }
         }
         let mut rejection = None;
@@ -258,11 +270,12 @@ impl SignIn {
         for (provider, answer) in directories().zip(answers) {
             match answer {
                 Ok(Verdict::Accepted(person)) => {
-                    let user = self
-                        .admit(provider, &person, Occasion::SignIn, None)
-                        .await?;
-                    let by = FirstFactor::Provider(provider.id);
-                    return Ok(Some((credentials_of(&self.auth, user).await?, by)));
+                    let (user, claimed) = self.admit_to_sign_in(provider, &person).await?;
+                    return Ok(Some(Verified {
+                        account: credentials_of(&self.auth, user).await?,
+                        by: FirstFactor::Provider(provider.id),
+                        claimed,
+                    }));
                 }
                 Ok(Verdict::Rejected(reason)) => {
                     rejection.get_or_insert((provider.id, reason));

@@ -103,7 +103,14 @@ async fn look_up(
         now_ms: now_ms(),
     };
     let found = state.replicas().reads.query_leader(request).await?;
-    Ok(found.map(|link| PasswordLinkAnswer { name: link.name }))
+    let Some(link) = found else {
+        return Ok(None);
+    };
+    let unclaimed = state.unclaimed_account(Of::User(link.user)).await?;
+    Ok(Some(PasswordLinkAnswer {
+        name: link.name,
+        unclaimed: unclaimed.is_some(),
+    }))
 }
 
 async fn set(
@@ -144,7 +151,10 @@ async fn set(
     state.auth.rate_limiter.refund_attempt(client);
     // The sign-in that follows must work even while someone guesses at this account.
     let device = known_devices::issue(&state.auth, UserId(account.user), &headers).await;
-    let answer = PasswordLinkAnswer { name: account.name };
+    let answer = PasswordLinkAnswer {
+        name: account.name,
+        unclaimed: false,
+    };
     Ok(with_cookies(Json(answer), device))
 }
 

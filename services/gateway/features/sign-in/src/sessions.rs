@@ -113,7 +113,13 @@ impl SignIn {
         if cookies::value(new.headers, PENDING_COOKIE).is_some() {
             cookies.extend(cookies::removal(PENDING_COOKIE, new.headers));
         }
-        Ok(Some(with_cookies(Json(MeAnswer { user }), cookies)))
+        Ok(Some(with_cookies(
+            Json(MeAnswer {
+                user,
+                claimed: false,
+            }),
+            cookies,
+        )))
     }
 
     /// The cookie with which the browser can give the second factor.
