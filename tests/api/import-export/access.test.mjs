@@ -379,7 +379,7 @@ test("our own export restores no message that was deleted or erased since", asyn
   await changeMessage(own.owner, general, "Deleted");
   await own.owner.ok("POST", `/people/${(await erased.me()).id}/erase`, { cid: newCid(), messages: true });
   await expect.poll(() => own.owner.texts(general)).toEqual(["Kept"]);
-  await own.run("import", "mattermost", file).output();
+  await own.run("import", "mattermost", file, "--owner", "none").output();
   assert.deepEqual(await own.owner.texts("general-2"), ["Kept"]);
 });
 

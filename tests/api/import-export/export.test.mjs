@@ -189,7 +189,7 @@ test("a message of the greatest length is split for Mattermost, and comes back w
       .join(""),
     LONGEST,
   );
-  await small.run("import", "mattermost", file).output();
+  await small.run("import", "mattermost", file, "--owner", "Owner").output();
   assert.deepEqual(await small.owner.texts("general-2"), [LONGEST]);
 });
 

@@ -57,6 +57,7 @@ test("matches a confirmed address, and neither an unconfirmed one nor a name", a
   const report = await importAndCheck(team, slack, "--keep-roles");
   assert.deepEqual([report.matched, report.added.people], [[{ from: "Chief", to: "Owner" }], 2]);
   assert.deepEqual(await authors("matching"), ["Owner", "Victim", "Namesake 2"]);
+  assert.deepEqual((await runImport(team, slack)).renamed, [], "a repeat renames no one");
   assert.deepEqual(await owner.me(), before);
   assert.equal(await team.visitor().signIn("Owner", PASSWORD), "signed_in");
 });
@@ -333,5 +334,5 @@ test("a later export ends the access that has ended in Slack, before newer messa
 
   await owner.ok("POST", `/people/${(await owner.person("Gone")).id}/erase`, { cid: newCid() });
   const checked = await runImport(team, slack, "--check");
-  assert.deepEqual([checked.missing, changes(checked)], [0, []]);
+  assert.deepEqual([checked.missing, changes(checked), checked.renamed], [0, [], []]);
 });

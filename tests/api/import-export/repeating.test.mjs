@@ -51,7 +51,7 @@ test("a dry run changes nothing and predicts the import, and a second import add
   const [people, rooms, emoji, storage] = await fingerprint(team);
   for (const flags of [["--dry-run"], []]) {
     const again = await runImport(team, slackSample(), ...flags);
-    assert.deepEqual([countsOf(again), again.added], [SLACK_COUNTS, NOTHING]);
+    assert.deepEqual([countsOf(again), again.added, again.renamed], [SLACK_COUNTS, NOTHING, []]);
   }
   assert.deepEqual((await fingerprint(team)).slice(0, 4), [people, rooms, emoji, storage]);
 });

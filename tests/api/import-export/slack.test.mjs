@@ -138,7 +138,7 @@ test("names a person by the display name, the real name or the login, and number
   slack.user("six", { profile: { display_name: "Wolfeschlegelsteinhausenbergerdorff Senior" } });
   slack.user("seven", { profile: { display_name: "here" } });
   const before = await owner.people();
-  const report = await importAndCheck(team, slack);
+  const report = await importAndCheck(team, slack, "--owner", "none");
   const names = (await owner.people())
     .filter((one) => !before.some(({ id }) => id === one.id))
     .map((one) => one.name);

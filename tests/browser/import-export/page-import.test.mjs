@@ -35,6 +35,7 @@ slack.user("=1+1");
 const sample = await slack.writeZip(path.join(cluster.data, "harbour.zip"));
 
 const result = olga.id("import-run");
+const question = olga.id("import-owner");
 const unclaimed = olga.id("unclaimed");
 const csv = (text) => ({ name: "who.csv", mimeType: "text/csv", buffer: Buffer.from(text) });
 const countsOf = (row) =>
@@ -82,6 +83,7 @@ test("asks for a file, and names what is wrong with a cut one or with a mapping"
 test("a trial shows counts, taken names and findings, and a check finds that it has changed nothing", async () => {
   await olga.id("import-mapping-file").setInputFiles(csv("\ufeffAnn;Olga\r\n"));
   await run("dry_run");
+  await expect(question).toHaveCount(0);
   await expect(result).toBeFocused();
   await expect(countsOf("Messages")).toHaveText([`${SLACK_COUNTS.messages}`, `${SLACK_COUNTS.messages}`]);
   await expect(olga.id("import-renamed")).toContainText("Person: Ben becomes Ben 2");
@@ -95,6 +97,10 @@ test("a trial shows counts, taken names and findings, and a check finds that it 
   await expect(countsOf("System notices, such as joins").first()).toHaveText("1");
   await expect(olga.id("import-losses")).toHaveText("2 files are left behind.");
   await checkScreen(olga.page, "import-report", SIZES);
+  await olga.id("import-fetch-files").uncheck();
+  await run("dry_run");
+  await expect(olga.id("import-losses")).toContainText("select “Fetch linked files”");
+  await olga.id("import-fetch-files").check();
 
   await run("check");
   await expect(olga.id("import-verdict")).toHaveText(/entries are missing or different/);
@@ -189,10 +195,45 @@ test("takes a .jsonl file for one of Mattermost, and makes admins only if asked"
   await expect(olga.id("import-format")).toHaveValue("mattermost");
   await olga.id("import-source").fill("second");
   await olga.id("import-keep-roles").check();
+  await run("import", "unanswered");
+  await expect(question).toBeFocused();
+  await expect(question).toContainText("Nothing was imported yet");
+  await checkScreen(olga.page, "import-unanswered", SIZES);
+  await olga.id("import-import").click();
+  await olga.page.locator("dialog").getByText("Choose which of these people is you").first().waitFor();
+  await question.getByLabel("None of them").check();
   await run("import");
   await expect(countsOf("Messages")).toHaveText(["1", "1"]);
   await olga.id("open-people").click();
   await expect(personRow(olga, "kim").getByTestId("account-role")).toHaveValue("admin");
+});
+
+test("asks which person is the owner, who then has one account", async () => {
+  const source = new MattermostExport("third");
+  const people = ["abe", "bo", "cy", "di", "ed", "flo", "zed"].map((name) => source.user(name));
+  people.push(source.user("olga", { email: "olga.petrova@harbour.example.org" }));
+  source.post(source.channel("tugs", people), people.at(-1), "Written before the move");
+  await olga.id("open-import").click();
+  await olga
+    .id("import-export-file")
+    .setInputFiles(await source.writeJsonl(path.join(cluster.data, "third")));
+  await olga.id("import-source").fill("third");
+  await run("dry_run");
+  await expect(question).toBeFocused();
+  await expect(question.getByRole("radio").first()).toBeChecked();
+  await expect(question.locator("label").first()).toContainText("olga.petrova");
+  await expect(result).not.toContainText("olga becomes");
+  await checkScreen(olga.page, "import-owner", SIZES);
+  await olga.id("import-owner-find").fill("ze");
+  await expect(question.locator("label")).toHaveText([/^olga/, /^zed/, "None of them"]);
+  await olga.id("import-import").click();
+  await expect(olga.id("import-owner-summary")).toContainText("olga.petrova@harbour.example.org");
+  await checkScreen(olga.page, "import-owner-summary", SIZES);
+  await closeDialog(olga);
+  await run("import");
+  await expect(olga.id("import-matched")).toContainText("olga matches Olga");
+  await expect(countsOf("People")).toHaveText(["8", "7"]);
+  await expect(question).toHaveCount(0);
 });
 
 test("shows the progress of a large import, which can be stopped, and goes on while its window is closed", async () => {

@@ -1779,6 +1779,8 @@ export interface components {
         ImportStep: "reading" | "people" | "rooms" | "history" | "checking";
         /** @description One line of the response to `POST /api/v1/import`. The last line contains `report` or `error`. */
         ImportUpdate: {
+            /** @description The users in the export who could be the caller, the likeliest first. Sent once if the request has  `ask_owner`, and empty if the caller's account is already matched. */
+            candidates?: components["schemas"]["OwnerCandidate"][];
             error?: components["schemas"]["ImportFailure"];
             progress?: components["schemas"]["ImportProgress"];
             report?: components["schemas"]["ImportReport"];
@@ -2542,6 +2544,18 @@ export interface components {
             restore_tested_ms?: number;
             /** @description The Chatterbox version of the responding gateway. */
             version: string;
+        };
+        /** @description A user in the export who has no account yet. */
+        OwnerCandidate: {
+            /** @description Empty if the export has none. */
+            email: string;
+            /** @description Empty if the export has none, or if it equals `name`. */
+            full_name: string;
+            /** @description The user's id in the export. */
+            id: string;
+            name: string;
+            /** @description The user has the owner's name, apart from case and punctuation. */
+            same_name: boolean;
         };
         /** @description A single-use challenge for the browser. It expires after five minutes. */
         PasskeyChallenge: {
@@ -4672,6 +4686,7 @@ export type OutageClusterEvent = components["schemas"]["OutageClusterEvent"];
 export type OutgoingHookEntry = components["schemas"]["OutgoingHookEntry"];
 export type OutgoingHooksAnswer = components["schemas"]["OutgoingHooksAnswer"];
 export type OverviewAnswer = components["schemas"]["OverviewAnswer"];
+export type OwnerCandidate = components["schemas"]["OwnerCandidate"];
 export type PasskeyChallenge = components["schemas"]["PasskeyChallenge"];
 export type PasskeyEntry = components["schemas"]["PasskeyEntry"];
 export type Password = components["schemas"]["Password"];

@@ -5,4 +5,5 @@ mod bar;
 pub(crate) mod export;
 pub(crate) mod import;
 mod operator;
+mod owner;
 mod report;

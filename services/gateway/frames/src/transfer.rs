@@ -21,6 +21,25 @@ pub struct ImportUpdate {
     pub report: Option<ImportReport>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub error: Option<ImportFailure>,
+    /// The users in the export who could be the caller, the likeliest first. Sent once if the request has
+    /// `ask_owner`, and empty if the caller's account is already matched.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub candidates: Option<Vec<OwnerCandidate>>,
+}
+
+/// A user in the export who has no account yet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+pub struct OwnerCandidate {
+    /// The user's id in the export.
+    pub id: String,
+    pub name: String,
+    /// Empty if the export has none, or if it equals `name`.
+    pub full_name: String,
+    /// Empty if the export has none.
+    pub email: String,
+    /// The user has the owner's name, apart from case and punctuation.
+    pub same_name: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

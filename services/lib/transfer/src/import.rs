@@ -9,6 +9,7 @@ mod links;
 mod local_changes;
 mod mapping;
 mod markers;
+mod owner;
 mod parts;
 mod pictures;
 mod plan;
@@ -28,6 +29,7 @@ use proto::v1::record_transfer::Kind;
 use proto::v1::{Import, ImportAccess, import_access, outcome};
 
 pub use fetch::Fetcher;
+pub use owner::{AskOwner, OwnerQuestion};
 
 use crate::limits::SOURCE_BYTES_MAX;
 use crate::progress::Progress;
@@ -61,6 +63,8 @@ pub struct Options {
     pub source: String,
     /// The bytes of a mapping file.
     pub mapping: Option<Vec<u8>>,
+    /// The account that the [`OwnerQuestion`] is about; `None`: the oldest active owner.
+    pub owner: Option<u64>,
     /// Admins stay admins.
     pub keep_roles: bool,
     /// Closed teams or workspaces whose public channels become public rooms.
@@ -159,6 +163,7 @@ pub fn run(
     input: Input<'_>,
     options: &Options,
     watcher: Watcher<'_>,
+    ask_owner: AskOwner<'_>,
 ) -> Result<Finished, Error> {
     let source = options.valid_source()?;
     let archive = match input {
@@ -168,7 +173,10 @@ pub fn run(
     let mut watcher = |progress| watcher(progress);
     let mut progress = Progress::new(&mut watcher);
     let contents = Contents::read(options.format, &archive, &options.scratch, &mut progress)?;
-    let plan = Plan::make(cluster, &contents, options)?;
+    let mut plan = Plan::make(cluster, &contents, options, None)?;
+    if let owner @ Some(_) = owner::ask(&contents, &plan, options, ask_owner)? {
+        plan = Plan::make(cluster, &contents, options, owner)?;
+    }
     let has_no_one = plan.outline.people.is_empty()
         && !contents.people.iter().any(|person| person.needs_account);
     if has_no_one && !(contents.rooms.is_empty() && contents.emoji.is_empty()) {
@@ -264,13 +272,15 @@ impl Run<'_> {
 
     fn create_people_and_rooms(&mut self) -> Result<(), Error> {
         let people = self.plan.new_people(self.contents, self.options);
+        let new = self.plan.newcomers(self.contents);
         self.submit_all(ImportStep::People, people)?;
         // The state has the last word on names and ids, because people may sign up meanwhile.
-        self.plan = Plan::make(self.cluster, self.contents, self.options)?;
+        // The owner's key is stored by now.
+        self.plan = Plan::make(self.cluster, self.contents, self.options, None)?;
         let rooms = self.plan.new_rooms(self.contents);
         self.submit_all(ImportStep::Rooms, rooms)?;
-        self.plan = Plan::make(self.cluster, self.contents, self.options)?;
-        self.report.renamed = self.plan.renamed(self.contents, &self.report.matched);
+        self.plan = Plan::make(self.cluster, self.contents, self.options, None)?;
+        self.report.renamed = self.plan.renamed(self.contents, &new);
         Ok(())
     }
 

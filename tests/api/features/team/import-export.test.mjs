@@ -83,7 +83,7 @@ test("an imported mention keeps its person through an export", async (t) => {
   for (const format of ["slack", "mattermost"]) {
     const team = await startTeam({ t });
     const { owner } = team;
-    await importReport(team, [format, source ?? (await exportFolder(team, slack))]);
+    await importReport(team, [format, source ?? (await exportFolder(team, slack)), "--owner", "none"]);
     assert.deepEqual(await bodies(owner, "harbour"), ["@Ann\u2063 2 tickets are open, @Ann 2"]);
     const mention = async (name) => `<@${slackId("U", (await owner.person(name)).id)}>`;
     const reader = await createToken(team, owner, "read");

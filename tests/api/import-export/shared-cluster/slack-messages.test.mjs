@@ -305,7 +305,7 @@ test("converts markup, links and mentions", async (t) => {
     [":wave::skin-tone-4:", /^👋\u{1F3FD}?$/u],
   ];
   for (const [text] of cases) slack.post(room, ann, text);
-  await importAndCheck(team, slack);
+  await importAndCheck(team, slack, "--owner", "none");
   const texts = await owner.texts("markup");
   for (const [index, [text, expected]] of cases.entries())
     await t.test(JSON.stringify(text), () =>

@@ -6,6 +6,7 @@ import type {
   ErrorAnswer,
   ImportProgress,
   ImportReport,
+  OwnerCandidate,
   UnclaimedAnswer,
   UserId,
 } from "../../generated/api.ts";
@@ -24,6 +25,8 @@ export interface ImportRequest {
   file: File;
   /** A CSV file that says who in the export is who here. */
   mapping: File | undefined;
+  /** The id of the user in the export. Empty if they are not in it, and undefined until they have said so. */
+  owner?: string | undefined;
   keepsRoles: boolean;
   fetchesFiles: boolean;
   /** Closed teams or workspaces whose public channels become public rooms, separated by commas. */
@@ -37,6 +40,7 @@ export interface ImportRequest {
 export interface ImportListener {
   uploaded(bytes: number, total: number): void;
   progress(progress: ImportProgress): void;
+  candidates(candidates: OwnerCandidate[]): void;
 }
 
 /** Rejects with `RequestFailed`, or with `RequestCancelled` once `signal` has stopped the import. */
@@ -54,6 +58,8 @@ export async function runImport(
     ...(source !== "" && { source }),
     ...(publicTeams !== "" && { public_teams: withAsciiSeparators(publicTeams) }),
     ...(isLatest && { latest: "true" }),
+    ...(wanted.owner !== undefined && { owner: wanted.owner }),
+    ask_owner: String(mode !== "check"),
   });
   // A refusal, or the question for a confirmation, must not come after an hour of uploading.
   await request(`api/v1/import?${query}&probe=true`, { method: "POST" });
@@ -78,6 +84,7 @@ function upload(
       if (sent.status !== 200) return;
       for (const update of reader.next(sent.responseText)) {
         if (update.progress) listener.progress(update.progress);
+        if (update.candidates) listener.candidates(update.candidates);
         if (update.report) resolve(update.report);
         if (update.error) reject(RequestFailed.of(update.error));
       }

@@ -1,10 +1,13 @@
 // What to import, and how.
 
 import { useSignal } from "@preact/signals";
-import type { VNode } from "preact";
+import type { Ref, VNode } from "preact";
 import { useRef } from "preact/hooks";
 
 import type { ImportMode, ImportRequest } from "./http.ts";
+import { candidatesFor, ownerAnswer } from "./import-run.ts";
+import { detailsOf, OwnerQuestion } from "./owner-question.tsx";
+import { isolated } from "../../core/i18n/isolated.ts";
 import { importExportWords } from "./texts/words.ts";
 import { IconButton } from "../../ui/buttons.tsx";
 import { Field } from "../../ui/field.tsx";
@@ -39,10 +42,12 @@ interface ImportFormProps {
   /** The form begins with the choices of this run. */
   last: ImportRequest | undefined;
   isBusy: boolean;
+  /** Gets the question of who the user is, while the form shows it. */
+  question: Ref<HTMLFieldSetElement>;
   start(request: ImportRequest): void;
 }
 
-export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
+export function ImportForm({ last, isBusy, question, start }: ImportFormProps): VNode {
   const text = importExportWords.value.importing;
   const choices = useSignal<Choices>(last ?? FIRST_CHOICES);
   /** The import that waits for its confirmation. */
@@ -50,6 +55,11 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
   const { failure, refuse } = useRequest();
   const { format, file, mapping, keepsRoles, fetchesFiles, publicTeams, isLatest, source } = choices.value;
   const isSlack = format === "slack";
+  // Each format has one option that the form hides for the other.
+  const own = isSlack ? { source: "" } : { source: source.trim(), fetchesFiles: false };
+  const candidates = candidatesFor({ ...choices.value, ...own });
+  const owner = candidates.length > 0 ? ownerAnswer.value : undefined;
+  const chosenOwner = candidates.find(({ id }) => id === owner);
   const change = (changed: Partial<Choices>): void => {
     failure.value = undefined;
     choices.value = { ...choices.value, ...changed };
@@ -60,9 +70,11 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
       refuse(text.noFile);
       return;
     }
-    // Each format has one option that the form hides for the other.
-    const own = isSlack ? { source: "" } : { source: source.trim(), fetchesFiles: false };
-    const request = { ...choices.value, ...own, file, mode };
+    if (mode === "import" && candidates.length > 0 && owner === undefined) {
+      refuse(text.owner.missing);
+      return;
+    }
+    const request = { ...choices.value, ...own, file, mode, owner };
     if (mode === "import") asked.value = request;
     else start(request);
   };
@@ -142,6 +154,9 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
         isChecked={isLatest}
         change={(isChecked) => change({ isLatest: isChecked })}
       />
+      {candidates.length > 0 && (
+        <OwnerQuestion candidates={candidates} element={question} answered={() => change({})} />
+      )}
       <div class="data-actions">
         {MODES.map((mode) => (
           <button
@@ -161,6 +176,16 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
       {waiting !== undefined && (
         <Dialog title={text.question(waiting.file.name)} close={close}>
           <p>{text.warning}</p>
+          {owner !== undefined && (
+            <p class="import-owner-summary" data-testid="import-owner-summary">
+              {chosenOwner === undefined
+                ? text.owner.asNone
+                : text.owner.asPerson({
+                    name: isolated(chosenOwner.name),
+                    details: isolated(detailsOf(chosenOwner)),
+                  })}
+            </p>
+          )}
           <ConfirmActions
             action={text.modes.import}
             testid="confirm"

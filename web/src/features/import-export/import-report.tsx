@@ -5,7 +5,8 @@ import type { ComponentChildren, VNode } from "preact";
 
 import { isolated } from "../../core/i18n/isolated.ts";
 import type { ImportFinding, ImportReport } from "../../generated/api.ts";
-import type { ImportMode } from "./http.ts";
+import type { ImportRequest } from "./http.ts";
+import { candidatesFor, ownerAnswer } from "./import-run.ts";
 import { language } from "../../core/i18n/language.ts";
 import { importExportWords } from "./texts/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
@@ -20,26 +21,32 @@ const isHarmless = ({ reason, lost_messages }: ImportFinding): boolean =>
   (reason === "event" || reason === "not_a_message") && !lost_messages;
 
 interface ReportProps {
-  mode: ImportMode;
-  fileName: string;
+  request: ImportRequest;
   report: ImportReport;
 }
 
-export function Report({ mode, fileName, report }: ReportProps): VNode {
+export function Report({ request, report }: ReportProps): VNode {
+  const { mode, file, format, fetchesFiles } = request;
   const text = importExportWords.value.report;
   const { missing, access = [], harmless = 0, lost_messages: lostMessages = 0 } = report;
   const { unused_files: unusedFiles = 0, updated_texts: updated = 0 } = report;
   const lostFiles = report.files_without_content + unusedFiles;
   const findings = report.findings.filter((finding) => !isHarmless(finding));
+  // A dry run that did not know the answer yet has found the user's own name taken.
+  const own = candidatesFor(request).find(({ id }) => id === ownerAnswer.value && id !== request.owner);
+  const renamed = report.renamed.filter(({ kind, from }) => kind !== "person" || from !== own?.name);
+  const couldFetch =
+    format === "slack" && !fetchesFiles && findings.some(({ reason }) => reason === "file_not_included");
   return (
     <>
       <h4>{text.titles[mode]}</h4>
       <p class="hint">
-        <bdi>{fileName}</bdi>
+        <bdi>{file.name}</bdi>
       </p>
       {lostMessages + lostFiles > 0 && (
         <p class="warning" data-testid="import-losses">
-          {lostMessages > 0 && text.lostMessages(lostMessages)} {lostFiles > 0 && text.lostFiles(lostFiles)}
+          {lostMessages > 0 && text.lostMessages(lostMessages)} {lostFiles > 0 && text.lostFiles(lostFiles)}{" "}
+          {couldFetch && text.couldFetch}
         </p>
       )}
       {(mode === "check" || (mode === "import" && missing > 0)) && (
@@ -70,7 +77,7 @@ export function Report({ mode, fileName, report }: ReportProps): VNode {
           <CountRow label={text.harmless} count={harmless} />
         </tbody>
       </table>
-      <Part title={text.renamed} testid="import-renamed" items={report.renamed} isOpen>
+      <Part title={text.renamed} testid="import-renamed" items={renamed} isOpen>
         {({ kind, from, to }) =>
           text.becomes({ kind: text.kinds[kind], from: isolated(from), to: isolated(to) })
         }

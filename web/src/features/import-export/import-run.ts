@@ -2,7 +2,7 @@
 
 import { effect, signal } from "@preact/signals";
 
-import type { ImportProgress, ImportReport } from "../../generated/api.ts";
+import type { ImportProgress, ImportReport, OwnerCandidate } from "../../generated/api.ts";
 import { type ImportListener, type ImportRequest, runImport } from "./http.ts";
 import { secondsLeft } from "./time-left.ts";
 import { RequestCancelled } from "../../core/sync/requests.ts";
@@ -21,7 +21,9 @@ export type ImportState =
   | RunningImport
   | { kind: "finished"; report: ImportReport }
   | { kind: "failed"; error: unknown }
-  | { kind: "stopped" };
+  | { kind: "stopped" }
+  /** The gateway has imported nothing, because the user must first say who they are. */
+  | { kind: "unanswered" };
 
 export interface ImportRun {
   request: ImportRequest;
@@ -30,6 +32,27 @@ export interface ImportRun {
 
 /** The running import, or the last one. */
 export const importRun = signal<ImportRun | undefined>(undefined);
+
+/** The people of an export who could be the user, and the run that has found them. */
+const ownerQuestion = signal<{ request: ImportRequest; candidates: OwnerCandidate[] } | undefined>(undefined);
+
+/** As `ImportRequest.owner`. */
+export const ownerAnswer = signal<string | undefined>(undefined);
+
+/** Empty until a run has read this export, and if the user is already matched. */
+export function candidatesFor(wanted: Partial<Record<keyof ImportRequest, unknown>>): OwnerCandidate[] {
+  const { request, candidates = [] } = ownerQuestion.value ?? {};
+  const parts = ["format", "file", "mapping", "source"] as const;
+  return parts.every((part) => request?.[part] === wanted[part]) ? candidates : [];
+}
+
+function askOwner(request: ImportRequest, candidates: OwnerCandidate[]): void {
+  const answer = candidatesFor(request).length > 0 ? ownerAnswer.value : undefined;
+  const namesakes = candidates.filter((one) => one.same_name);
+  ownerQuestion.value = { request, candidates };
+  if (answer === "" || candidates.some(({ id }) => id === answer)) return;
+  ownerAnswer.value = namesakes.length === 1 ? namesakes[0]?.id : undefined;
+}
 
 let running: AbortController | undefined;
 
@@ -42,7 +65,11 @@ export async function startImport(request: ImportRequest): Promise<ImportState |
     if (running === own) importRun.value = { request, state };
   };
   let startedMs: number | undefined;
+  let candidates: OwnerCandidate[] | undefined;
   const listener: ImportListener = {
+    candidates: (found) => {
+      candidates = found;
+    },
     uploaded: (done, total) => {
       startedMs ??= performance.now();
       const left = secondsLeft(done, total, performance.now() - startedMs);
@@ -56,10 +83,15 @@ export async function startImport(request: ImportRequest): Promise<ImportState |
   addEventListener("beforeunload", (event) => event.preventDefault(), { signal: own.signal });
   const state = await runImport(request, listener, own.signal).then(
     (report): ImportState => ({ kind: "finished", report }),
-    (error: unknown): ImportState =>
-      error instanceof RequestCancelled ? { kind: "stopped" } : { kind: "failed", error },
+    (error: unknown): ImportState => {
+      if (request.mode === "import" && request.owner === undefined && candidates?.length)
+        return { kind: "unanswered" };
+      return error instanceof RequestCancelled ? { kind: "stopped" } : { kind: "failed", error };
+    },
   );
   if (running !== own) return undefined;
+  const isImported = request.mode === "import" && state.kind === "finished";
+  if (candidates !== undefined) askOwner(request, isImported ? [] : candidates);
   show(state);
   own.abort();
   running = undefined;
@@ -76,4 +108,5 @@ effect(() => {
   stopImport();
   running = undefined;
   importRun.value = undefined;
+  ownerQuestion.value = undefined;
 });

@@ -27,13 +27,16 @@ export function Import(): VNode {
   const run = importRun.value;
   const isRunning = run?.state.kind === "running";
   const result = useRef<HTMLDivElement>(null);
+  const question = useRef<HTMLFieldSetElement>(null);
   /** Whether the user has started a run since this section was opened. */
   const hasStarted = useSignal(false);
   useLayoutEffect(() => {
     // The progress and the result are below the form, and on a phone below the screen.
     if (!hasStarted.value) return;
-    result.current?.focus({ preventScroll: true });
-    result.current?.scrollIntoView({ block: "start" });
+    const isAsking = !isRunning && run?.request.owner === undefined;
+    const next = (isAsking && question.current) || result.current;
+    next?.focus({ preventScroll: true });
+    next?.scrollIntoView({ block: "start" });
   }, [isRunning]);
   const start = async (request: ImportRequest): Promise<void> => {
     hasStarted.value = true;
@@ -45,14 +48,21 @@ export function Import(): VNode {
       if (missing > 0 && request.mode !== "dry_run") tell(incomplete(missing), "failed");
       else tell(ended[request.mode]);
     }
-    if (state?.kind === "failed" && result.current === null) tell(failureOf(state.error), "failed");
+    if (result.current !== null) return;
+    if (state?.kind === "unanswered") tell(importExportWords.peek().importing.owner.notImported, "failed");
+    if (state?.kind === "failed") tell(failureOf(state.error), "failed");
   };
   return (
     <div class="data-page">
       <section class="dialog-part">
         <p class="hint">{isOwner ? text.lead : text.onlyOwners}</p>
         {isOwner && (
-          <ImportForm last={run?.request} isBusy={isRunning} start={(request) => void start(request)} />
+          <ImportForm
+            last={run?.request}
+            isBusy={isRunning}
+            question={question}
+            start={(request) => void start(request)}
+          />
         )}
       </section>
       {isOwner && run !== undefined && (
@@ -62,6 +72,7 @@ export function Import(): VNode {
           tabIndex={-1}
           data-testid="import-run"
           data-state={run.state.kind}
+          hidden={run.state.kind === "unanswered"}
         >
           <Run {...run} />
         </div>
@@ -72,15 +83,18 @@ export function Import(): VNode {
   );
 }
 
-function Run({ request, state }: ImportRun): VNode {
+function Run({ request, state }: ImportRun): VNode | null {
   const text = importExportWords.value.importing;
   switch (state.kind) {
     case "running":
       return <Progress mode={request.mode} state={state} />;
     case "finished":
-      return <Report mode={request.mode} fileName={request.file.name} report={state.report} />;
+      return <Report request={request} report={state.report} />;
     case "stopped":
       return <p>{text.stopped}</p>;
+    case "unanswered":
+      // The question says so.
+      return null;
     case "failed":
       return (
         <div role="alert">

@@ -35,6 +35,10 @@ pub(crate) struct ImportArgs {
     /// CSV file that maps users in the export (first column) to existing accounts (second column).
     #[arg(long, value_name = "FILE")]
     pub(crate) map: Option<PathBuf>,
+    /// The owner's user id, name or email address in the export, or `none`. The owner's account gets
+    /// that user's messages. Without this option, an import in a terminal asks.
+    #[arg(long, value_name = "USER")]
+    pub(crate) owner: Option<String>,
     /// Keep admin roles from the export.
     #[arg(long)]
     pub(crate) keep_roles: bool,

@@ -36,9 +36,14 @@ impl Bar {
 
 impl Drop for Bar {
     fn drop(&mut self) {
-        if self.is_terminal {
-            write!(io::stderr(), "{CLEAR}").unwrap_or_default();
-        }
+        clear();
+    }
+}
+
+/// Makes room for other text. The next progress draws the bar again.
+pub(super) fn clear() {
+    if io::stderr().is_terminal() {
+        write!(io::stderr(), "{CLEAR}").unwrap_or_default();
     }
 }
 

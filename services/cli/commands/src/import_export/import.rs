@@ -53,6 +53,7 @@ fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Res
         },
         source: args.source.unwrap_or_default(),
         mapping,
+        owner: None,
         keep_roles: args.keep_roles,
         public_teams: args.public_team,
         is_latest: args.latest,
@@ -71,6 +72,7 @@ fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Res
             bar.show(progress);
             Ok(())
         },
+        &mut |question| super::owner::answer(question, args.owner.as_deref(), options.mode),
     )?;
     drop(bar);
     let status = if finished.report.missing > 0 && options.mode != Mode::DryRun {

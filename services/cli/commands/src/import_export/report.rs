@@ -220,6 +220,6 @@ fn joined(parts: &[&str]) -> String {
 }
 
 /// An export's text must not steer the terminal.
-fn visible(text: &str) -> String {
+pub(super) fn visible(text: &str) -> String {
     text.replace(char::is_control, "\u{fffd}")
 }

@@ -13,7 +13,7 @@ use proto::Reason;
 use serde::Deserialize;
 use tokio::io::AsyncWriteExt as _;
 use tokio::time::timeout;
-use transfer::import::{self, Fetcher, Input, Mode, Options};
+use transfer::import::{self, Fetcher, Input, Mode, Options, OwnerQuestion};
 use transfer::limits::MAPPING_BYTES_MAX;
 
 use super::link::{Link, OWNERS};
@@ -21,6 +21,7 @@ use super::{Pieces, Transfers, api_error, streamed};
 use crate::limits::{IMPORT_FINDINGS_MAX, IMPORT_PROGRESS_PAUSE};
 use frames::ErrorCode::TooLarge;
 use frames::FindingReason::{DeletedHere, FileNotIncluded};
+use frames::ids::UserId;
 use frames::{ImportFailure, ImportFinding, ImportProgress, ImportReport, ImportUpdate};
 use gateway_core::errors::Error;
 use gateway_core::limits::writes::Exemption;
@@ -89,6 +90,13 @@ struct ImportParams {
     /// The size in bytes of the mapping file at the start of the request body.
     #[serde(default)]
     map_bytes: usize,
+    /// The id of the user in the export whose messages the caller's account gets. Empty if the caller is
+    /// not in the export.
+    owner: Option<String>,
+    /// Adds a line with `candidates` to the response. If there are any and `owner` is missing, an import
+    /// fails before it changes anything.
+    #[serde(default)]
+    ask_owner: bool,
     /// Checks whether the caller can import, without starting an import.
     #[serde(default)]
     probe: bool,
@@ -113,7 +121,7 @@ async fn receive(
         )
         .because(Reason::IMPORT_IN_PROGRESS)
     })?;
-    let mut options = transfers.options(&params);
+    let mut options = transfers.options(&params, owner.user.id);
     options.valid_source().map_err(api_error)?;
     let bytes_max = u64::from(transfers.config.import_mib) << 20;
     if bytes_max == 0
@@ -139,9 +147,15 @@ async fn receive(
     tokio::task::spawn_blocking(move || {
         let fetcher = (params.fetch_files != Some(false))
             .then(|| Fetcher::new(outgoing::guard(&transfers.config)));
-        let report = fetcher
-            .transpose()
-            .and_then(|fetcher| run(&link, export, &Options { fetcher, ..options }, &pieces));
+        let report = fetcher.transpose().and_then(|fetcher| {
+            run(
+                &link,
+                export,
+                &Options { fetcher, ..options },
+                &params,
+                &pieces,
+            )
+        });
         // Before the last line, after which the client may begin the next import.
         drop(permit);
         let update = match report.map_err(api_error) {
@@ -165,7 +179,7 @@ async fn receive(
 
 impl Transfers {
     /// Without the mapping file and the fetcher.
-    fn options(&self, params: &ImportParams) -> Options {
+    fn options(&self, params: &ImportParams, owner: UserId) -> Options {
         let scratch = Some(&self.config.scratch_dir).filter(|directory| !directory.is_empty());
         Options {
             format: match params.format {
@@ -179,6 +193,7 @@ impl Transfers {
             },
             source: params.source.clone(),
             mapping: None,
+            owner: Some(owner.0),
             keep_roles: params.keep_roles,
             public_teams: params.public_teams.split(',').map(str::to_owned).collect(),
             is_latest: params.latest,
@@ -238,6 +253,7 @@ fn run(
     link: &Link,
     export: File,
     options: &Options,
+    params: &ImportParams,
     pieces: &Pieces,
 ) -> Result<ImportReport, transfer::Error> {
     let mut told: Option<(Instant, ImportProgress)> = None;
@@ -257,7 +273,24 @@ fn run(
             },
         )
     };
-    let finished = import::run(link, Input::File(export), options, &mut watcher)?;
+    let mut ask_owner = |OwnerQuestion { candidates, .. }| {
+        if params.ask_owner {
+            let is_unanswered = params.owner.is_none() && !candidates.is_empty();
+            let update = ImportUpdate {
+                candidates: Some(candidates),
+                ..ImportUpdate::default()
+            };
+            send(pieces, &update)?;
+            if is_unanswered && options.mode == Mode::Import {
+                return Err(transfer::Error::Input(
+                    "owner: pass the id of the candidate who is you, or an empty value".to_owned(),
+                ));
+            }
+        }
+        Ok(params.owner.clone().filter(|id| !id.is_empty()))
+    };
+    let input = Input::File(export);
+    let finished = import::run(link, input, options, &mut watcher, &mut ask_owner)?;
     let mut findings = Vec::new();
     // Frequent findings would push lost messages out of the list.
     let rank = |finding: &ImportFinding| match finding.reason {

@@ -16,24 +16,16 @@ pub(super) fn read<'a>(
     people: &[Person],
     accounts: &'a [OutlinePerson],
 ) -> Result<HashMap<PersonIndex, &'a OutlinePerson>, Error> {
-    let there = index(people.iter().map(|one| {
-        [&one.id, &one.name, &one.address]
-            .into_iter()
-            .chain(&one.aliases)
-    }));
+    let there = ExportedUsers::new(people);
     let here = index(accounts.iter().map(|one| [&one.name, &one.address]));
-    let ids_there = index(people.iter().map(|one| [&one.id]));
     let mut mapped = HashMap::new();
     let rows = rows(bytes)?;
     let mut header = None;
     for (line, person, account) in &rows {
         let refuse = |why: String| Error::Input(format!("the mapping file, line {line}: {why}"));
-        let persons = match holders(&ids_there, person) {
-            [] => holders(&there, person),
-            by_id => by_id,
-        };
+        let persons = there.named(person);
         let candidates = accounts_named(accounts, &here, account);
-        let is_swapped = !holders(&here, person).is_empty() && !holders(&there, account).is_empty();
+        let is_swapped = !holders(&here, person).is_empty() && !there.named(account).is_empty();
         match [persons, candidates.as_slice()] {
             _ if account.is_empty() => {}
             [[], []]
@@ -97,6 +89,42 @@ pub(super) fn read<'a>(
         )));
     }
     Ok(mapped)
+}
+
+/// The one user whom `text` names, as in the first column of a mapping file.
+pub(super) fn person_named(people: &[Person], text: &str) -> Result<PersonIndex, String> {
+    match ExportedUsers::new(people).named(text) {
+        [one] => Ok(*one),
+        [] => Err("the export has no such user id, name or email address".to_owned()),
+        several => Err(format!(
+            "several users in the export match, so use one of the ids {:?}",
+            person_ids(people, several)
+        )),
+    }
+}
+
+struct ExportedUsers {
+    by_id: Index,
+    by_name: Index,
+}
+
+impl ExportedUsers {
+    fn new(people: &[Person]) -> Self {
+        let names = people
+            .iter()
+            .map(|one| [&one.name, &one.address].into_iter().chain(&one.aliases));
+        Self {
+            by_id: index(people.iter().map(|one| [&one.id])),
+            by_name: index(names),
+        }
+    }
+
+    fn named(&self, text: &str) -> &[PersonIndex] {
+        match holders(&self.by_id, text) {
+            [] => holders(&self.by_name, text),
+            by_id => by_id,
+        }
+    }
 }
 
 /// A row with an email address or an id is meant as a mapping, even if both of its values are wrong.

@@ -72,11 +72,19 @@ pub(super) struct Plan {
     pub(super) first_names: Names,
 }
 
+/// The people and rooms that an import creates.
+pub(super) struct Newcomers {
+    people: Vec<PersonIndex>,
+    rooms: Vec<RoomIndex>,
+}
+
 impl Plan {
+    /// `owner`: a person and the owner's account, which count as a further line of the mapping file.
     pub(super) fn make(
         cluster: &dyn Cluster,
         contents: &Contents,
         options: &Options,
+        owner: Option<(PersonIndex, u64)>,
     ) -> Result<Self, Error> {
         let source = options.valid_source()?.to_owned();
         let mut outline = outline(cluster, &format!("{source}/"))?;
@@ -109,7 +117,7 @@ impl Plan {
         };
         plan.public_teams = plan.find_public_teams(contents, options)?;
         plan.is_older = !options.is_latest && plan.has_newer_export(contents);
-        plan.match_people(contents, options)?;
+        plan.match_people(contents, options, owner)?;
         if options.format == Format::Mattermost && !contents.is_ours {
             plan.separate_teams = plan.find_separate_teams(contents);
         }
@@ -146,11 +154,24 @@ impl Plan {
         names
     }
 
-    fn match_people(&mut self, contents: &Contents, options: &Options) -> Result<(), Error> {
-        let mapped = match &options.mapping {
+    fn match_people(
+        &mut self,
+        contents: &Contents,
+        options: &Options,
+        owner: Option<(PersonIndex, u64)>,
+    ) -> Result<(), Error> {
+        let mut mapped = match &options.mapping {
             Some(bytes) => mapping::read(bytes, &contents.people, &self.outline.people)?,
             None => HashMap::new(),
         };
+        if let Some((person, user)) = owner {
+            let mut accounts = self.outline.people.iter();
+            mapped.extend(
+                accounts
+                    .find(|one| one.user == user)
+                    .map(|one| (person, one)),
+            );
+        }
         let emails = mapping::Emails::new(&contents.people, &self.outline.people);
         let key_of =
             |index: PersonIndex| keys::named(&self.source, "person", &contents.people[index].id);
@@ -368,9 +389,8 @@ impl Plan {
     }
 
     fn name_new_ones(&mut self, cluster: &dyn Cluster, contents: &Contents) -> Result<(), Error> {
-        let people = (0..self.people.len())
-            .filter(|at| self.people[*at].id == 0 && contents.people[*at].needs_account);
-        let people: Vec<usize> = people.take(NAMES_PLANNED_MAX).collect();
+        let mut people = self.newcomers(contents).people;
+        people.truncate(NAMES_PLANNED_MAX);
         let [public, private] = [Access::Public, Access::Private].map(|access| {
             let rooms = (0..self.rooms.len())
                 .filter(|at| !self.rooms[*at].is_known && self.access[*at] == access);
@@ -437,29 +457,29 @@ impl Plan {
         }
         report.contents.rooms = self.rooms.len() as u64;
         report.added.rooms = self.rooms.iter().filter(|room| !room.is_known).count() as u64;
-        report.renamed = self.renamed(contents, &report.matched);
+        report.renamed = self.renamed(contents, &self.newcomers(contents));
         report
     }
 
-    pub(super) fn renamed(
-        &self,
-        contents: &Contents,
-        matched: &[ImportMatched],
-    ) -> Vec<ImportRenamed> {
-        let matched: BTreeSet<&str> = matched.iter().map(|one| one.to.as_str()).collect();
-        let people = contents
-            .people
-            .iter()
-            .zip(&self.person_names)
-            .filter(|(person, to)| person.needs_account && !matched.contains(to.as_str()));
-        let people =
-            people.map(|(person, to)| (RenamedKind::Person, person.name.as_str(), to.as_str()));
-        let rooms = contents.rooms.iter().enumerate().map(|(at, room)| {
-            (
-                RenamedKind::Room,
-                room.name.as_str(),
-                self.shown_name(contents, at),
-            )
+    pub(super) fn newcomers(&self, contents: &Contents) -> Newcomers {
+        let is_new = |at: &usize| self.people[*at].id == 0 && contents.people[*at].needs_account;
+        Newcomers {
+            people: (0..self.people.len()).filter(is_new).collect(),
+            rooms: (0..self.rooms.len())
+                .filter(|at| !self.rooms[*at].is_known)
+                .collect(),
+        }
+    }
+
+    /// Only what this import creates can get another name. An existing account or room just keeps the one it has.
+    pub(super) fn renamed(&self, contents: &Contents, new: &Newcomers) -> Vec<ImportRenamed> {
+        let people = new.people.iter().map(|at| {
+            let (from, to) = (&contents.people[*at].name, &self.person_names[*at]);
+            (RenamedKind::Person, from.as_str(), to.as_str())
+        });
+        let rooms = new.rooms.iter().map(|at| {
+            let from = contents.rooms[*at].name.as_str();
+            (RenamedKind::Room, from, self.shown_name(contents, *at))
         });
         let changed = people.chain(rooms).filter(|(_, from, to)| from != to);
         changed
