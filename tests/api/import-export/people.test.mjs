@@ -128,7 +128,7 @@ test("a mapping with an unknown or an ambiguous value names its line, and change
   assert.deepEqual(await fingerprint(team), before);
 });
 
-test("makes admins and lets creators manage rooms only with --keep-roles, and never an owner", async () => {
+test("lets creators manage their rooms, makes admins only with --keep-roles, and never an owner", async () => {
   for (const [name, flags] of [
     ["plain", []],
     ["kept", ["--keep-roles"]],
@@ -152,7 +152,7 @@ test("makes admins and lets creators manage rooms only with --keep-roles, and ne
       room: (await creator.room(name)).id,
       name: `${name}-renamed`,
     });
-    assert.equal(answer.code, name === "kept" ? undefined : "forbidden");
+    assert.equal(answer.code, undefined);
   }
 });
 

@@ -66,6 +66,7 @@ test("lets admins manage groups and settings that survive a crash", async (t) =>
     public_rooms_readable: true,
     device_history: true,
     huddles: "on",
+    manager_webhooks: true,
   });
   assert.deepEqual(await newcomer.ok("GET", "/settings"), { sign_up: "open", has_accounts: true });
   assert.deepEqual((await newcomer.ok("GET", "/groups")).groups, [

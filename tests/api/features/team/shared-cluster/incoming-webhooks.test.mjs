@@ -132,13 +132,11 @@ test("lets admins manage webhooks that last until they are deleted", async () =>
   const minutes = await createHook(team, owner, board, { name: "Minutes" });
 
   const hookIn = ({ id }) => ({ name: "New", room: id, secret: newSecret() });
-  await expectAdminOnly(
-    team,
-    room,
-    ["GET /hooks"],
-    ["POST /hooks", hookIn(room)],
-    [`DELETE /hooks/${ci.id}`],
-  );
+  await expectAdminOnly(team, room, ["GET /hooks"]);
+  const member = await team.signUp();
+  await admin.ok("POST", `/rooms/${room.id}/members`, { user: member.id });
+  await expectStatus(member, 403, "POST /hooks", hookIn(room));
+  await expectStatus(member, 403, `DELETE /hooks/${ci.id}`);
   // An admin has no access to a private room of others.
   await expectStatus(admin, 404, "POST /hooks", hookIn(board));
   const hooks = await newHooks();
