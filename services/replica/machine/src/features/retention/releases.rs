@@ -42,7 +42,7 @@ impl Context<'_> {
             self.connection
                 .run("DELETE FROM hold_release WHERE id = 1", [])?;
         }
-        let (mut rooms, mut files) = (BTreeMap::new(), 0);
+        let (mut rooms, mut files, mut has_deleted) = (BTreeMap::new(), 0, false);
         for (id, room, author) in versions {
             let keep = match rooms.entry(room) {
                 Entry::Occupied(known) => *known.get(),
@@ -50,11 +50,15 @@ impl Context<'_> {
             };
             if !keep.covers(self.connection, UserId(from_sql(author)))? {
                 files += self.delete_hidden(id)?;
+                has_deleted = true;
             }
             after = id;
             if files >= limits::EXPIRED_FILES_MAX {
                 break;
             }
+        }
+        if has_deleted {
+            self.note_discarded_text()?;
         }
         self.connection
             .run("UPDATE hold_release SET after = ?1 WHERE id = 1", [after])?;
@@ -67,7 +71,6 @@ impl Context<'_> {
         let version: Option<RoomEvent> = encoded::read(self.connection, query, [id])?;
         self.connection
             .run("DELETE FROM hidden_versions WHERE id = ?1", [id])?;
-        self.note_discarded_text()?;
         let Some(room_event::Kind::Message(message)) = version.and_then(|event| event.kind) else {
             return Ok(0);
         };

@@ -5,7 +5,8 @@
 //! There is no index from an author to their messages, because it would slow down every new message. So the
 //! job scans all events since the account's creation, a bounded number per step.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use proto::v1::{TopicEvent, room_event, user_event};
 use rusqlite::params;
@@ -18,7 +19,7 @@ use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::shared::context::Context;
-use crate::shared::holds;
+use crate::shared::holds::{self, Keep};
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::import_keys::Imported;
 use crate::storage::sql::Sql as _;
@@ -32,8 +33,8 @@ struct Found {
     named: Vec<(RoomId, Seq)>,
     /// The topics that the account has set, each with its room and `eid`.
     topics: Vec<(RoomId, i64, String)>,
-    /// The rooms in which the account has written.
-    rooms: BTreeSet<RoomId>,
+    /// The rooms in which the account has written, with what legal holds keep in each.
+    rooms: BTreeMap<RoomId, Keep>,
     /// The `eid` of the first message or topic that was skipped because of a legal hold.
     held: Option<i64>,
     /// The `eid` of the last event that was read; `None` if the scan reached the end.
@@ -161,13 +162,13 @@ impl Context<'_> {
         let name = self.author_name(user)?;
         let found = self.find_messages(user, &name, messages, after_event)?;
         for (room, seq) in &found.named {
-            self.rewrite_message(*room, *seq, self.keep_in(*room)?, |message| {
+            self.rewrite_message(*room, *seq, found.rooms[room], |message| {
                 message.shown_name.clone_from(&name);
                 message.shown_emoji.clear();
             })?;
         }
         for (room, eid, topic) in &found.topics {
-            self.erase_topic(user, *room, *eid, topic)?;
+            self.erase_topic(user, *room, found.rooms[room], *eid, topic)?;
         }
         if !found.named.is_empty() || !found.topics.is_empty() {
             self.note_erased_names(user)?;
@@ -188,8 +189,8 @@ impl Context<'_> {
         let Some(name) = holds::hidden_name(self.connection, RoomId(0), user)? else {
             return Ok(());
         };
-        for room in &found.rooms {
-            if holds::is_held(self.connection, *room)? {
+        for (room, keep) in &found.rooms {
+            if *keep == Keep::Everything {
                 self.store_hidden_name(*room, user, &name)?;
             }
         }
@@ -207,10 +208,11 @@ impl Context<'_> {
         &mut self,
         user: UserId,
         room: RoomId,
+        keep: Keep,
         eid: i64,
         topic: &str,
     ) -> Result<(), CommandError> {
-        self.rewrite_event(eid, self.keep_in(room)?, |kind| {
+        self.rewrite_event(eid, keep, |kind| {
             if let room_event::Kind::Topic(event) = kind {
                 event.topic.clear();
             }
@@ -276,8 +278,10 @@ impl Context<'_> {
             }
             let (room, seq) = (RoomId(from_sql(row.get(2)?)), Seq(from_sql(row.get(3)?)));
             let author = UserId(from_sql(row.get(4)?));
-            if author == user {
-                found.rooms.insert(room);
+            if author == user
+                && let Entry::Vacant(new) = found.rooms.entry(room)
+            {
+                new.insert(self.keep_in(room)?);
             }
             match event_rows::kind_of(row.get_ref(5)?)? {
                 Some(room_event::Kind::Message(message)) => {
