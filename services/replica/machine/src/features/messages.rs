@@ -3,6 +3,7 @@
 pub(crate) mod commands;
 pub(crate) mod deletions;
 pub(crate) mod erasure;
+pub(crate) mod exported_text;
 mod first_message;
 pub(crate) mod history;
 pub(crate) mod message_states;

@@ -10,12 +10,12 @@
 //! the file (open.rs).
 //! Tests: tests/suite/commands/limits.rs, tests/suite/storage/erasure.rs.
 
-use proto::v1::{MessageEvent, RoomEvent, room_event};
+use proto::v1::MessageEvent;
 use rusqlite::{Connection, params};
 
 use crate::features::messages::commands::Target;
+use crate::features::messages::exported_text::write_out;
 use crate::features::messages::streams;
-use crate::features::polls::{self, rows::PollId};
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{RoomId, Seq, to_sql};
@@ -28,34 +28,6 @@ use crate::storage::{event_rows, lookup, losses};
 
 /// The kinds of events that are erased with their message.
 pub(crate) const CHANGES: [i64; 3] = [EDITED, REACTION_ADDED, REACTION_REMOVED];
-
-/// The text in the place of a lost one, so that no export is silently incomplete.
-const LOST_TEXT: &str = "(This message was lost because of disk damage on the server.)";
-
-/// Gives a poll its result as its text, and a lost message or edit a text that says so.
-pub(crate) fn write_out(
-    connection: &Connection,
-    event: &mut RoomEvent,
-) -> Result<(), StorageError> {
-    let (room, seq) = (RoomId(event.room), Seq(event.seq));
-    match &mut event.kind {
-        Some(room_event::Kind::Message(message)) => {
-            if let Some(poll) = &message.poll {
-                message.body = polls::queries::result_text(connection, PollId { room, seq }, poll)?;
-            }
-            if message.deleted && losses::is_lost_message(connection, room, seq)? {
-                (message.body, message.deleted) = (LOST_TEXT.to_owned(), false);
-            }
-        }
-        Some(room_event::Kind::Edited(edit))
-            if edit.body.is_empty() && losses::is_lost(connection, room, seq)? =>
-        {
-            LOST_TEXT.clone_into(&mut edit.body);
-        }
-        _ => {}
-    }
-    Ok(())
-}
 
 /// The `eid` and `seq` of a message's events of these kinds whose `seq` is above `after`. A `limit` of -1 means all.
 pub(crate) fn changes_after(

@@ -9,7 +9,7 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
-use crate::features::messages::erasure::write_out;
+use crate::features::messages::exported_text::write_out;
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::fold::same_emoji;

@@ -13,7 +13,8 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
-use crate::features::messages::erasure::{CHANGES, changes_after, write_out};
+use crate::features::messages::erasure::{CHANGES, changes_after};
+use crate::features::messages::exported_text::write_out;
 use crate::features::retention::hold_lists::{person_name, room_name};
 use crate::features::settings;
 use crate::limits;
