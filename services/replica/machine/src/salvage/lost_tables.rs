@@ -100,7 +100,7 @@ const SAFE: [(&str, Repair); 15] = [
              DELETE FROM push_subscriptions; DELETE FROM tickets",
         ),
     ),
-    // A lost hold or a lost longer period must not let messages expire, so every room is put on hold.
+    // A lost hold or a lost longer period must not let messages expire, so every room gets `HOLD_STOPS_EXPIRY`.
     (
         "held_accounts held_rooms room_retention",
         Repair::Sql(

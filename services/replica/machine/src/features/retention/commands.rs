@@ -159,8 +159,11 @@ impl Context<'_> {
         if was_held && !rule.hold {
             self.resume_after_hold()?;
         }
-        // A hold that stays keeps its kind (schema.sql).
-        let kind = 1 + u8::from(self.rules.has(Rule::HIDDEN_VERSIONS));
+        let kind = match self.rules.has(Rule::HIDDEN_VERSIONS) {
+            true => rows::HOLD_ONLY_HIDES,
+            false => rows::HOLD_STOPS_EXPIRY,
+        };
+        // A hold that stays keeps its kind.
         self.connection.run(
             "INSERT INTO room_retention (room, days, hold) VALUES (?1, ?2, ?3)
              ON CONFLICT (room) DO UPDATE SET days = ?2, hold = iif(hold > 0 AND ?3 > 0, hold, ?3)",

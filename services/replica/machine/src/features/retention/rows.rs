@@ -11,6 +11,11 @@ use crate::storage::{import_runs, losses};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
+/// The values of `room_retention.hold` for a room on hold. Version 1.1 offered its hold as "no automatic deletion", so
+/// such a hold keeps stopping expiry: an upgrade must not empty the room.
+pub(super) const HOLD_STOPS_EXPIRY: u8 = 1;
+pub(super) const HOLD_ONLY_HIDES: u8 = 2;
+
 /// A room's own retention policy.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub(crate) struct RoomRule {
@@ -45,10 +50,9 @@ impl RoomRule {
         if days == 0 {
             return Ok(0);
         }
-        // Version 1.1 offered a room's hold as "no automatic deletion", so an upgrade must not empty such a room.
-        let query = "SELECT 1 FROM room_retention WHERE room = ?1 AND hold = 1";
+        let query = "SELECT 1 FROM room_retention WHERE room = ?1 AND hold = ?2";
         let is_stopped = match rules.has(Rule::HIDDEN_VERSIONS) {
-            true => self.hold && connection.exists(query, [room])?,
+            true => self.hold && connection.exists(query, params![room, HOLD_STOPS_EXPIRY])?,
             false => self.hold || is_held_for_a_person(connection, room)?,
         };
         if is_stopped {
