@@ -171,13 +171,6 @@ fn commands(entry: &Entry) -> anyhow::Result<Vec<Command>> {
     Ok(batch.commands)
 }
 
-/// The time of a batch, or else the entry's timestamp.
-fn time_ms(entry: &Entry) -> u64 {
-    let batch = (kind(entry) == "Batch").then(|| entry.payload.clone());
-    let time = batch.and_then(|payload| Batch::decode(payload).ok()?.time);
-    time.map_or(entry.timestamp_ms, |time| time.now_ms)
-}
-
 fn kind(entry: &Entry) -> &'static str {
     let index = usize::try_from(entry.kind).unwrap_or(usize::MAX);
     KINDS.get(index).copied().unwrap_or("Unknown")
@@ -201,13 +194,17 @@ fn to_line(entry: &Entry, commands: usize) -> String {
 }
 
 fn to_json(entry: &Entry, commands: &[Command], decode: bool) -> Value {
+    let time_ms = match kind(entry) {
+        "Batch" => archive::segment::time_of_batch(&entry.payload, entry.timestamp_ms),
+        _ => entry.timestamp_ms,
+    };
     let mut json = json!({
         "slot": entry.slot,
         "ballot": ballot(entry),
         "kind": kind(entry),
         "commands": commands.len(),
         "bytes": entry.payload.len(),
-        "timestamp_ms": time_ms(entry),
+        "timestamp_ms": time_ms,
         "chain": HEXLOWER.encode(&entry.chain),
     });
     if decode {

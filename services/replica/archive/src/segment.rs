@@ -70,7 +70,14 @@ pub fn time_ms(entry: &Entry, previous_ms: u64) -> u64 {
 /// `None` if the entry is not a batch.
 #[must_use]
 pub fn batch_time_ms(entry: &Entry) -> Option<u64> {
-    let payload = (entry.kind == EntryKind::Batch).then(|| entry.payload.clone())?;
-    let time = pb::Batch::decode(payload).ok().and_then(|batch| batch.time);
-    Some(time.map_or(entry.timestamp.0, |time| time.now_ms))
+    (entry.kind == EntryKind::Batch).then(|| time_of_batch(&entry.payload, entry.timestamp.0))
+}
+
+/// The time in an encoded batch. Earlier releases wrote none, so it is then the entry's timestamp.
+#[must_use]
+pub fn time_of_batch(payload: &Bytes, timestamp_ms: u64) -> u64 {
+    let time = pb::Batch::decode(payload.clone())
+        .ok()
+        .and_then(|batch| batch.time);
+    time.map_or(timestamp_ms, |time| time.now_ms)
 }

@@ -33,8 +33,8 @@ pub(super) fn fit(source: &mut Source, data: &Path, replicas: u64) -> anyhow::Re
         free >= needed,
         "the restored cluster needs {}, but the disk with {} has {}: free some space, or \
          enlarge it",
-        // The reserve is a twentieth of the disk, so it grows with it.
-        bytes(needed + (needed - free).div_ceil(19)),
+        // The reserve grows with the disk.
+        bytes(needed + (needed - free).div_ceil(disk::RESERVE_PARTS - 1)),
         data.display(),
         bytes(free)
     );

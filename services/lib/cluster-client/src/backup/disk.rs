@@ -40,10 +40,13 @@ pub fn is_off_site(location: &Path) -> bool {
     rustix::fs::statfs(location).map_or(true, is_network)
 }
 
+/// One part in this many of a small disk must stay free.
+pub const RESERVE_PARTS: u64 = 20;
+
 /// The free bytes of the disk with `path`, and how many must be free so that `status` reports no problem.
 pub fn free_and_reserve(path: &Path) -> Option<(u64, u64)> {
     let disk = rustix::fs::statvfs(path).ok()?;
     let [free, size] =
         [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
-    Some((free, (size / 20).min(5 << 30)))
+    Some((free, (size / RESERVE_PARTS).min(5 << 30)))
 }
