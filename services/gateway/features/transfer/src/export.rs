@@ -16,7 +16,7 @@ use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use transfer::export::{self, Own, Selected, Team, Wanted};
 
-use super::link::{ADMINS, EVERYONE, Link, OWNERS};
+use super::link::{ADMINS, EVERYONE, Link, OWNERS, Right};
 use super::{Pieces, Transfers, api_error, streamed};
 use crate::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT, EXPORTS_WORKING_MAX};
 use frames::ErrorCode::ForbiddenOrigin;
@@ -128,8 +128,7 @@ async fn selected(
     client: ClientAddress,
     Params(params): Params<SelectionParams>,
 ) -> Result<Response, Error> {
-    require_own_page(&headers)?;
-    let link = Link::open(&transfers, &owner, client, OWNERS).await?;
+    let link = transfers.link(&headers, &owner, client, OWNERS).await?;
     let wanted = params.wanted()?;
     transfers.auth.require_confirmed(&owner).await?;
     let (selected, link) = blocking(link, |link| Selected::find(link, wanted)).await?;
@@ -154,14 +153,14 @@ async fn team(
     client: ClientAddress,
     Params(params): Params<ExportParams>,
 ) -> Result<Response, Error> {
-    require_own_page(&headers)?;
-    let link = Link::open(
-        &transfers,
-        &admin,
-        client,
-        if params.private { OWNERS } else { ADMINS },
-    )
-    .await?;
+    let link = transfers
+        .link(
+            &headers,
+            &admin,
+            client,
+            if params.private { OWNERS } else { ADMINS },
+        )
+        .await?;
     transfers.auth.require_confirmed(&admin).await?;
     if params.probe {
         return transfers.probe(&admin).await;
@@ -186,8 +185,7 @@ async fn own(
     client: ClientAddress,
     Params(params): Params<ExportParams>,
 ) -> Result<Response, Error> {
-    require_own_page(&headers)?;
-    let link = Link::open(&transfers, &caller, client, EVERYONE).await?;
+    let link = transfers.link(&headers, &caller, client, EVERYONE).await?;
     transfers.auth.require_confirmed(&caller).await?;
     if params.probe {
         return transfers.probe(&caller).await;
@@ -217,9 +215,8 @@ async fn room(
     Path(id): Path<String>,
     Params(params): Params<RoomParams>,
 ) -> Result<Response, Error> {
-    require_own_page(&headers)?;
     let id = path_id(&id, "room")?;
-    let mut link = Link::open(&transfers, &caller, client, EVERYONE).await?;
+    let mut link = transfers.link(&headers, &caller, client, EVERYONE).await?;
     link.room = Some(RoomId(id));
     let user = caller.user.id;
     let reads = transfers.auth.replicas.reads.clone();
@@ -269,6 +266,23 @@ async fn room(
 }
 
 impl Transfers {
+    /// No other website may start an export, which costs much and is in the audit log. A download has no `Origin`.
+    async fn link(
+        &self,
+        headers: &HeaderMap,
+        caller: &Identity,
+        client: ClientAddress,
+        right: Right,
+    ) -> Result<Link, Error> {
+        match headers.get("sec-fetch-site").map(HeaderValue::as_bytes) {
+            Some(b"cross-site" | b"same-site") => Err(Error::new(
+                ForbiddenOrigin,
+                "start the export from the Chatterbox web app",
+            )),
+            _ => Link::open(self, caller, client, right).await,
+        }
+    }
+
     async fn probe(&self, caller: &Identity) -> Result<Response, Error> {
         self.place(caller).await?;
         Ok(StatusCode::NO_CONTENT.into_response())
@@ -334,17 +348,6 @@ async fn blocking<T: Send + 'static>(
     let done = tokio::task::spawn_blocking(move || Ok((work(&link)?, link))).await;
     done.map_err(|_| Error::internal("the export failed"))?
         .map_err(api_error)
-}
-
-/// No other website may start an export, which costs much and is in the audit log. A download has no `Origin`.
-fn require_own_page(headers: &HeaderMap) -> Result<(), Error> {
-    match headers.get("sec-fetch-site").map(HeaderValue::as_bytes) {
-        Some(b"cross-site" | b"same-site") => Err(Error::new(
-            ForbiddenOrigin,
-            "start the export from the Chatterbox web app",
-        )),
-        _ => Ok(()),
-    }
 }
 
 /// Blocks until this export may work.
