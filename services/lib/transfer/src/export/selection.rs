@@ -60,6 +60,7 @@ impl Wanted {
             from_ms: self.from.map_or(0, start_ms),
             before_ms: end.map_or(u64::MAX, start_ms),
             whole_rooms: Vec::new(),
+            conversations: self.conversations,
         })
     }
 
@@ -111,9 +112,7 @@ impl Selected {
         if let Some(id) = wanted.rooms.iter().find(|id| !is_room(id)) {
             return Err(Error::Input(format!("rooms: no room has the id {id}")));
         }
-        if wanted.conversations {
-            selection.whole_rooms.clone_from(&outline.joined_rooms);
-        }
+        selection.whole_rooms.clone_from(&outline.joined_rooms);
         Ok(Self {
             wanted,
             selection,

@@ -11,7 +11,7 @@
 //! Tests: tests/suite/commands/limits.rs, tests/suite/storage/erasure.rs.
 
 use proto::v1::MessageEvent;
-use rusqlite::{Connection, params};
+use rusqlite::params;
 
 use crate::features::messages::commands::Target;
 use crate::features::messages::exported_text::write_out;
@@ -27,29 +27,7 @@ use crate::storage::sql::Sql as _;
 use crate::storage::{event_rows, lookup, losses};
 
 /// The kinds of events that are erased with their message.
-pub(crate) const CHANGES: [i64; 3] = [EDITED, REACTION_ADDED, REACTION_REMOVED];
-
-/// The `eid` and `seq` of a message's events of these kinds whose `seq` is above `after`. A `limit` of -1 means all.
-pub(crate) fn changes_after(
-    connection: &Connection,
-    (room, message): (RoomId, Seq),
-    kinds: &[i64],
-    after: i64,
-    limit: i64,
-) -> rusqlite::Result<Vec<(i64, i64)>> {
-    let mut changes: Vec<(i64, i64)> = Vec::new();
-    for kind in kinds {
-        changes.extend(connection.rows(
-            "SELECT eid, seq FROM events
-             WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
-            params![room, message, kind, after, limit],
-            |row| Ok((row.get::<_, i64>(0)?, row.get::<_, i64>(1)?)),
-        )?);
-    }
-    changes.sort_unstable();
-    changes.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
-    Ok(changes)
-}
+const CHANGES: [i64; 3] = [EDITED, REACTION_ADDED, REACTION_REMOVED];
 
 impl Context<'_> {
     /// Erases a message's text, blocks and stream, and queues its edits and reactions for erasure.
@@ -143,6 +121,7 @@ impl Context<'_> {
         Ok(())
     }
 
+    /// The `eid` and `seq` of a message's changes whose `seq` is above `after`. A `limit` of -1 means all.
     fn changes_after(
         &self,
         room: RoomId,
@@ -154,7 +133,18 @@ impl Context<'_> {
             true => &CHANGES[..],
             false => &CHANGES[..1],
         };
-        changes_after(self.connection, (room, seq), kinds, after, limit)
+        let mut changes: Vec<(i64, i64)> = Vec::new();
+        for kind in kinds {
+            changes.extend(self.connection.rows(
+                "SELECT eid, seq FROM events
+                 WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
+                params![room, seq, kind, after, limit],
+                |row| Ok((row.get::<_, i64>(0)?, row.get::<_, i64>(1)?)),
+            )?);
+        }
+        changes.sort_unstable();
+        changes.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+        Ok(changes)
     }
 
     /// Records the deletion of a text that has no event, such as a reminder or a scheduled message,

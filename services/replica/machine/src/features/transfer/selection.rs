@@ -3,6 +3,7 @@
 //! Must hold: a page does a bounded amount of work. Outside the period, only a binary search reads messages.
 //! Tests: tests/suite/features/retention/hidden_versions.rs.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message as _;
@@ -13,7 +14,6 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
-use crate::features::messages::erasure::{CHANGES, changes_after};
 use crate::features::messages::exported_text::write_out;
 use crate::features::retention::hold_lists::{person_name, room_name};
 use crate::features::settings;
@@ -27,8 +27,6 @@ use crate::storage::{clock, encoded, event_rows, import_runs, lookup, schema};
 
 /// What it costs to find the period in a room, in index entries.
 const ROOM_COST: usize = 200;
-/// The events of one message that are read together. They fit into a response beside a full page.
-const EVENTS_PER_READ: usize = 8;
 
 pub(super) fn outline(
     connection: &Connection,
@@ -44,7 +42,9 @@ pub(super) fn outline(
     for &user in &selection.people {
         let query = "SELECT 1 FROM accounts WHERE id = ?1";
         if connection.exists(query, [to_sql_saturating(user)])? {
-            joined.extend(joined_rooms(connection, UserId(user))?);
+            if selection.conversations {
+                joined.extend(joined_rooms(connection, UserId(user))?);
+            }
             outline.people.push(OutlinePerson {
                 user,
                 name: person_name(connection, UserId(user))?,
@@ -122,6 +122,7 @@ pub(super) fn page(
         slot: request.slot,
         at: request.from.unwrap_or_default(),
         versions: Vec::new(),
+        hidden_names: BTreeMap::new(),
         bytes: 0,
         work: 0,
     };
@@ -148,6 +149,8 @@ struct Page<'a> {
     /// What to read next.
     at: VersionsPosition,
     versions: Vec<Version>,
+    /// Each author of `versions`, with the name from before an erasure if a hold has kept it.
+    hidden_names: BTreeMap<UserId, Option<String>>,
     bytes: usize,
     /// In index entries.
     work: usize,
@@ -264,43 +267,33 @@ impl Page<'_> {
         }
         write_out(self.connection, &mut current)?;
         let is_deleted = matches!(&current.kind, Some(Kind::Message(one)) if one.deleted);
-        let mut current = Some(current).filter(|_| self.at.after == 0);
-        while !self.is_full() {
-            let events = self.next_events(room, message, current.take())?;
-            let Some(&(last, ..)) = events.last() else {
-                return Ok(true);
-            };
-            self.at.after = last;
-            self.work += 10 * events.len();
-            for (seq, stored) in events {
-                self.add_versions(room, message, Seq(seq), stored, is_deleted)?;
-            }
+        if self.at.after == 0 {
+            self.add_versions(room, message, message, Some(current), is_deleted)?;
         }
-        Ok(false)
-    }
-
-    /// The `seq` of the message's next events, each with the event if it still has its row.
-    fn next_events(
-        &self,
-        room: RoomId,
-        message: Seq,
-        first: Option<RoomEvent>,
-    ) -> Result<Vec<(u64, Option<RoomEvent>)>, StorageError> {
-        let (after, limit) = (to_sql_saturating(self.at.after), EVENTS_PER_READ as i64);
-        let hidden = self.connection.rows(
-            "SELECT DISTINCT seq FROM hidden_versions WHERE room = ?1 AND message = ?2 AND seq > ?3
-             ORDER BY seq LIMIT ?4",
-            params![room, message, after, limit],
-            |row| Ok((from_sql(row.get(0)?), None)),
+        // The edits, the reactions and the deletion. Those of a packed message have only hidden versions.
+        let mut statement = self.connection.prepare_cached(
+            "SELECT seq FROM hidden_versions WHERE room = ?1 AND message = ?2 AND seq > ?3
+             UNION SELECT seq FROM events WHERE room = ?1 AND reply_to = ?2 AND kind = 70 AND seq > ?3
+             UNION SELECT seq FROM events WHERE room = ?1 AND reply_to = ?2 AND kind = 72 AND seq > ?3
+             UNION SELECT seq FROM events WHERE room = ?1 AND reply_to = ?2 AND kind = 73 AND seq > ?3
+             ORDER BY 1",
         )?;
-        let mut events = BTreeMap::from_iter(hidden);
-        events.extend(first.map(|event| (event.seq, Some(event))));
-        for (eid, seq) in changes_after(self.connection, (room, message), &CHANGES, after, limit)? {
-            let (_, mut event) = lookup::unerased_event(self.connection, eid)?;
-            write_out(self.connection, &mut event)?;
-            events.insert(from_sql(seq), Some(event));
+        let mut changes =
+            statement.query(params![room, message, to_sql_saturating(self.at.after)])?;
+        while let Some(row) = changes.next()? {
+            if self.is_full() {
+                return Ok(false);
+            }
+            let seq = Seq(from_sql(row.get(0)?));
+            let query = "SELECT eid FROM events WHERE room = ?1 AND seq = ?2";
+            let mut stored = None;
+            if let Some(eid) = self.connection.find_value(query, params![room, seq])? {
+                let (_, event) = lookup::unerased_event(self.connection, eid)?;
+                write_out(self.connection, stored.insert(event))?;
+            }
+            self.add_versions(room, message, seq, stored, is_deleted)?;
         }
-        Ok(events.into_iter().take(EVENTS_PER_READ).collect())
+        Ok(true)
     }
 
     /// Adds the hidden versions of an event, and then the event itself unless it is erased.
@@ -312,6 +305,8 @@ impl Page<'_> {
         stored: Option<RoomEvent>,
         is_deleted: bool,
     ) -> Result<(), StorageError> {
+        self.at.after = seq.0;
+        self.work += 10;
         let hidden = self.connection.rows(
             "SELECT event FROM hidden_versions WHERE room = ?1 AND message = ?2 AND seq = ?3 ORDER BY id",
             params![room, message, seq],
@@ -341,10 +336,12 @@ impl Page<'_> {
             return Ok(());
         }
         let author = UserId(event.author);
-        for room in [RoomId(event.room), RoomId(0)] {
-            if let Some(name) = holds::hidden_name(self.connection, room, author)? {
-                event.author_name = name;
-            }
+        if let Entry::Vacant(new) = self.hidden_names.entry(author) {
+            let name = |room| holds::hidden_name(self.connection, RoomId(room), author);
+            new.insert(name(0)?.or(name(event.room)?));
+        }
+        if let Some(name) = &self.hidden_names[&author] {
+            event.author_name.clone_from(name);
         }
         self.bytes += event.encoded_len();
         self.versions.push(Version {

@@ -261,9 +261,10 @@ fn selects_by_author_room_and_time_across_imports() {
             from_ms: LONG_AGO_MS + 5,
             before_ms: LONG_AGO_MS + 9,
             whole_rooms: Vec::new(),
+            conversations,
         };
         let found = team.transfer(transfer_request::Kind::Selection(selection.clone()));
-        if let (transfer_response::Kind::Outline(outline), true) = (found, conversations) {
+        if let transfer_response::Kind::Outline(outline) = found {
             selection.whole_rooms = outline.joined_rooms;
         }
         team.exported(selection)
