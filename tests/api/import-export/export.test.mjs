@@ -193,6 +193,17 @@ test("a message of the greatest length is split for Mattermost, and comes back w
   assert.deepEqual(await small.owner.texts("general-2"), [LONGEST]);
 });
 
+test("has only paths that Windows can extract, and keeps a file's own name", async (t) => {
+  const small = await Team.start({ t });
+  const name = 'Why <10:30>? "a|b"*.txt';
+  const upload = await small.owner.upload(name, Buffer.from("because"));
+  const { ts } = await small.owner.post(await small.owner.create("aux"), "", { files: [upload] });
+  const { files } = await runExport(small);
+  const inArchive = `files/_aux/${ts}/Why _10_30__ _a_b__.txt`;
+  assert.equal(String(files.get(`data/${inArchive}`)), "because");
+  assert.deepEqual(readBulk(files).texts[0].props.file_names, { [inArchive]: name });
+});
+
 test("is one instant while people write, and has its name only when it is whole", async (t) => {
   const busy = await Team.start({ t });
   const { entries, counts } = largeSlack({ messages: 4_000, rooms: 2, people: 5, fileEvery: 50 });

@@ -341,9 +341,15 @@ impl Team {
 
     fn post(&self, message: &ExportedMessage, summary: &mut Exported) -> Value {
         let (mut attachments, mut missing) = (Vec::new(), Vec::new());
+        let mut props = json!({});
         for file in &message.files {
             match self.paths.get(&file.file) {
-                Some(path) => attachments.push(json!({"path": path})),
+                Some(path) => {
+                    if path.rsplit('/').next() != Some(&file.name) {
+                        props["file_names"][path] = file.name.as_str().into();
+                    }
+                    attachments.push(json!({"path": path}));
+                }
                 None => missing.push(json!({"name": file.name})),
             }
         }
@@ -357,7 +363,6 @@ impl Team {
         summary.counts.reactions += message.reactions.len() as u64;
         summary.counts.files += (attachments.len() + missing.len()) as u64;
         summary.missing_files += missing.len() as u64;
-        let mut props = json!({});
         if !missing.is_empty() {
             props["missing_files"] = missing.into();
         }

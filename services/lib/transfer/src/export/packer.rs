@@ -125,7 +125,9 @@ impl<'a> Packer<'a> {
             return Ok(None);
         };
         let about = found.file.clone().unwrap_or_default();
-        let name = content::file_name::tidy(&about.name);
+        let name = portable(&about.name);
+        // A room, an account or an emoji can be called `aux`.
+        let folder = Vec::from_iter(folder.split('/').map(portable)).join("/");
         let mut path = format!("{folder}/{name}");
         for number in 2.. {
             if self.paths.insert(path.to_lowercase()) {
@@ -164,6 +166,11 @@ impl<'a> Packer<'a> {
         self.manifest.files.push(hashing.listed(path));
         Ok(result)
     }
+}
+
+/// A name that Windows can extract too. Stored names keep these characters, because browsers replace them.
+fn portable(name: &str) -> String {
+    content::file_name::tidy(name).replace(['<', '>', ':', '"', '|', '?', '*'], "_")
 }
 
 /// Drops what is written once the archive is abandoned.
