@@ -204,6 +204,14 @@ test("has only paths that Windows can extract, and keeps a file's own name", asy
   assert.deepEqual(readBulk(files).texts[0].props.file_names, { [inArchive]: name });
 });
 
+test("the HTML page of a room renders its topic like a message", async (t) => {
+  const small = await Team.start({ t });
+  const { id } = await small.owner.create("rota");
+  await small.owner.request({ t: "topic", room: id, topic: "See [the rota](https://a.example/rota)" });
+  const page = String(await small.owner.bytes(`/rooms/${id}/export`));
+  assert.ok(page.includes('See <a href="https://a.example/rota">the rota</a>'), page);
+});
+
 test("is one instant while people write, and has its name only when it is whole", async (t) => {
   const busy = await Team.start({ t });
   const { entries, counts } = largeSlack({ messages: 4_000, rooms: 2, people: 5, fileEvery: 50 });

@@ -81,9 +81,9 @@ pub fn room(
     };
     writeln!(
         out,
-        "{}<p dir=\"auto\">{}</p><p><small>{} {}</small></p>",
+        "{}{}<p><small>{} {}</small></p>",
         head(&title, words.language),
-        escaped(&room.topic),
+        text(&room.topic),
         words.saved,
         shown_time(outline.at_ms)
     )?;
@@ -129,7 +129,7 @@ pub(super) fn head(title: &str, language: &str) -> String {
     )
 }
 
-/// A message's text, in its writing direction.
+/// A message's text or a topic, in its writing direction.
 pub(super) fn text(body: &str) -> String {
     // `auto` goes by the first letter, which is Latin in an Arabic sentence that starts with "API".
     let direction = match is_right_to_left(body) {
