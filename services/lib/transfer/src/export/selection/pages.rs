@@ -183,6 +183,8 @@ fn article(entry: &Entry<'_>, paths: &Paths) -> String {
             format!("message {number}, a reply to {}", entry.reply_to),
         ),
         "sent" => ("", format!("message {number}")),
+        "topic" if entry.author == 0 => ("", "an erasure removed the topic".to_owned()),
+        "topic" if entry.text.is_empty() => ("", "removed the topic".to_owned()),
         "topic" => ("", "set the topic".to_owned()),
         "edited" => ("change", format!("edited message {number}")),
         "replaced" => (

@@ -19,7 +19,7 @@ use crate::features::retention::hold_lists::{person_name, room_name};
 use crate::features::settings;
 use crate::limits;
 use crate::model::error::StorageError;
-use crate::model::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
+use crate::model::ids::{NO_ONE, RoomId, Seq, UserId, from_sql, to_sql_saturating};
 use crate::model::room_kind;
 use crate::shared::holds;
 use crate::storage::sql::Sql as _;
@@ -80,6 +80,19 @@ fn joined_rooms(connection: &Connection, user: UserId) -> Result<Vec<u64>, Stora
         }
     }
     Ok(rooms)
+}
+
+/// The slot from which the account could not write, if it is erased with its messages.
+fn inactive_since_if_erased(
+    connection: &Connection,
+    user: UserId,
+) -> rusqlite::Result<Option<u64>> {
+    connection.find_row(
+        "SELECT a.deactivated_slot FROM erased_accounts x CROSS JOIN accounts a ON a.id = x.user
+         WHERE x.user = ?1 AND x.messages",
+        [user],
+        |row| row.get(0).map(from_sql),
+    )
 }
 
 struct Room {
@@ -177,6 +190,7 @@ impl Page<'_> {
     /// Reads until the page is full, or else moves on to the next room.
     fn read_room(&mut self, room: &Room) -> Result<(), StorageError> {
         self.at.room = room.id.0;
+        self.hidden_names.clear();
         if self.at.last == 0 {
             (self.at.message, self.at.last) = self.span(room)?;
             self.work += ROOM_COST;
@@ -340,8 +354,22 @@ impl Page<'_> {
             let name = |room| holds::hidden_name(self.connection, RoomId(room), author);
             new.insert(name(0)?.or(name(event.room)?));
         }
-        if let Some(name) = &self.hidden_names[&author] {
+        let hidden_name = &self.hidden_names[&author];
+        if let Some(name) = hidden_name {
             event.author_name.clone_from(name);
+        }
+        if matches!(&event.kind, Some(Kind::Topic(set)) if set.topic.is_empty())
+            && let Some(since) = inactive_since_if_erased(self.connection, author)?
+        {
+            if event.slot >= since
+                && !import_runs::contain(self.connection, RoomId(event.room), message)?
+            {
+                // The erasure has cleared the room's topic in the account's name.
+                (event.author, event.author_name) = (NO_ONE.0, String::new());
+            } else if hidden_name.is_none() {
+                // Without a hold, the erasure has emptied all topics of the account.
+                return Ok(());
+            }
         }
         self.bytes += event.encoded_len();
         self.versions.push(Version {

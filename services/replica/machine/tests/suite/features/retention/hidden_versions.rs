@@ -239,6 +239,38 @@ fn keeps_an_erased_name_and_topic_only_for_held_rooms() {
 }
 
 #[test]
+fn does_not_attribute_an_erased_topic_to_its_author() {
+    let cleared_by_erasure = (String::new(), 0);
+    let by_ann = |topic: &str| (topic.to_owned(), ANN);
+    for (is_held, written) in [
+        (true, vec![by_ann("first"), by_ann(""), by_ann("last")]),
+        (false, vec![]),
+    ] {
+        let mut team = Team::new();
+        let room = team.new_room(ANN, "topics", true);
+        for topic in ["first", "", "last"].map(str::to_owned) {
+            team.applied(ANN, Body::SetTopic(SetTopic { room, topic }));
+        }
+        team.applied(OWNER, hold_room(room, is_held));
+        team.applied(ADMIN, erase(ANN, false));
+        team.run_retention();
+        let versions = team.versions(all_time()).remove(0).versions;
+        let topics = versions.into_iter().map(|version| match version.event {
+            Some(RoomEvent {
+                kind: Some(room_event::Kind::Topic(set)),
+                author,
+                ..
+            }) => (set.topic, author),
+            other => panic!("{other:?} is not a topic"),
+        });
+        assert_eq!(
+            Vec::from_iter(topics),
+            [written, vec![cleared_by_erasure.clone()]].concat()
+        );
+    }
+}
+
+#[test]
 fn selects_by_author_room_and_time_across_imports() {
     let mut team = Team::new();
     let direct = team.direct_room(ANN, BEN);
