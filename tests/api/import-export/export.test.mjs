@@ -5,7 +5,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { before, test } from "node:test";
 
-import { writeFolder, writeZip } from "../../support/exports/archive.mjs";
+import { readZip, writeFolder, writeZip } from "../../support/exports/archive.mjs";
 import { attachment, membersOf, readBulk, readManifest } from "../../support/exports/bulk-rules.mjs";
 import { noise, png } from "../../support/exports/contents.mjs";
 import { largeSlack } from "../../support/exports/large.mjs";
@@ -210,6 +210,27 @@ test("the HTML page of a room renders its topic like a message", async (t) => {
   await small.owner.request({ t: "topic", room: id, topic: "See [the rota](https://a.example/rota)" });
   const page = String(await small.owner.bytes(`/rooms/${id}/export`));
   assert.ok(page.includes('See <a href="https://a.example/rota">the rota</a>'), page);
+});
+
+test("--messages exports a selection, and audits it", async () => {
+  const author = await team.signUp();
+  const room = await author.create("inquiry");
+  await author.post(room, "Asked for");
+  await owner.post(await owner.room(room), "An answer");
+  const exported = async (/** @type {string[]} */ ...flags) => {
+    const file = team.path("request.zip");
+    await team.run("export", file, "--messages", "--people", author.id, ...flags).output();
+    const table = String((await readZip(await readFile(file))).get("messages.csv"));
+    return table.match(/Asked for|An answer/g);
+  };
+  assert.deepEqual(await exported(), ["Asked for"]);
+  assert.deepEqual(await exported("--conversations", "--rooms", room.id), ["Asked for", "An answer"]);
+  assert.equal(await exported("--to", "2020-01-31", "--time-zone", "Asia/Tokyo"), null);
+  const details = (await team.audit("messages_selected")).map((entry) => entry.detail);
+  assert.ok(details.includes(`people=${author.id} to=2020-01-31 time_zone=Asia/Tokyo`), String(details));
+  // Without --messages, a selection must not be ignored.
+  for (const flags of [[], ["--private"], ["--json"], ["--room", "general"], ["--language", "de"]])
+    await team.run("export", team.path(), "--people", author.id, ...flags).output(2);
 });
 
 test("is one instant while people write, and has its name only when it is whole", async (t) => {

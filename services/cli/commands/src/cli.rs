@@ -102,7 +102,7 @@ pub(crate) enum Command {
     /// Import a Slack or Mattermost export into a running cluster.
     #[command(subcommand)]
     Import(ImportCommand),
-    /// Export data as a ZIP file in Mattermost's bulk format, or one room as HTML.
+    /// Export data in Mattermost's bulk format, selected messages, or one room as HTML.
     Export(ExportArgs),
     /// Compare the logs and states of all replicas. Exits with 1 if they differ.
     Verify(VerifyArgs),

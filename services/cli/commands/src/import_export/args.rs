@@ -4,6 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use cluster_client::args::ClusterArgs;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ImportCommand {
@@ -104,7 +106,35 @@ pub(crate) struct ExportArgs {
     #[arg(long, conflicts_with = "room")]
     pub(crate) json: bool,
     #[command(flatten)]
+    pub(crate) selection: SelectionArgs,
+    #[command(flatten)]
     pub(crate) cluster: ClusterArgs,
+}
+
+#[derive(Debug, Args)]
+#[group(requires = "messages", conflicts_with_all = ["private", "room", "language", "json"])]
+pub(crate) struct SelectionArgs {
+    /// Export selected messages as HTML and CSV, including private ones and those that a legal hold has kept.
+    #[arg(long)]
+    pub(crate) messages: bool,
+    /// Select these authors [default: everyone].
+    #[arg(long, value_name = "ID,…", value_delimiter = ',')]
+    pub(crate) people: Vec<u64>,
+    /// Also select everyone else's messages in the rooms that these people are or were in.
+    #[arg(long, requires = "people")]
+    pub(crate) conversations: bool,
+    /// Select these rooms [default: all].
+    #[arg(long, value_name = "ID,…", value_delimiter = ',')]
+    pub(crate) rooms: Vec<u64>,
+    /// First selected day, such as 2026-03-01.
+    #[arg(long, value_name = "DAY")]
+    pub(crate) from: Option<Date>,
+    /// Last selected day.
+    #[arg(long, value_name = "DAY")]
+    pub(crate) to: Option<Date>,
+    /// Time zone of these days and of the exported times, such as Europe/Berlin [default: UTC].
+    #[arg(long, value_name = "ZONE", value_parser = TimeZone::get)]
+    pub(crate) time_zone: Option<TimeZone>,
 }
 
 fn network(text: &str) -> Result<String, &'static str> {

@@ -6,15 +6,18 @@ use std::process::ExitCode;
 
 use anyhow::{Context as _, bail, ensure};
 use cluster_client::terminal::Output;
+use jiff::tz::TimeZone;
 use proto::names::Target;
 use proto::v1::{Outline, OutlineRoom, RoomKind};
 use tempfile::NamedTempFile;
 use tokio::task::block_in_place;
-use transfer::export::{self, Team};
+use transfer::export::{self, Selected, Team, Wanted};
 
 use super::args::ExportArgs;
 use super::operator::Operator;
 use super::report::counts;
+
+const CHECKSUM: &str = "Manifest SHA-256 (also recorded in the audit log)";
 
 pub(crate) fn run(args: &ExportArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
     let name = args.file.display();
@@ -60,6 +63,24 @@ fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<(String, Vec
             .with_context(|| format!("cannot write {name}"))?;
         return Ok((format!("Exported the room {wanted} to {name}."), Vec::new()));
     }
+    let selection = &args.selection;
+    if selection.messages {
+        let wanted = Wanted {
+            people: selection.people.clone(),
+            rooms: selection.rooms.clone(),
+            from: selection.from,
+            to: selection.to,
+            time_zone: selection.time_zone.clone().unwrap_or(TimeZone::UTC),
+            conversations: selection.conversations,
+        };
+        let selected = Selected::find(&cluster, wanted)?;
+        selected.record(&cluster)?;
+        let (hash, lost) = selected.write(&cluster, &mut out)?;
+        return Ok((
+            format!("Exported the selected messages to {name}.\n{CHECKSUM}: {hash}"),
+            lost,
+        ));
+    }
     let exported = Team::begin(&cluster, args.private)?.write(&cluster, &mut out)?;
     let hint = if args.private {
         ""
@@ -73,7 +94,7 @@ fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<(String, Vec
     let text = match args.json {
         true => serde_json::to_string(&exported)?,
         false => format!(
-            "{name} contains {}.{missing}{hint}\nManifest SHA-256 (also recorded in the audit log): {}",
+            "{name} contains {}.{missing}{hint}\n{CHECKSUM}: {}",
             counts(exported.counts),
             exported.manifest_sha256
         ),

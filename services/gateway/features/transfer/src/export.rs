@@ -141,7 +141,7 @@ async fn selected(
     };
     transfers
         .download(&owner, link, ZIP, begin, |selected, link, out| {
-            selected.write(link, out)
+            selected.write(link, out).map(drop)
         })
         .await
 }

@@ -125,12 +125,19 @@ impl Selected {
         cluster::record(cluster, Kind::Select, &self.wanted.detail())
     }
 
-    pub fn write(&self, cluster: &dyn Cluster, out: &mut dyn Write) -> Result<(), Error> {
+    /// Returns the hash of the manifest, and the paths of the files whose content the cluster has lost.
+    pub fn write(
+        &self,
+        cluster: &dyn Cluster,
+        out: &mut dyn Write,
+    ) -> Result<(String, Vec<String>), Error> {
+        let mut lost = Vec::new();
         let packer = Packer::new(cluster, &self.outline, out);
         let packed = packer.pack(Kind::ExportSelection, |packer| {
             let mut pages = Pages::default();
             self.each(cluster, |entry| pages.add(packer, entry))?;
             let paths = pages.finish(packer, self)?;
+            lost = std::mem::take(&mut packer.lost);
             packer.text("messages.csv", |out| {
                 let mut out = std::io::BufWriter::new(out);
                 out.write_all(COLUMNS.as_bytes())?;
@@ -140,7 +147,7 @@ impl Selected {
                 Ok(out.flush()?)
             })
         });
-        packed.map(drop)
+        Ok((packed?, lost))
     }
 
     fn each(
