@@ -269,6 +269,9 @@ pub const PURGE_EXAMINED_MAX: i64 = 20_000;
 /// Messages that are examined for one page of an export.
 pub const EXPORTED_MESSAGES_MAX: usize = 1000;
 
+/// The latest renames of a room that an export of selected messages lists.
+pub const EXPORTED_RENAMES_MAX: i64 = 100;
+
 /// Index entries that are scanned for one page of an export of one account's messages: some
 /// milliseconds.
 pub const EXPORT_SEARCHED_MAX: usize = 50_000;

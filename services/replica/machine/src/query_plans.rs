@@ -329,6 +329,11 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "an export reads the topics of a room once",
     ),
     (
+        "INDEXED BY renames_by_room",
+        "(room=?)",
+        "takes the last EXPORTED_RENAMES_MAX rows",
+    ),
+    (
         "SELECT 1 FROM room_retention",
         "SCAN room_retention",
         "up to the first room with a time, past those that are only on hold",

@@ -5,6 +5,7 @@
 mod entry;
 mod pages;
 
+use std::collections::HashSet;
 use std::io::Write;
 
 use content::csv::{quoted, text};
@@ -155,7 +156,7 @@ impl Selected {
         cluster: &dyn Cluster,
         mut take: impl FnMut(&Entry<'_>) -> Result<(), Error>,
     ) -> Result<(), Error> {
-        let (mut from, mut previous) = (None, None);
+        let (mut from, mut previous, mut noted) = (None, None, HashSet::new());
         loop {
             let request = VersionsRequest {
                 selection: Some(self.selection.clone()),
@@ -165,6 +166,11 @@ impl Selected {
             let Response::Versions(page) = cluster.read(Request::Versions(request))? else {
                 return Err(Error::wrong_answer());
             };
+            for note in &page.notes {
+                if noted.insert((page.room, note.clone())) {
+                    take(&Entry::note(&page, note, &self.wanted.time_zone))?;
+                }
+            }
             for version in &page.versions {
                 let event = version.event.as_ref().ok_or_else(Error::wrong_answer)?;
                 let id = Some((page.room, version.message, event.seq));
@@ -203,7 +209,7 @@ fn row(entry: &Entry<'_>, paths: &Paths) -> String {
     let cells = [
         entry.room.room.to_string(),
         text(&entry.room.room_name),
-        entry.message.to_string(),
+        number(entry.message),
         number(entry.reply_to),
         entry.event.to_owned(),
         entry.time.strftime("%Y-%m-%dT%H:%M:%S%.3f%:z").to_string(),

@@ -9,5 +9,6 @@ mod packing;
 mod purges;
 mod queries;
 mod releases;
+pub(crate) mod removals;
 pub(crate) mod rows;
 mod traces;

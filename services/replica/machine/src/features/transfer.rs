@@ -6,6 +6,7 @@ mod corrections;
 mod entries;
 mod local_changes;
 mod messages;
+mod notes;
 mod outline;
 mod queries;
 mod selection;

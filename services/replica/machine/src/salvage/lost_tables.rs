@@ -33,7 +33,7 @@ const SAFE: [(&str, Repair); 15] = [
          group_members hidden_rooms hooks hourly_counts huddles imported_names imported_runs jobs last_activity
          latest_user_events link_preview_jobs link_previews losses mail_addresses mention_blocks mentions
          message_calls notification_keywords notification_preferences notification_settings outgoing_hooks
-         packing password_links push_subscriptions reactions recent_answers reminder_subjects reminders
+         packing password_links push_subscriptions reactions recent_answers reminder_subjects reminders removals
          removed_messages room_managers saved_messages scheduled_messages searched_names sidebar_sections streams
          thread_markers tickets time_breaks token_uses used_nonces views watched",
         Repair::Sql(""),

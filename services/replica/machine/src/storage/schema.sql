@@ -629,8 +629,10 @@ CREATE INDEX events_by_target ON events (room, reply_to, kind, seq) WHERE reply_
 -- Messages that are not deleted, with everything that the unread count needs (read_markers.rs).
 CREATE INDEX messages_by_room ON events (room, seq, author) WHERE kind = 1 AND deleted = 0;
 
--- The topics of a room, for exports (transfer/selection.rs).
+-- The topics and the names of a room, for exports (transfer/selection.rs, transfer/notes.rs).
 CREATE INDEX topics_by_room ON events (room, seq, author) WHERE kind = 41;
+
+CREATE INDEX renames_by_room ON events (room, seq) WHERE kind = 40;
 
 -- Who replied to a message (threads.rs).
 CREATE INDEX replies_by_author ON events (room, reply_to, author)
@@ -997,6 +999,16 @@ CREATE TABLE hold_release (
     id    INTEGER PRIMARY KEY CHECK (id = 1),
     after INTEGER NOT NULL -- the versions up to this id are examined
 ) STRICT;
+
+-- Who deleted a room or erased an account (retention/removals.rs). Filled from batch version 15 on.
+CREATE TABLE removals (
+    room   INTEGER NOT NULL, -- 0 for an account
+    user   INTEGER NOT NULL, -- 0 for a room
+    slot   INTEGER NOT NULL,
+    author INTEGER NOT NULL,
+    at_ms  INTEGER NOT NULL,
+    PRIMARY KEY (room, user, slot)
+) STRICT, WITHOUT ROWID;
 
 -- Erased accounts whose rooms are still being deleted (retention/purges.rs).
 CREATE TABLE room_purges (

@@ -62,10 +62,14 @@ test("a hold on a person keeps an erased account's deleted room for the owner's 
   });
   const path = `files/${file}/plan #1.txt`;
   const rows = String(zip.get("messages.csv")).split("\r\n");
-  assert.ok(rows[1].endsWith(`"${ann.name}","true","'=1+1 <b>first</b>","","${path}"`), rows[1]);
-  assert.match(rows[2], /"edited",.*"true","second"/);
+  assert.match(rows[1], new RegExp(`"","","room_deleted",[^,]*,"${owner.id}","${owner.name}"`));
+  assert.ok(rows[2].endsWith(`"${ann.name}","true","'=1+1 <b>first</b>","","${path}"`), rows[2]);
+  assert.match(rows[3], /"edited",.*"true","second"/);
   assert.equal(String(zip.get(path)), "the plan");
-  assert.match(String(zip.get(`rooms/${room.id}-1.html`)), /&lt;b&gt;first.*plan%20%231%2Etxt.*second/s);
+  assert.match(
+    String(zip.get(`rooms/${room.id}-1.html`)),
+    /deleted the room.*&lt;b&gt;first.*plan%20%231%2Etxt.*second/s,
+  );
   const sha256 = (name) => createHash("sha256").update(zip.get(name)).digest("hex");
   const { files } = JSON.parse(zip.get("manifest.json"));
   assert.deepEqual(column(files, "sha256"), column(files, "path").map(sha256));

@@ -1,11 +1,11 @@
-//! One version of a message, as both the pages and the table show it.
+//! One version of a message, or a note about its room or author, as both the pages and the table show it.
 
 use std::collections::HashMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use proto::v1::room_event::Kind;
-use proto::v1::{File, MissingFile, RoomEvent, Version, Versions};
+use proto::v1::{ExportNote, File, MissingFile, RoomEvent, Version, Versions, export_note};
 
 /// The path of each file in the export, by its id. `None` if its content is gone.
 pub(super) type Paths = HashMap<u64, Option<String>>;
@@ -35,20 +35,12 @@ impl<'a> Entry<'a> {
         is_replacement: bool,
         zone: &TimeZone,
     ) -> Self {
-        let time = Timestamp::from_millisecond(event.timestamp_ms.cast_signed());
         let mut entry = Self {
-            room,
             message: version.message,
-            reply_to: 0,
-            event: "deleted",
-            time: time.unwrap_or_default().to_zoned_datetime(zone.clone()),
             author: event.author,
             author_name: event.author_name.clone(),
             hidden: version.hidden,
-            text: "",
-            blocks: "",
-            attached: &[],
-            missing: &[],
+            ..Self::at(room, event.timestamp_ms, zone)
         };
         match &event.kind {
             Some(Kind::Message(message)) => {
@@ -75,6 +67,38 @@ impl<'a> Entry<'a> {
             entry.event = "replaced";
         }
         entry
+    }
+
+    pub(super) fn note(room: &'a Versions, note: &'a ExportNote, zone: &TimeZone) -> Self {
+        Self {
+            event: match note.kind() {
+                export_note::Kind::RoomNamed | export_note::Kind::Unspecified => "room_named",
+                export_note::Kind::RoomDeleted => "room_deleted",
+                export_note::Kind::AccountErased => "account_erased",
+            },
+            author: note.author,
+            author_name: note.author_name.clone(),
+            text: &note.name,
+            ..Self::at(room, note.at_ms, zone)
+        }
+    }
+
+    fn at(room: &'a Versions, at_ms: u64, zone: &TimeZone) -> Self {
+        let time = Timestamp::from_millisecond(at_ms.cast_signed());
+        Self {
+            room,
+            message: 0,
+            reply_to: 0,
+            event: "deleted",
+            time: time.unwrap_or_default().to_zoned_datetime(zone.clone()),
+            author: 0,
+            author_name: String::new(),
+            hidden: false,
+            text: "",
+            blocks: "",
+            attached: &[],
+            missing: &[],
+        }
     }
 
     /// The name of each file, with its path if the export contains it.

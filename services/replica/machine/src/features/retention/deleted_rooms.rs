@@ -11,6 +11,7 @@ use rusqlite::{Connection, params};
 
 use crate::features::audit;
 use crate::features::retention::commands::Portion;
+use crate::features::retention::removals::Removed;
 use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::{CommandError, StorageError};
@@ -58,6 +59,7 @@ impl Context<'_> {
             _ => String::new(),
         };
         self.mark_deleted(room)?;
+        self.record_removal(author, Removed::Room(room))?;
         if self.cache.is_member(self.connection, room, author)? {
             self.leave_deleted_room(room, author)?;
         }

@@ -10,6 +10,7 @@ use rusqlite::{Connection, params};
 use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::audit;
+use crate::features::retention::removals::Removed;
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{FileId, RoomId, UserId, from_sql, to_sql};
@@ -104,6 +105,7 @@ impl Context<'_> {
             _ if rooms => {}
             _ => return Ok(Answer::done()),
         }
+        self.record_removal(author, Removed::Account(user))?;
         let mut erased = audit::about(user);
         if rooms {
             self.start_purge(user)?;

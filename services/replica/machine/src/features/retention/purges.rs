@@ -6,6 +6,7 @@
 
 use rusqlite::{Connection, params};
 
+use crate::features::retention::removals::Removed;
 use crate::limits;
 use crate::model::error::CommandError;
 use crate::model::ids::{FileId, RoomId, UserId, from_sql, to_sql};
@@ -77,6 +78,7 @@ impl Context<'_> {
             ],
             |row| Ok(RoomId(from_sql(row.get(0)?))),
         )?;
+        let erasures = Removed::Account(user).by(self.connection)?;
         let mut held = None;
         let is_account_held = holds::stops_erasure(self.connection, self.rules, user)?;
         for room in &rooms {
@@ -90,6 +92,9 @@ impl Context<'_> {
                 self.note_erased_names(user)?;
             }
             self.mark_deleted(*room)?;
+            if let Some((author, _)) = erasures.first() {
+                self.record_removal(*author, Removed::Room(*room))?;
+            }
             // The room may have been a default room, so gateways must reload the settings.
             self.team_changes.settings = true;
         }

@@ -17,6 +17,7 @@ use rusqlite::{Connection, params};
 use crate::features::messages::exported_text::write_out;
 use crate::features::retention::hold_lists::{person_name, room_name};
 use crate::features::settings;
+use crate::features::transfer::notes;
 use crate::limits;
 use crate::model::error::StorageError;
 use crate::model::ids::{NO_ONE, RoomId, Seq, UserId, from_sql, to_sql_saturating};
@@ -142,6 +143,10 @@ pub(super) fn page(
     while let Some(room) = page.next_room()? {
         page.read_room(&room)?;
         if page.is_full() || !page.versions.is_empty() {
+            let notes = match page.versions.is_empty() {
+                true => Vec::new(),
+                false => notes::read(connection, room.id, page.hidden_names.into_keys())?,
+            };
             return Ok(Versions {
                 room: room.id.0,
                 room_name: room_name(connection, room.id)?,
@@ -149,6 +154,7 @@ pub(super) fn page(
                 room_deleted: room.is_deleted,
                 versions: page.versions,
                 next: Some(page.at),
+                notes,
             });
         }
     }

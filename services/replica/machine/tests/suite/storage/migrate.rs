@@ -141,6 +141,7 @@ const FORMAT_26: &str = "
     DROP TABLE clock; DROP TABLE clock_corrections; DROP TABLE time_breaks; DROP TABLE restores;
     DROP TABLE invitation_parents; DROP TABLE confirmations; DROP TABLE losses; DROP TABLE fingerprints;
     DROP TABLE hidden_versions; DROP TABLE hold_release; DROP INDEX topics_by_room;
+    DROP TABLE removals; DROP INDEX renames_by_room;
     CREATE TABLE producer_sessions (id INTEGER PRIMARY KEY, author INTEGER NOT NULL,
       last_seq INTEGER NOT NULL) STRICT;
     CREATE INDEX producer_sessions_by_author ON producer_sessions (author, id);

@@ -271,6 +271,39 @@ fn does_not_attribute_an_erased_topic_to_its_author() {
 }
 
 #[test]
+fn says_who_named_or_deleted_a_room_and_erased_an_author() {
+    use export_note::Kind::{AccountErased, RoomDeleted, RoomNamed};
+    for is_purged in [false, true] {
+        let mut team = Team::new();
+        let (room, ..) = write_evidence(&mut team);
+        team.applied(OWNER, hold_room(room, true));
+        for (author, name) in [(ANN, "schemes"), (OWNER, "ideas")] {
+            let name = name.to_owned();
+            team.applied(author, Body::RenameRoom(RenameRoom { room, name }));
+        }
+        team.applied(ADMIN, erase(ANN, is_purged));
+        team.run_retention();
+        if !is_purged {
+            let name = "ideas".to_owned();
+            team.applied(OWNER, Body::DeleteRoom(DeleteRoom { room, name }));
+        }
+        let notes = team.versions(all_time()).remove(0).notes;
+        let found = notes
+            .iter()
+            .map(|note| (note.kind(), note.author, &*note.name));
+        let expected = [
+            (RoomNamed, ANN, "plans"),
+            (RoomNamed, ANN, "schemes"),
+            (RoomNamed, OWNER, "ideas"),
+            (AccountErased, ADMIN, "Ann"),
+            (RoomDeleted, if is_purged { ADMIN } else { OWNER }, ""),
+        ];
+        assert_eq!(Vec::from_iter(found), expected);
+        assert_eq!(notes[0].author_name, "Ann");
+    }
+}
+
+#[test]
 fn selects_by_author_room_and_time_across_imports() {
     let mut team = Team::new();
     let direct = team.direct_room(ANN, BEN);
