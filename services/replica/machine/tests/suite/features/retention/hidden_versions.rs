@@ -139,6 +139,28 @@ fn a_person_hold_keeps_only_their_own_words_in_a_room_that_they_left_before() {
 }
 
 #[test]
+fn lifting_a_hold_deletes_nothing_that_another_hold_covers() {
+    let holds: [fn(bool) -> Body; 3] = [
+        |hold| hold_room(GENERAL, hold),
+        |hold| hold_person(ANN, hold),
+        |hold| hold_person(BEN, hold),
+    ];
+    for (lifted, staying) in [(0, 1), (0, 2), (1, 0), (1, 2)] {
+        let mut team = Team::new();
+        let seq = team.say(ANN, GENERAL, "text", 0);
+        for hold in [lifted, staying] {
+            team.applied(OWNER, holds[hold](true));
+        }
+        team.applied(ANN, deletion(GENERAL, seq));
+        for (hold, versions) in [(lifted, 2), (staying, 0)] {
+            team.applied(OWNER, holds[hold](false));
+            team.run_retention();
+            assert_eq!(team.kept(GENERAL).len(), versions, "{lifted}, {staying}");
+        }
+    }
+}
+
+#[test]
 fn keeps_every_update_of_a_bot_while_they_are_erased_in_steps() {
     let mut team = Team::new();
     let bot = team.new_bot("Status", &[GENERAL]);
