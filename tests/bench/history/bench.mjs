@@ -41,6 +41,17 @@ async function search({ cluster, history, searchers }) {
   };
 }
 
+/** Exports 31 days of the busiest writer, from the middle of the history. @type {(team: Team) => Promise<Column>} */
+async function exportMonth({ history, owner }) {
+  const day = (days) => new Date(history.startMs + HISTORY_MS / 2 + days * DAY_MS).toISOString().slice(0, 10);
+  const url = `/export/messages?people=${(await owner.person("person0")).id}&from=${day(0)}&to=${day(30)}`;
+  await owner.ok("POST", "/me/confirm", { password: PASSWORD });
+  return {
+    "exporting one person's month, s": await secondsOf(() => owner.bytes(url)),
+    "the same with their conversations, s": await secondsOf(() => owner.bytes(`${url}&conversations=true`)),
+  };
+}
+
 /** @type {(team: Team) => Promise<Column>} */
 async function newReplica({ cluster, history, owner }) {
   const data = path.join(cluster.data, "standby");
@@ -165,7 +176,7 @@ async function measure(program, folder, messages) {
     await untilIdle(cluster, 3);
     const column = {};
     for (const name of DATABASES) column[`\`${name}\`, MB`] = diskBytes(cluster, [name]) / 1e6;
-    for (const step of [search, newReplica, backUpAndRestore, retention]) {
+    for (const step of [search, exportMonth, newReplica, backUpAndRestore, retention]) {
       const figures = await step({ cluster, history, owner, searchers });
       console.log(figures);
       Object.assign(column, figures);
