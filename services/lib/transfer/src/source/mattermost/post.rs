@@ -85,7 +85,7 @@ impl Reader<'_> {
             .map(|file| string(file, "path"))
         {
             files.push(Attachment {
-                name: tidy(path),
+                name: tidy(props["file_names"][path].as_str().unwrap_or(path)),
                 content: self.content(path)?,
                 is_embedded: false,
             });
