@@ -1,14 +1,12 @@
 // Shows outside the settings that notifications are paused, and resumes them.
 
-import { changeNotifications, notifications } from "../../core/http/notifications.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { newCid } from "../../core/store/session.ts";
 import { attempt } from "../../ui/attempt.ts";
 import { shortDate } from "../../ui/dates.ts";
 import { BellOffIcon } from "../../ui/icons.tsx";
 import { MenuItem } from "../../ui/menu.tsx";
 import { useIsBefore } from "../../ui/use-clock.ts";
-import { preferences } from "./preferences.ts";
+import { changePreferences, preferences } from "./preferences.ts";
 import "./notifications.css";
 
 /** The API accepts later times than `Date` does. */
@@ -38,14 +36,9 @@ export function ResumeItem() {
       icon={BellOffIcon}
       class="menu-resume"
       testid="resume-notifications"
-      run={() => void attempt(resume())}
+      run={() => void attempt(changePreferences((stored) => ({ ...stored, paused_until_ms: 0 })))}
     >
       <small>{text}</small> {allWords.value.notifications.resume}
     </MenuItem>
   );
-}
-
-async function resume(): Promise<void> {
-  const stored = (await notifications()).preferences;
-  await changeNotifications({ cid: newCid(), preferences: { ...stored, paused_until_ms: 0 } });
 }

@@ -3,8 +3,9 @@
 import { signal } from "@preact/signals";
 
 import type { NotificationPreferences } from "../../generated/api.ts";
-import { notifications } from "../../core/http/notifications.ts";
+import { changeNotifications, notifications } from "../../core/http/notifications.ts";
 import { Loader } from "../../core/store/loader.ts";
+import { newCid } from "../../core/store/session.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import { reportLanguage } from "./report-language.ts";
 
@@ -18,6 +19,15 @@ export async function currentPreferences(): Promise<NotificationPreferences> {
   await loading;
   const none = { paused_until_ms: 0, quiet_from: 0, quiet_until: 0, time_zone: "" };
   return preferences.peek() ?? { ...none, keywords: [], hide_text: false };
+}
+
+/** The request replaces all preferences, so `change` gets the server's: this device may have missed a change. */
+export async function changePreferences(
+  change: (stored: NotificationPreferences) => NotificationPreferences,
+): Promise<void> {
+  const changed = change((await notifications()).preferences);
+  await changeNotifications({ cid: newCid(), preferences: changed });
+  preferences.value = changed;
 }
 
 export function followPreferences({ engine, retries }: Workspace, until: AbortSignal): void {

@@ -1,83 +1,40 @@
 // The section of the settings with what notifies the user, on this device and in general.
 
-import { useSignal, useSignalEffect } from "@preact/signals";
-import { useContext, useEffect, useState } from "preact/hooks";
+import { useSignal } from "@preact/signals";
 
-import type { NotificationPreferences, NotificationsAnswer } from "../../generated/api.ts";
-import {
-  changeNotifications,
-  notifications,
-  removeEmail,
-  setEmail,
-} from "../../core/http/notifications.ts";
+import type { NotificationPreferences } from "../../generated/api.ts";
+import { notifications, removeEmail, setEmail } from "../../core/http/notifications.ts";
 import { language } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { settingsWords } from "../../core/i18n/settings/words.ts";
 import { type Ability, ability, askPermission, turnOff, turnOn } from "./device.ts";
-import { preferences as latest } from "./preferences.ts";
+import { changePreferences, preferences as latest } from "./preferences.ts";
+import { type Edits, type Fields, fieldsOf, minutes, withEdits } from "./preferences-form.ts";
 import { TestNotification } from "./test-notification.tsx";
 import { playSound } from "./sound.ts";
 import { confirmFirst } from "../sign-in/confirmation.ts";
-import { newCid } from "../../core/store/session.ts";
-import { withAsciiSeparators } from "../../core/text/separators.ts";
-import { announce } from "../../ui/announcer.tsx";
 import { SubmitButton } from "../../ui/buttons.tsx";
 import { entered, Field } from "../../ui/field.tsx";
 import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Failure } from "../../ui/failure.tsx";
 import { PauseButtons } from "./pause-buttons.tsx";
-import { UnsavedForms, useUnsaved } from "../../ui/unsaved.ts";
-import { useRequest } from "../../ui/use-request.ts";
-
-/** Offered until the user has quiet hours, because an empty field for a time looks broken. */
-const USUAL_QUIET = ["22:00", "07:00"];
+import { useUnsaved, useUnsavedWhile } from "../../ui/unsaved.ts";
+import { useLoaded, useRequest } from "../../ui/use-request.ts";
 
 export function NotificationSettings() {
   const text = allWords.value.notifications;
-  const found = useSignal<NotificationPreferences | undefined>(undefined);
-  const mail = useSignal<Pick<NotificationsAnswer, "email" | "can_mail">>({ can_mail: false });
-  const { failure, send } = useRequest();
-  useEffect(() => {
-    void send(notifications, (answer) => {
-      found.value = answer.preferences;
-      mail.value = answer;
-    });
-  }, []);
-  const { forms } = useContext(UnsavedForms);
-  /** Increased to fill the form again. */
-  const fills = useSignal(0);
-  // Without this, saving would undo what the user has changed on another device meanwhile.
-  useSignalEffect(() => {
-    const [shown, changed] = [found.peek(), latest.value];
-    if (shown === undefined || changed === undefined) return;
-    const isEdited = [...forms].some((isChanged) => isChanged());
-    if (!isEdited && fieldsOf(shown) !== fieldsOf(changed)) fills.value = fills.peek() + 1;
-    found.value = changed;
-  });
-  const save: PreferencesProps["save"] = (preferences, then) =>
-    void send(
-      () => changeNotifications({ cid: newCid(), preferences }),
-      () => {
-        found.value = preferences;
-        latest.value = preferences;
-        then?.();
-        tell(allWords.value.people.account.saved);
-      },
-    );
+  const { found, failure } = useLoaded(notifications);
+  const stored = latest.value ?? found.value?.preferences;
   return (
     <>
       <p class="hint">{text.what}</p>
       <Device />
-      {found.value !== undefined && <Preferences key={fills.value} preferences={found.value} save={save} />}
-      {mail.value.can_mail && <Email address={mail.value.email} />}
+      {stored !== undefined && <Preferences stored={stored} />}
+      {found.value?.can_mail && <Email address={found.value.email} />}
       <Failure of={failure} />
     </>
   );
-}
-
-function fieldsOf({ quiet_from, quiet_until, keywords, hide_text }: NotificationPreferences): string {
-  return JSON.stringify([quiet_from, quiet_until, keywords, hide_text]);
 }
 
 function Device() {
@@ -139,76 +96,95 @@ function Device() {
   );
 }
 
-interface PreferencesProps {
-  preferences: NotificationPreferences;
-  /** `then` is called once they are saved. */
-  save(preferences: NotificationPreferences, then?: () => void): void;
-}
-
-function Preferences({ preferences, save }: PreferencesProps) {
+function Preferences({ stored }: { stored: NotificationPreferences }) {
   const text = allWords.value.notifications;
-  const { form, saved } = useUnsaved();
-  const had_quiet = preferences.quiet_from !== preferences.quiet_until;
-  const has_quiet = useSignal(had_quiet);
-  const quiet_failure = useSignal<string | undefined>(undefined);
+  const { failure, send, refuse } = useRequest();
+  const edits = useSignal<Edits>({});
+  const shown = fieldsOf(stored, edits.value);
+  const unedited = fieldsOf(stored);
+  useUnsavedWhile(JSON.stringify(shown) !== JSON.stringify(unedited));
+  const edit = <Name extends keyof Fields>(name: Name, value: Fields[Name]) => {
+    const { [name]: _, ...others } = edits.value;
+    edits.value = value === unedited[name] && name !== "hasQuiet" ? others : { ...others, [name]: value };
+  };
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  const keepsHours = unedited.hasQuiet && (edits.value.hasQuiet ?? edits.value.from ?? edits.value.until) === undefined;
+  const isElsewhere = keepsHours && stored.time_zone !== timeZone;
+  const tellSaved = () => tell(allWords.value.people.account.saved);
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    const [quiet_from = 0, quiet_until = 0] = has_quiet.value ? ["from", "until"].map((name) => minutes(entered(event, name))) : [];
-    quiet_failure.value = has_quiet.value && quiet_from === quiet_until ? settingsWords.value.quietEmpty : undefined;
-    if (quiet_failure.value !== undefined) return announce(quiet_failure.value);
-    const changed = {
-      ...preferences,
-      quiet_from,
-      quiet_until,
-      time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
-      keywords: withAsciiSeparators(entered(event, "keywords"))
-        .split(",")
-        .map((word) => word.trim())
-        .filter(Boolean),
-      hide_text: entered(event, "hide") !== "",
-    };
-    save(changed, saved);
+    if (shown.hasQuiet && minutes(shown.from) === minutes(shown.until)) return refuse(settingsWords.value.quietEmpty);
+    const sent = edits.value;
+    void send(
+      () => changePreferences((current) => withEdits(current, sent, timeZone)),
+      () => {
+        if (edits.value === sent) edits.value = {};
+        tellSaved();
+      },
+    );
   };
-  // Fixed at first, because another default would replace a time that the user has not touched.
-  const [[from, until]] = useState(() => (had_quiet ? [preferences.quiet_from, preferences.quiet_until].map(clock) : USUAL_QUIET));
+  const time = (name: "from" | "until", label: string) => (
+    <input
+      class="field"
+      type="time"
+      data-testid={`quiet-${name}`}
+      aria-label={label}
+      value={shown[name]}
+      onInput={({ currentTarget }) => edit(name, currentTarget.value)}
+    />
+  );
   return (
-    <form ref={form} class="dialog-part" noValidate onSubmit={submit}>
+    <form class="dialog-part" noValidate onSubmit={submit}>
       <PauseButtons
-        until_ms={preferences.paused_until_ms}
+        until_ms={stored.paused_until_ms}
         label={text.pause}
         testid="notifications-pause"
-        pause={(paused_until_ms) => save({ ...preferences, paused_until_ms })}
+        pause={(paused_until_ms) =>
+          void send(() => changePreferences((current) => ({ ...current, paused_until_ms })), tellSaved)
+        }
       />
       <label class="choice">
         <input
           type="checkbox"
           data-testid="quiet-hours"
-          checked={has_quiet.value}
-          onChange={({ currentTarget }) => {
-            has_quiet.value = currentTarget.checked;
-          }}
+          checked={shown.hasQuiet}
+          onChange={({ currentTarget }) => edit("hasQuiet", currentTarget.checked)}
         />
         {text.quiet}
       </label>
-      {has_quiet.value && (
+      {shown.hasQuiet && (
         <div class="pause">
-          <input class="field" type="time" name="from" data-testid="quiet-from" aria-label={text.quietFrom} defaultValue={from} />
-          –
-          <input class="field" type="time" name="until" data-testid="quiet-until" aria-label={text.quietUntil} defaultValue={until} />
+          {time("from", text.quietFrom)}–{time("until", text.quietUntil)}
         </div>
       )}
-      <Failure of={quiet_failure} />
+      {isElsewhere && (
+        <label class="choice">
+          <input
+            type="checkbox"
+            data-testid="quiet-zone"
+            checked={shown.movesZone}
+            onChange={({ currentTarget }) => edit("movesZone", currentTarget.checked)}
+          />
+          {text.quietZone(stored.time_zone || "UTC")}
+        </label>
+      )}
       <Field
         label={text.keywords}
         testid="notification-keywords"
-        name="keywords"
         placeholder={text.keywordsExample}
-        defaultValue={preferences.keywords.join(", ")}
+        value={shown.keywords}
+        onInput={({ currentTarget }) => edit("keywords", currentTarget.value)}
       />
       <label class="choice">
-        <input type="checkbox" name="hide" data-testid="notification-hide" defaultChecked={preferences.hide_text} />
+        <input
+          type="checkbox"
+          data-testid="notification-hide"
+          checked={shown.hidesText}
+          onChange={({ currentTarget }) => edit("hidesText", currentTarget.checked)}
+        />
         {text.hide}
       </label>
+      <Failure of={failure} />
       <div class="settings-actions">
         <button type="submit" class="button button-primary" data-testid="notifications-save">
           {allWords.value.people.account.save}
@@ -269,15 +245,4 @@ function Email({ address }: { address: string | undefined }) {
       </SubmitButton>
     </form>
   );
-}
-
-/** Of a time such as 22:30; without one, 0. */
-function minutes(time: string): number {
-  const [hour = 0, minute = 0] = time.split(":").map(Number);
-  return hour * 60 + minute;
-}
-
-function clock(minute: number): string {
-  const two = (number: number) => String(number).padStart(2, "0");
-  return `${two(Math.floor(minute / 60))}:${two(minute % 60)}`;
 }
