@@ -14,6 +14,7 @@ import { session } from "../core/store/session.ts";
 import { followTeam } from "../core/store/team.ts";
 import { zoneOffset } from "../ui/dates.ts";
 import { watchShared } from "../features/installed-app/shared.ts";
+import { followRoomNames } from "../features/mentions/follow-room-names.ts";
 import { watchMentions } from "../features/mentions/watch.ts";
 import { askForConfirmations } from "../features/sign-in/confirmations.tsx";
 import { reportProviderReturn } from "../features/sign-in/provider-return.ts";
@@ -40,6 +41,7 @@ export function afterStart(): void {
   followBlocked();
   followKeyboard();
   followEmoji();
+  followRoomNames();
   saveFirstZone();
   watchTyping();
   watchPaste();

@@ -18,19 +18,24 @@ export interface Names {
   /** The user's rooms. */
   rooms: NameIndex;
   groups?: NameIndex;
+  /** Knows other rooms and former names, and is asked first. `isPublic`: the name cannot mean a private room. */
+  findRoom?(name: string, isPublic: boolean): { room: RoomId; name: string } | undefined;
 }
 
 export type Part =
   | { kind: "text"; text: string }
   /** `user` is undefined for `@room`, `@here` and their likes, and for a group. */
   | { kind: "person"; text: string; user: UserId | undefined; group?: number }
-  | { kind: "room"; text: string; room: RoomId };
+  /** `name`: the current one, if `findRoom` has found the room. */
+  | { kind: "room"; text: string; room: RoomId; name?: string };
 
 /** `@room` mentions all members of the room. */
 const ROOM_MENTION = "room";
 
 /** The words that call several members, but not in `@all-hands`. An older account with such a name wins. */
 const KEYWORD = /^(room|channel|all|everyone|here)$/;
+
+const ROOM_NAME = /^[\p{Alpha}\p{M}\d_-]+$/u;
 
 /** The limit for names of rooms; names of people are shorter. */
 const NAME_CHARS_MAX = 64;
@@ -115,6 +120,11 @@ function nameAt(text: string, at: number, names: Names): Part | undefined {
       if (group !== undefined) return { ...several, group };
     }
     const isRoomId = !is_person && next[end] === "\u2063";
+    // `#ops-eu` may be a room that the user cannot see, so `findRoom` gets only whole names.
+    if (!is_person && ROOM_NAME.test(name) && !/^-[\p{Alpha}\d]/u.test(next.slice(end))) {
+      const found = [...name].length <= NAME_CHARS_MAX && names.findRoom?.(name, isRoomId);
+      if (found) return { kind: "room", text: shown, ...found };
+    }
     const id = isRoomId ? index.get(`#${name}`) : (exact ?? index.get(searchKey(name)));
     if (id !== undefined)
       return is_person

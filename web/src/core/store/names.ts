@@ -5,10 +5,14 @@ import { computed, signal } from "@preact/signals";
 import type { GroupEntry } from "../../generated/api.ts";
 import { indexNames, indexRooms, type Names } from "../markdown/mentions.ts";
 import { knownPeople } from "./known-people.ts";
+import type { RoomNames } from "./room-names.ts";
 import { session } from "./session.ts";
 
 /** Undefined until groups.ts has loaded them. */
 export const groups = signal<readonly GroupEntry[] | undefined>(undefined);
+
+/** Loaded after the first screen. Until then, only the current names of joined rooms are links. */
+export const roomNames = signal<RoomNames | undefined>(undefined);
 
 export const names = computed<Names>(() => ({
   people: peopleIndex.value,

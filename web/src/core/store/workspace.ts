@@ -51,8 +51,8 @@ const BULK_DELAY_MS = 250;
 /** After this time without an answer, the rooms of the last visit count as the list of rooms. */
 export const ANSWER_MS_MAX = 3_000;
 
-/** The readers of a room ask for a new author within this time: at most about a thousand per second. */
-const spreadMs = (members: number) => Math.min(members, 10_000);
+/** The readers of a room ask for a new author or name within this time: at most about a thousand per second. */
+export const spreadMs = (members: number) => Math.min(members, 10_000);
 
 export interface WorkspaceEvents {
   /** The session expired or was revoked, or another account replaced it. */

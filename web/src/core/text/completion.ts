@@ -31,7 +31,7 @@ export interface Suggestion {
   writers_since?: number;
   /** The user, who is offered last. */
   is_self?: boolean;
-  /** After `@`, unless it is a member of the room: a keyword or group, another word for `room`, or a non-member. */
+  /** A keyword or group, another word for `@room`, or a non-member or a room that the user has not joined. */
   kind?: "several" | "alias" | "outside";
   /** The note counts those of these users who are online. */
   onlineOf?: readonly number[];

@@ -18,7 +18,7 @@ import { knownApps, refreshApps } from "../apps/app-list.ts";
 import { shortcutsOf } from "../apps/shortcuts.ts";
 import { customSuggestions } from "../emoji/custom-choices.ts";
 import { mayMentionRoom } from "../../core/store/room-controls.ts";
-import type { Person } from "../../generated/api.ts";
+import type { Person, RoomSummary } from "../../generated/api.ts";
 import * as api from "../../core/http/api.ts";
 import { commandWords } from "../../core/i18n/commands/words.ts";
 import { mentionWords } from "../mentions/texts/words.ts";
@@ -93,6 +93,10 @@ export function useCompletion({ field, room, isEdit, commands }: CompletionOptio
     if (room === undefined) return { items: [], hasMore: false };
     return query.q ? api.members(room.id, workspace.engine.seen_slot, query) : membersOf(workspace, room);
   }).items.value;
+  /** The text after `#`. Guests see no other rooms than their own. */
+  const searchedRoom = useSignal<string | undefined>(undefined);
+  const foundRooms = useRef<readonly RoomSummary[]>([]);
+  foundRooms.current = useSearch(searchedRoom.value, api.findRooms).items.value;
   const otherPeople = () =>
     workspace.people.value
       .filter(({ id, active }) => active && id !== workspace.user.id)
@@ -142,10 +146,16 @@ export function useCompletion({ field, room, isEdit, commands }: CompletionOptio
       };
       return mentionSuggestions(offer, mentionWords.value.completion);
     },
-    "#": () =>
-      workspace.rooms.value
-        .filter(({ kind }) => kind !== "direct")
-        .map(({ name }) => ({ name, insert: `#${name}` })),
+    "#": () => {
+      const named = ({ name }: { name: string }) => ({ name, insert: `#${name}` });
+      const joined = workspace.rooms.value.filter(({ kind }) => kind !== "direct").map(named);
+      const taken = new Set(joined.map(({ name }) => name));
+      const note = mentionWords.value.completion.notJoined;
+      const others = foundRooms.current
+        .filter(({ kind, archived, name }) => kind === "public" && !archived && !taken.has(name))
+        .map((one): Suggestion => ({ ...named(one), kind: "outside", note }));
+      return [...joined, ...others];
+    },
     ":": () => {
       if (emoji.value === undefined) {
         emoji.value = [];
@@ -200,6 +210,7 @@ export function useCompletion({ field, room, isEdit, commands }: CompletionOptio
     const is_unmarked = around.text[partial.start]?.normalize("NFKC") !== partial.trigger;
     if (is_unmarked && commands.length === 0) return close();
     searched.value = partial.trigger === "@" && workspace.userCache.isPartial.peek() ? partial.typed : undefined;
+    searchedRoom.value = (partial.trigger === "#" && workspace.me.peek().role !== "guest" && partial.typed) || undefined;
     const list = suggestionsFor(partial, sources[partial.trigger]());
     const typed_min = partial.trigger === ":" ? EMOJI_SELECTED_FROM : is_unmarked ? 1 : 0;
     const is_selected = partial.typed.length >= typed_min;
@@ -209,16 +220,17 @@ export function useCompletion({ field, room, isEdit, commands }: CompletionOptio
   const close = () => {
     shown.value = undefined;
     searched.value = undefined;
+    searchedRoom.value = undefined;
   };
   useEffect(() => {
-    if (searched.value === undefined) return;
+    if ((searched.value ?? searchedRoom.value) === undefined) return;
     const before = shown.value;
     update();
     // An answer of the server must not undo the arrow keys.
     if (before === undefined || before.selected < 1 || shown.value === undefined) return;
     const selected = shown.value.list.findIndex(({ name }) => name === before.list[before.selected]?.name);
     if (selected >= 0) shown.value = { ...shown.value, selected };
-  }, [foundPeople, foundMembers.current]);
+  }, [foundPeople, foundMembers.current, foundRooms.current]);
   const choose = (index: number) => {
     const input = inputOf(field.current);
     const suggestion = shown.value?.list[index];

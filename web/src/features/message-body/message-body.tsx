@@ -1,8 +1,8 @@
 // Renders the text of a message. No string is ever interpreted as HTML.
 
 import { useSignal } from "@preact/signals";
-import type { ComponentChildren } from "preact";
-import { useId, useMemo } from "preact/hooks";
+import { type ComponentChildren, createContext } from "preact";
+import { useContext, useId, useMemo } from "preact/hooks";
 
 import { customEmoji, emojiPieces } from "../../core/store/custom-emoji.ts";
 import { isOnlyEmoji } from "../emoji/only-emoji.ts";
@@ -11,7 +11,7 @@ import { type Inline, inlines as parseInlines } from "../../core/markdown/inline
 import { type Direction, directionOf, proseOf, RIGHT_TO_LEFT, splitByDirection } from "../../core/markdown/direction.ts";
 import { mentions } from "../../core/markdown/mentions.ts";
 import { type Block, parse } from "../../core/markdown/parse.ts";
-import { names } from "../../core/store/names.ts";
+import { names, roomNames } from "../../core/store/names.ts";
 import { showMessage } from "../../ui/navigation/route.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import { Mention } from "../mentions/mention.tsx";
@@ -19,6 +19,9 @@ import { CodeBlock } from "./code-block.tsx";
 import { isLong } from "./fold.ts";
 
 type BlockOf<Kind> = Extract<Block, { kind: Kind }>;
+
+/** When the text inside was last changed, which decides the room that a reused `#name` means. */
+export const WrittenAt = createContext<number | undefined>(undefined);
 
 /** `isOpen`: the text is not collapsed when it becomes long. */
 export function Body({ text, isOpen = false }: { text: string; isOpen?: boolean }) {
@@ -229,16 +232,18 @@ export function Link({ address, children }: { address: string; children: Compone
 }
 
 /** Text with highlighted mentions. */
-function Text({ text }: { text: string }) {
+export function Text({ text, onlyRooms = false }: { text: string; onlyRooms?: boolean }) {
+  const writtenMs = useContext(WrittenAt);
   if (!/[@＠#＃]/.test(text)) return <>{text}</>;
+  const findRoom = (name: string, isPublic: boolean) => roomNames.value?.find(name, isPublic, writtenMs);
   return (
     <>
-      {mentions(text, names.value).map((part) => {
+      {mentions(text, { ...names.value, findRoom }).map((part) => {
         switch (part.kind) {
           case "text":
             return part.text;
           case "person":
-            return <Mention {...part} />;
+            return onlyRooms ? part.text : <Mention {...part} />;
           case "room":
             return (
               <a
@@ -247,7 +252,7 @@ function Text({ text }: { text: string }) {
                 data-testid="mention-room"
                 href={`#/rooms/${part.room}`}
               >
-                {part.text}
+                {part.name === undefined ? part.text : `#${part.name}`}
               </a>
             );
         }

@@ -126,6 +126,7 @@ export function MessageView(props: MessageViewProps) {
               body={event.later?.failed ? actions.notSent : current.body}
               blocks={current.blocks}
               event={event}
+              editedMs={current.edited?.ts}
               isPreview
               origin={{ room, seq: event.seq, bot: author.name }}
               isMentioned={mentionsMe(author.id, current.mentions)}

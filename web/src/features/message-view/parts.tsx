@@ -12,6 +12,7 @@ import { onDemand } from "../../ui/on-demand.ts";
 import type { Origin } from "../blocks/actions.ts";
 import { Content } from "../blocks/message-content.tsx";
 import { MentionsMe } from "../mentions/mention.tsx";
+import { WrittenAt } from "../message-body/message-body.tsx";
 
 const files = () => import("../files/message-files.tsx");
 const MessageFiles = onDemand(files, "MessageFiles");
@@ -27,6 +28,7 @@ interface MessageTextProps {
   blocks: CurrentMessage["blocks"];
   /** Undefined for an unsent message. */
   event: MessageEvent | undefined;
+  editedMs: number | undefined;
   /** The message is shown outside of its room, where a poll only shows its result. */
   isPreview?: boolean;
   origin: Origin;
@@ -38,6 +40,7 @@ export function MessageText({
   body,
   blocks,
   event,
+  editedMs,
   isPreview = false,
   origin,
   isMentioned,
@@ -54,23 +57,25 @@ export function MessageText({
   const forward = origin.seq === undefined ? undefined : forwardIn(body);
   return (
     <MentionsMe.Provider value={isMentioned}>
-      <Content body={forward?.comment ?? body} blocks={blocks} origin={origin} />
-      {event?.poll !== undefined && (
-        <Suspense fallback={null}>
-          <PollCard
-            key={`${origin.room}/${event.seq}`}
-            room={origin.room}
-            event={event}
-            poll={event.poll}
-            isPreview={isPreview}
-          />
-        </Suspense>
-      )}
-      {event?.poll === undefined && body.includes("https://") && (
-        <Suspense fallback={null}>
-          <CallCard body={body} author={origin.bot} />
-        </Suspense>
-      )}
+      <WrittenAt.Provider value={editedMs ?? event?.ts}>
+        <Content body={forward?.comment ?? body} blocks={blocks} origin={origin} />
+        {event?.poll !== undefined && (
+          <Suspense fallback={null}>
+            <PollCard
+              key={`${origin.room}/${event.seq}`}
+              room={origin.room}
+              event={event}
+              poll={event.poll}
+              isPreview={isPreview}
+            />
+          </Suspense>
+        )}
+        {event?.poll === undefined && body.includes("https://") && (
+          <Suspense fallback={null}>
+            <CallCard body={body} author={origin.bot} />
+          </Suspense>
+        )}
+      </WrittenAt.Provider>
     </MentionsMe.Provider>
   );
 }
@@ -101,7 +106,9 @@ export function Attachments(message: MessageProps) {
       )}
       {/https?:\/\//i.test(current.body) && (
         <Suspense fallback={null}>
-          <LinkCards {...message} />
+          <WrittenAt.Provider value={event.ts}>
+            <LinkCards {...message} />
+          </WrittenAt.Provider>
         </Suspense>
       )}
     </>

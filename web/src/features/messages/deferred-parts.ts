@@ -23,6 +23,7 @@ export const PictureOffer = onDemand(() => import("../profile-photos/photo-offer
 export const ProfileCard = onDemand(actions, "ProfileCard");
 export const LaterNote = onDemand(() => import("../later/message-note.tsx"), "MessageNote");
 export const EventLine = onDemand(() => import("../cluster/event-line.tsx"), "EventLine");
+export const Topic = onDemand(() => import("../message-body/topic.tsx"), "Topic");
 export const UserStatus = onDemand(() => import("../../ui/user-status.tsx"), "UserStatus");
 export const Welcome = onDemand(() => import("../onboarding/welcome.tsx"), "Welcome");
 

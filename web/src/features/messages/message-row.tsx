@@ -64,6 +64,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       body={event.later?.failed ? words.value.actions.notSent : current.body}
       blocks={current.blocks}
       event={event}
+      editedMs={current.edited?.ts}
       ts={ts}
       state="applied"
       is_own={is_own}
@@ -182,6 +183,7 @@ interface MessageProps extends RowProps {
   blocks?: CurrentMessage["blocks"];
   /** Undefined until the message is committed. */
   event?: MessageEvent;
+  editedMs?: number | undefined;
   ts: number;
   state: DeliveryState;
   is_own: boolean;
@@ -213,6 +215,7 @@ function Message({
   body,
   blocks,
   event,
+  editedMs,
   ts,
   state,
   is_own,
@@ -287,6 +290,7 @@ function Message({
                 body={body}
                 blocks={blocks}
                 event={event}
+                editedMs={editedMs}
                 origin={{ room: room.id, seq, bot: author.name }}
                 isMentioned={isMentioned}
               />

@@ -1,6 +1,6 @@
 // One row of the history. It is only rendered again when its own properties or signals change.
 
-import type { RefObject } from "preact";
+import type { ComponentChildren, RefObject } from "preact";
 import { Suspense } from "preact/compat";
 
 import { words } from "../../core/i18n/language.ts";
@@ -13,11 +13,14 @@ import { dayName, timeOfDay } from "../../ui/dates.ts";
 import { openRoom } from "../../ui/navigation/route.ts";
 import { openDialog } from "../../ui/navigation/view-state.ts";
 import { onDemand } from "../../ui/on-demand.ts";
-import { EventLine, GapRow, LateReplies } from "./deferred-parts.ts";
+import { EventLine, GapRow, LateReplies, Topic } from "./deferred-parts.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { pendingMessage, storedMessage } from "./message-row.tsx";
 
 const ReplyOrigin = onDemand(() => import("./reply-origin.tsx"), "ReplyOrigin");
+
+/** Marks the place of the topic in a translated sentence. No name has a control character. */
+const TOPIC = "\x01";
 
 interface RowViewProps {
   row: Row;
@@ -87,7 +90,7 @@ export function RowView(props: RowViewProps) {
               <EventLine event={row.event.notice} />
             </Suspense>
           ) : (
-            textOf(row.event, workspace, room)
+            sentenceOf(row.event, workspace, room)
           )}
         </SystemMessage>
       );
@@ -125,7 +128,7 @@ export function RowView(props: RowViewProps) {
 interface SystemMessageProps {
   event: Exclude<RoomEvent, MessageEvent>;
   title?: string;
-  children: preact.ComponentChildren;
+  children: ComponentChildren;
 }
 
 function SystemMessage({ event, title, children }: SystemMessageProps) {
@@ -144,11 +147,24 @@ function SystemMessage({ event, title, children }: SystemMessageProps) {
   );
 }
 
-function textOf(
-  event: Exclude<RoomEvent, MessageEvent | { kind: "notice" }>,
-  workspace: Workspace,
-  room: RoomSync,
-): string {
+type Change = Exclude<RoomEvent, MessageEvent | { kind: "notice" }>;
+
+function sentenceOf(event: Change, workspace: Workspace, room: RoomSync): ComponentChildren {
+  const [before, after] = textOf(event, workspace, room).split(TOPIC);
+  return (
+    <>
+      {before}
+      {event.kind === "topic" && (
+        <Suspense fallback={event.topic}>
+          <Topic text={event.topic} setMs={event.ts} />
+        </Suspense>
+      )}
+      {after}
+    </>
+  );
+}
+
+function textOf(event: Change, workspace: Workspace, room: RoomSync): string {
   const text = words.value.timeline;
   const { name } = workspace.named(event.author);
   switch (event.kind) {
@@ -174,7 +190,7 @@ function textOf(
     case "renamed":
       return words.value.people.room.renamed({ who: name, name: event.name });
     case "topic":
-      return words.value.people.room.topicSet({ who: name, topic: event.topic });
+      return words.value.people.room.topicSet({ who: name, topic: event.topic && TOPIC });
     case "controls":
       return words.value.people.room.controlsChanged(name);
     case "made_private":

@@ -7,6 +7,7 @@ import * as api from "../../core/http/api.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { showRoom } from "../../ui/navigation/route.ts";
 import { teamSettings } from "../../core/store/team.ts";
+import { plainTopic } from "../message-body/topic.tsx";
 import { publicRoomWords } from "../public-rooms/texts/words.ts";
 import { roomSymbol } from "./room-item.tsx";
 import { useSearch } from "../../ui/use-search.ts";
@@ -72,7 +73,7 @@ function RoomList({ close }: RoomsProps) {
                 {allWords.value.rooms.members(room.members)}
                 {room.kind === "private" && ` · ${allWords.value.people.room.private}`}
                 {room.archived === true && ` · ${allWords.value.people.room.isArchived}`}
-                {room.topic !== undefined && room.topic !== "" && ` · ${room.topic}`}
+                {room.topic !== undefined && room.topic !== "" && ` · ${plainTopic(room.topic)}`}
               </span>
             </span>
             {!isMember(room) && teamSettings.value?.public_rooms_readable && (

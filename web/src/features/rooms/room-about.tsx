@@ -1,14 +1,11 @@
 // What stands beside and below the name of a room: the star for favourites, and the topic with its
 // links. Loaded on demand.
 
-import type { ComponentChildren } from "preact";
-
 import { settingsWords } from "../../core/i18n/settings/words.ts";
-import { type Inline, inlines } from "../../core/markdown/inline.ts";
 import { isDeserted } from "../../core/store/deserted.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { IconButton } from "../../ui/buttons.tsx";
-import { Link } from "../message-body/message-body.tsx";
+import { plainTopic, Topic } from "../message-body/topic.tsx";
 import "./room-about.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { StarIcon, useFavourite } from "./favourite.tsx";
@@ -31,8 +28,12 @@ export function RoomAbout({ room, about }: { room: RoomSync; about: string }) {
           <StarIcon />
         </IconButton>
       )}
-      <p data-testid="room-about" title={about || undefined}>
-        {room.kind === "direct" ? <AboutDirect room={room} /> : withLinks(about)}
+      <p data-testid="room-about" title={plainTopic(about) || undefined}>
+        {room.kind === "direct" ? (
+          <AboutDirect room={room} />
+        ) : (
+          <Topic text={about} setMs={/[#＃]/.test(about) ? topicSetMs(room) : undefined} />
+        )}
       </p>
     </>
   );
@@ -46,18 +47,8 @@ function AboutDirect({ room }: { room: RoomSync }) {
   return localTime(nowMs, partnerZone(workspace, room));
 }
 
-/** A topic is plain text, so signs such as `*` stay as they are, unless it has a link. */
-function withLinks(text: string): ComponentChildren {
-  const parts = inlines(text);
-  return parts.some(hasLink) ? parts.map(shown) : text;
-}
-
-function hasLink(part: Inline): boolean {
-  return part.kind === "link" || ("children" in part && part.children.some(hasLink));
-}
-
-function shown(part: Inline): ComponentChildren {
-  if ("text" in part) return part.text;
-  const children = part.children.map(shown);
-  return part.kind === "link" ? <Link address={part.address}>{children}</Link> : children;
+/** Undefined if the event is not loaded. */
+function topicSetMs({ log, topic }: RoomSync): number | undefined {
+  const events = log.pieces.flatMap((piece) => (piece.kind === "loaded" ? piece.events : []));
+  return events.findLast((event) => event.kind === "topic" && event.topic === topic)?.ts;
 }

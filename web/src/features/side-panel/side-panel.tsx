@@ -13,7 +13,7 @@ import { CloseButton } from "../../ui/close-button.tsx";
 import { fullDate } from "../../ui/dates.ts";
 import { isTouch, isTyping } from "../../ui/typing-hand.ts";
 import { ClusterDetails } from "../cluster/cluster-details.tsx";
-import { Body } from "../message-body/message-body.tsx";
+import { Body, WrittenAt } from "../message-body/message-body.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { PanelMessage } from "./panel-message.tsx";
 import { RoomFiles } from "./room-files.tsx";
@@ -133,7 +133,9 @@ function Versions({ room, seq }: { room: RoomSync; seq: Seq }) {
             <li key={event.seq} class="panel-version">
               <time dateTime={new Date(event.ts).toISOString()}>{fullDate(event.ts)}</time>
               <div class="message-body">
-                {event.body === "" ? words.value.actions.deleted : <Body text={event.body} />}
+                <WrittenAt.Provider value={event.ts}>
+                  {event.body === "" ? words.value.actions.deleted : <Body text={event.body} />}
+                </WrittenAt.Provider>
               </div>
             </li>
           )
