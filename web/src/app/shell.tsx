@@ -59,7 +59,7 @@ const SignOut = onDemand(() => import("../features/sign-in/sign-out.tsx"), "Sign
 const MessageDetails = onDemand(() => import("../features/message-details/message-details.tsx"), "MessageDetails");
 const NewDirect = onDemand(() => import("../features/people/people.tsx"), "NewDirect");
 const PeopleBrowser = onDemand(() => import("../features/people/people-browser.tsx"), "PeopleBrowser");
-const RoomMembers = onDemand(() => import("../features/rooms/room-members.tsx"), "RoomMembers");
+const RoomMembers = onDemand(() => import("../features/rooms/room-members.tsx"), "RoomMembers", { preloaded: false });
 const RoomNotifications = onDemand(
   () => import("../features/rooms/room-notifications.tsx"),
   "RoomNotifications",

@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef, useState } from "preact/hooks";
 
-import type { ErrorCode } from "../generated/api.ts";
+import type { ErrorCode, ErrorReason } from "../generated/api.ts";
 import { causeOf } from "../core/protocol/error-cause.ts";
 import { RequestFailed } from "../core/protocol/history.ts";
 import { RequestCancelled } from "../core/sync/requests.ts";
@@ -11,10 +11,10 @@ import { announce } from "./announcer.tsx";
 import { reasonOf } from "./attempt.ts";
 
 /**
- * `texts`: replace the general message of an error, to name what the dialog expects. A function receives the
- * server's message, which is in English.
+ * `texts`: replace the general message of an error, by its reason or code, to name what the dialog expects.
+ * A function receives the server's message, which is in English.
  */
-export function useRequest(texts: Partial<Record<ErrorCode, string | ((message: string) => string)>> = {}) {
+export function useRequest(texts: Partial<Record<ErrorCode | ErrorReason, string | ((message: string) => string)>> = {}) {
   const busy = useSignal(false);
   const failure = useSignal<string | undefined>(undefined);
   const is_open = useRef(true);
@@ -42,7 +42,7 @@ export function useRequest(texts: Partial<Record<ErrorCode, string | ((message: 
       setFailures((count) => count + 1);
       if (error instanceof RequestCancelled) return;
       const isGeneral = error instanceof RequestFailed && causeOf(error) !== "commonPassword";
-      const text = isGeneral ? texts[error.code] : undefined;
+      const text = isGeneral ? (texts[error.reason] ?? texts[error.code]) : undefined;
       refuse(typeof text === "function" ? text((error as Error).message) : (text ?? reasonOf(error)));
     } finally {
       busy.value = false;

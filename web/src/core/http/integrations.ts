@@ -9,6 +9,7 @@ import type {
   CommandsAnswer,
   CreateOutgoingHook,
   FindBlockOptions,
+  HookAnswer,
   OutgoingHookEntry,
   OutgoingHooksAnswer,
 } from "../../generated/api.ts";
@@ -42,6 +43,6 @@ export async function outgoingHooks(): Promise<OutgoingHookEntry[]> {
   return (await get<OutgoingHooksAnswer>("api/v1/outgoing-hooks")).hooks;
 }
 
-export async function createOutgoingHook(body: CreateOutgoingHook): Promise<void> {
-  await request("api/v1/outgoing-hooks", withBody("POST", body));
+export async function createOutgoingHook(body: CreateOutgoingHook): Promise<number> {
+  return (await request<HookAnswer>("api/v1/outgoing-hooks", withBody("POST", body))).id;
 }

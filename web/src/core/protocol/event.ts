@@ -32,6 +32,7 @@ const KNOWN_KINDS: Record<RoomEvent["kind"], true> = {
   renamed: true,
   topic: true,
   controls: true,
+  managers: true,
   made_private: true,
   archived: true,
   restored: true,

@@ -35,8 +35,11 @@ export class ObservedRoom {
     // Only a public room can change its kind.
     if (CONSTANT.has(key) || (key === "kind" && value !== "public")) return value;
     // An object such as the log changes in place, and a method may read any property, so their readers
-    // follow every change of the room. The controls are replaced as a whole.
-    if ((typeof value === "object" && key !== "controls") || typeof value === "function")
+    // follow every change of the room. The controls and the managers are replaced as a whole.
+    if (
+      (typeof value === "object" && key !== "controls" && key !== "managers") ||
+      typeof value === "function"
+    )
       void this.revision.value;
     else {
       if (!this.values.has(key)) this.values.set(key, signal(value));

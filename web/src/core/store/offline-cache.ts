@@ -16,7 +16,7 @@ export type CachedRoom = Pick<
   RoomSync,
   "id" | "name" | "members" | "is_system" | "kind" | "topic" | "archived" | "people" | "favourite" | "hidden"
 > &
-  Partial<Pick<RoomSync, "level" | "controls">>;
+  Partial<Pick<RoomSync, "level" | "controls" | "managers">>;
 
 export function cachedUser(): Me | undefined {
   return read<Me>(USER);
@@ -65,7 +65,7 @@ export function cacheRooms<Room extends CachedRoom>(
   const kept = ranked.slice(0, CACHED_ROOMS_MAX).map(({ room }) => ({ ...room, name: nameOf(room) }));
   write(
     roomsKey(user),
-    kept.map(({ id, name, members, is_system: system, kind, topic, archived, people, hidden, favourite, level, controls }) => ({
+    kept.map(({ id, name, members, is_system: system, kind, topic, archived, people, hidden, favourite, level, controls, managers }) => ({
       id,
       name,
       members,
@@ -77,6 +77,7 @@ export function cacheRooms<Room extends CachedRoom>(
       ...(favourite && { favourite }),
       ...(level !== "mentions" && { level }),
       controls,
+      ...(managers?.length && { managers }),
       ...(people.length > 0 && { people }),
     })),
   );

@@ -507,7 +507,7 @@ export class Engine extends RoomRequests {
       this.outbox.eventReceived(event.cid);
     }
     if (!isHistory) this.catch_up?.event(room.id, event, own);
-    if (event.kind === "renamed" || event.kind === "made_private") this.options.events.rooms();
+    if (["renamed", "made_private", "managers"].includes(event.kind)) this.options.events.rooms();
     this.options.events.event(room, event, !isHistory && this.live.has(room.id) && event.seq === room.head);
   }
 

@@ -43,8 +43,8 @@ export class RoomSync {
   readonly is_system: boolean;
   kind: RoomKind;
   controls: RoomControls | undefined;
-  /** The user manages the room as its creator. A room that was joined a moment ago may not say so yet. */
-  isCreator: boolean;
+  /** May include people who have lost their rights: deactivated accounts and guests. */
+  managers: readonly UserId[];
   /** The members of a direct room; empty for other rooms. */
   readonly people: readonly UserId[];
   topic: string;
@@ -73,7 +73,7 @@ export class RoomSync {
   tallies: Readonly<Record<Seq, PollTally>> = {};
 
   private readonly options: RoomSyncOptions;
-  /** `members`, `name`, `topic`, `kind`, `controls` and `archived` include all events up to this one. */
+  /** `members`, `name`, `topic`, `kind`, `controls`, `managers` and `archived` include all events up to this one. */
   private details_seq: Seq;
   private readonly held = new Map<Seq, RoomEvent>();
   /** All events up to this one must be loaded before later ones are shown. */
@@ -89,7 +89,7 @@ export class RoomSync {
     this.is_system = joined.system ?? false;
     this.kind = joined.kind;
     this.controls = joined.controls;
-    this.isCreator = joined.is_creator ?? false;
+    this.managers = joined.managers ?? [];
     this.people = joined.people ?? [];
     this.topic = joined.topic ?? "";
     this.archived = joined.archived ?? false;
@@ -113,7 +113,7 @@ export class RoomSync {
     this.isStale = false;
     this.kind = joined.kind;
     this.controls = joined.controls;
-    this.isCreator = joined.is_creator ?? false;
+    this.managers = joined.managers ?? [];
     this.name = joined.name;
     this.topic = joined.topic ?? "";
     this.archived = joined.archived ?? false;
@@ -264,6 +264,10 @@ export class RoomSync {
       case "left":
       case "removed":
         this.members -= 1;
+        if (this.managers.includes(event.author.id)) this.managers = this.managers.filter((id) => id !== event.author.id);
+        return;
+      case "managers":
+        this.managers = event.managers ?? [];
         return;
       case "renamed":
         this.name = event.name;

@@ -12,7 +12,7 @@ export function objectionTo(
   text: string,
   names: Names,
   me: Pick<Me, "id" | "role">,
-  room: Pick<RoomSync, "controls">,
+  room: Pick<RoomSync, "controls" | "managers">,
   inThread: boolean,
 ): string | undefined {
   if (!mayPost(me, room, inThread)) return words.value.composer.restricted;

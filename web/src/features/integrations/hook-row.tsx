@@ -10,10 +10,10 @@ interface HookRowProps {
   hook: { id: number; name: string; suspended?: boolean };
   /** Where it posts or listens. */
   note: string;
-  reload(): void;
+  onDeleted(): void;
 }
 
-export function HookRow({ hook, note, reload }: HookRowProps) {
+export function HookRow({ hook, note, onDeleted }: HookRowProps) {
   const text = allWords.value.hooks;
   const { failure, send } = useRequest();
   return (
@@ -28,7 +28,7 @@ export function HookRow({ hook, note, reload }: HookRowProps) {
         label={text.removeOne(hook.name)}
         title={`${text.removeOne(hook.name)}?`}
         warning={text.removeWarning}
-        run={() => void send(() => deleteHook(hook.id), reload)}
+        run={() => void send(() => deleteHook(hook.id), onDeleted)}
       />
       <Failure of={failure} />
     </li>

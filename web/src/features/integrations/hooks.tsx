@@ -1,8 +1,9 @@
-// Webhooks, for owners and admins: addresses at which programs post into a room.
+// Incoming webhooks: the URLs at which integrations post into a room.
 
 import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
+import type { RoomId } from "../../generated/api.ts";
 import { createHook, hooks } from "./hooks-http.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { newCid } from "../../core/store/session.ts";
@@ -17,14 +18,25 @@ import { OutgoingHooks } from "./outgoing-hooks.tsx";
 import { RoomField } from "../../ui/room-field.tsx";
 
 interface Created {
+  id: number;
   name: string;
   address: string;
 }
 
 export function Hooks() {
+  return (
+    <>
+      <IncomingHooks />
+      <OutgoingHooks />
+    </>
+  );
+}
+
+/** For admins, or with `room` for the managers of that room. */
+export function IncomingHooks({ room }: { room?: RoomId }) {
   const text = allWords.value.hooks;
   const created = useSignal<Created | undefined>(undefined);
-  const { found, failure, reload } = useLoaded(hooks);
+  const { found, failure, reload } = useLoaded(() => hooks(room));
   return (
     <>
       <p class="hint">{text.lead}</p>
@@ -37,6 +49,7 @@ export function Hooks() {
         />
       )}
       <NewHook
+        room={room}
         onCreated={(hook) => {
           created.value = hook;
           reload();
@@ -49,19 +62,25 @@ export function Hooks() {
             key={hook.id}
             hook={hook}
             note={text.inRoom({ room: hook.room_name, by: hook.created_by })}
-            reload={reload}
+            onDeleted={() => {
+              if (created.value?.id === hook.id) created.value = undefined;
+              reload();
+            }}
           />
         ))}
       </ul>
-      <OutgoingHooks />
     </>
   );
 }
 
-function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
+function NewHook({ room, onCreated }: { room: RoomId | undefined; onCreated(hook: Created): void }) {
   const { hooks: text, signUp } = allWords.value;
   const field = useRef<HTMLInputElement>(null);
-  const { busy, failure, send, refuse } = useRequest({ bad_request: signUp.refused });
+  const { busy, failure, send, refuse } = useRequest({
+    bad_request: signUp.refused,
+    manager_webhooks_off: text.onlyAdmins,
+    too_many_own_webhooks: text.tooMany,
+  });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const name = (field.current?.value ?? "").trim();
@@ -75,14 +94,14 @@ function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
       cid: newCid(),
       name,
       secret,
-      room: Number(entered(event, "room")),
+      room: room ?? Number(entered(event, "room")),
       calls_room: entered(event, "calls_room") !== "",
     };
     void send(
       () => createHook(body),
-      () => {
+      (id) => {
         if (field.current !== null) field.current.value = "";
-        onCreated({ name, address: new URL(`hooks/${secret}`, document.baseURI).href });
+        onCreated({ id, name, address: new URL(`hooks/${secret}`, document.baseURI).href });
       },
     );
   };
@@ -96,7 +115,7 @@ function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
         placeholder={text.example}
         failure={failure.value}
       />
-      <RoomField testid="hook-room" />
+      {room === undefined && <RoomField testid="hook-room" />}
       <label class="check">
         <input name="calls_room" type="checkbox" data-testid="hook-calls-room" />
         {text.notifiesRoom}

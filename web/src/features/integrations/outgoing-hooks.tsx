@@ -21,7 +21,7 @@ type Trigger = "command" | "room";
 
 export function OutgoingHooks() {
   const text = allWords.value.programs;
-  const created = useSignal<{ name: string; secret: string } | undefined>(undefined);
+  const created = useSignal<{ id: number; name: string; secret: string } | undefined>(undefined);
   const trigger = useSignal<Trigger | undefined>(undefined);
   const { found, failure, reload } = useLoaded(outgoingHooks);
   const open = (kind: Trigger) => (
@@ -57,8 +57,8 @@ export function OutgoingHooks() {
         <NewOutgoingHook
           key={trigger.value}
           trigger={trigger.value}
-          onCreated={(name, secret) => {
-            created.value = { name, secret };
+          onCreated={(id, name, secret) => {
+            created.value = { id, name, secret };
             trigger.value = undefined;
             reload();
           }}
@@ -67,7 +67,15 @@ export function OutgoingHooks() {
       <Failure of={failure} />
       <ul class="accounts-list" data-testid="outgoing-hooks">
         {found.value?.map((hook) => (
-          <HookRow key={hook.id} hook={hook} note={describe(hook)} reload={reload} />
+          <HookRow
+            key={hook.id}
+            hook={hook}
+            note={describe(hook)}
+            onDeleted={() => {
+              if (created.value?.id === hook.id) created.value = undefined;
+              reload();
+            }}
+          />
         ))}
       </ul>
     </section>
@@ -83,7 +91,7 @@ function describe({ command, room_name, words: triggers, url, created_by }: Outg
 
 interface NewOutgoingHookProps {
   trigger: Trigger;
-  onCreated(name: string, secret: string): void;
+  onCreated(id: number, name: string, secret: string): void;
 }
 
 function NewOutgoingHook({ trigger, onCreated }: NewOutgoingHookProps) {
@@ -118,7 +126,7 @@ function NewOutgoingHook({ trigger, onCreated }: NewOutgoingHookProps) {
     };
     void send(
       () => createOutgoingHook(body),
-      () => onCreated(name, secret),
+      (id) => onCreated(id, name, secret),
     );
   };
   const field = (name: string, label: string, example?: string) => (

@@ -20,6 +20,8 @@ interface SessionsProps {
 export function Sessions({ title, only_tokens = false }: SessionsProps) {
   const text = allWords.value.people.account;
   const found = useSignal<readonly SessionEntry[]>([]);
+  /** Increased to hide the token that was just created, once it is revoked. */
+  const resets = useSignal(0);
   const { failure, send } = useRequest();
   const load = () =>
     send(accounts.sessions, (sessions) => {
@@ -31,6 +33,7 @@ export function Sessions({ title, only_tokens = false }: SessionsProps) {
     send(
       () => accounts.revokeSession(session.id),
       () => {
+        if (found.value.every((one) => one.created_ms <= session.created_ms)) resets.value++;
         found.value = found.value.filter((one) => one.id !== session.id);
         tell(text.revoked);
       },
@@ -70,7 +73,7 @@ export function Sessions({ title, only_tokens = false }: SessionsProps) {
           );
         })}
       </ul>
-      {only_tokens && <NewToken onCreated={() => void load()} />}
+      {only_tokens && <NewToken key={resets.value} onCreated={() => void load()} />}
     </section>
   );
 }

@@ -94,7 +94,7 @@ export function MessageView(props: MessageViewProps) {
       <Avatar {...author} colour={workspace.colourOf(author.id)} />
       <div class="message-view-heading">
         <b dir="auto">{author.name}</b>
-        {event.shown_name !== undefined && <span class="message-bot">{timeline.bot}</span>}
+        {event.shown_name !== undefined && <span class="name-label">{timeline.bot}</span>}
         <a
           href={permalink(room, event.seq)}
           aria-label={label.filter(Boolean).join(", ")}

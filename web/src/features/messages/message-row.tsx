@@ -80,7 +80,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
             <UserStatus id={author.id} />
           </Suspense>
         ) : (
-          <span class="message-bot">{words.value.timeline.bot}</span>
+          <span class="name-label">{words.value.timeline.bot}</span>
         )
       }
       text={

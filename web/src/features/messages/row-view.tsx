@@ -193,6 +193,13 @@ function textOf(event: Change, workspace: Workspace, room: RoomSync): string {
       return words.value.people.room.topicSet({ who: name, topic: event.topic && TOPIC });
     case "controls":
       return words.value.people.room.controlsChanged(name);
+    case "managers":
+      return words.value.people.room.managersChanged({
+        name: workspace.userCache.get(event.user)?.name ?? "…",
+        // The author of an import or a restore is nobody.
+        who: [0, event.user].includes(event.author.id) ? "" : name,
+        isManager: event.managers?.includes(event.user) === true,
+      });
     case "made_private":
       return words.value.people.room.madePrivate(name);
     case "archived":

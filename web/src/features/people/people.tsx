@@ -67,8 +67,10 @@ export function ChoosePerson({ without, everyone = false, choose, finish }: Choo
               onClick={() => pick(person)}
             >
               <Avatar id={person.id} name={person.name} colour={person.colour} />
-              <span class="people-name">{person.name}</span>
-              {person.role === "bot" && <span class="hint">{words.value.timeline.bot}</span>}
+              <span class="people-name">
+                {person.name}
+                {person.role === "bot" && <span class="name-label">{words.value.timeline.bot}</span>}
+              </span>
               {!person.active && <span class="hint">{allWords.value.people.accounts.inactive}</span>}
               <PresenceDot id={person.id} />
             </button>

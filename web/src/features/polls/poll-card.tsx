@@ -12,7 +12,7 @@ import { dayAndTime } from "../../ui/dates.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Line } from "../message-body/message-body.tsx";
 import { fullTime } from "../time/time-names.ts";
-import { mayModerate } from "../../core/store/may-manage.ts";
+import { mayManage } from "../../core/store/room-controls.ts";
 import { PollOption, stepOption } from "./poll-option.tsx";
 import { pollWords } from "./texts/words.ts";
 import { usePoll } from "./use-poll.ts";
@@ -45,7 +45,7 @@ export function PollCard({ room: roomId, event, poll, isPreview }: PollCardProps
   const isOpen = endedMs === undefined && !isPreview && !isBlocked && room?.archived === false;
   const isOffline = DISCONNECTED.includes(workspace.report.banner.value?.kind);
   const mayEnd =
-    event.author.id === workspace.user.id || (room?.kind !== "direct" && mayModerate(workspace, room));
+    event.author.id === workspace.user.id || (room?.kind !== "direct" && mayManage(workspace.me.value, room));
   const { choices } = ballot;
   const isPending = ballot.pending.value !== undefined;
   const isClosing = ballot.isClosing.value;

@@ -1,4 +1,4 @@
-// The members of a room: who they are, adding and removing.
+// The members of a room: who they are, adding and removing them, and appointing managers.
 
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
@@ -13,7 +13,7 @@ import { tell } from "../../ui/toast.tsx";
 import { PresenceDot } from "../status/presence-dot.tsx";
 import { useSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { ConfirmButton } from "../../ui/confirm.tsx";
+import { Confirm } from "../../ui/confirm.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Failure } from "../../ui/failure.tsx";
 import { FindField, HiddenCount, useMatches } from "../../ui/find.tsx";
@@ -21,7 +21,16 @@ import { ChoosePerson } from "../people/people.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
 import { useCloseWithRoom } from "../../ui/use-close-with-room.ts";
 import { useRequest } from "../../ui/use-request.ts";
-import { mayManage } from "../../core/store/may-manage.ts";
+import { canBeManager, managersOf } from "../../core/store/managers.ts";
+import { mayManage } from "../../core/store/room-controls.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { IconButton } from "../../ui/buttons.tsx";
+import { MoreIcon, PersonIcon } from "../../ui/icons.tsx";
+import { Menu, MenuItem } from "../../ui/menu.tsx";
+import { LeaveIcon } from "../../ui/on-demand-icons.ts";
+import { Popover } from "../../ui/popover.tsx";
+import { handOver, setManager, Unmanaged } from "./managers.tsx";
+import { managerWords } from "./texts/words.ts";
 
 /** Fewer are found at a glance. */
 const FIND_MEMBERS_MIN = 10;
@@ -31,11 +40,15 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   useCloseWithRoom(close);
   const text = words.value.people.room;
   const is_adding = useSignal(false);
-  const { failure, send } = useRequest();
+  const managerText = managerWords.value;
+  const { failure, send } = useRequest({ invalid_manager: managerText.invalid, too_many_managers: managerText.tooMany });
   const typed = useSignal("");
   const list = useSearch(typed.value, (query) => api.members(room.id, workspace.engine.seen_slot, query));
   const people = list.items;
-  const current = people.value.map((person) => workspace.named(person));
+  const managers = managersOf(workspace, room);
+  // These come first, also if they are beyond the loaded pages of a large room.
+  const first = managers;
+  const current = [...new Map([...first, ...people.value].map((one) => [one.id, workspace.named(one)])).values()];
   const { shown, hidden_count, showMore, ...loading } = useMatches(
     typed.value,
     current,
@@ -51,13 +64,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   }, [version]);
 
   const may_change = room.kind !== "direct" && !room.is_system && workspace.me.value.role !== "guest";
-  const may_remove = may_change && mayManage(workspace, room);
   const title = workspace.titleOf(room);
-  const remove = ({ id, name }: Person) =>
-    send(
-      () => workspace.engine.removeMember(room.id, id),
-      () => tell(text.removed(name)),
-    );
   const add = ({ id, name }: Person) =>
     send(
       () => workspace.engine.addMember(room.id, id),
@@ -70,6 +77,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   return (
     <Dialog title={words.value.rooms.members(members)} close={close}>
       <p class="hint">{room.kind === "direct" ? text.directHint : title}</p>
+      {room.kind !== "direct" && !room.is_system && <Unmanaged room={room} />}
       <Failure of={failure} />
       <Failure of={{ value: loading.failure }} />
       {may_change && !room.archived && !is_adding.value && (
@@ -85,7 +93,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
         </button>
       )}
       {is_adding.value ? (
-        <ChoosePerson without={people.value.map(({ id }) => id)} choose={(chosen) => void add(chosen)} />
+        <ChoosePerson without={current.map(({ id }) => id)} choose={(chosen) => void add(chosen)} />
       ) : (
         Math.max(members, people.value.length) >= FIND_MEMBERS_MIN && (
           <FindField typed={typed} label={text.find} testid="find-member" />
@@ -95,26 +103,89 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
         {shown.map((one) => (
           <li key={one.id} data-person={one.name}>
             <Avatar id={one.id} name={one.name} colour={workspace.colourOf(one.id)} />
-            <span class="people-name">{one.name}</span>
+            <span class="people-name">
+              {one.name}
+              {managers.some(({ id }) => id === one.id) && (
+                <span class="name-label" data-testid="manager-label">
+                  {managerText.label}
+                </span>
+              )}
+            </span>
             {workspace.userCache.get(one.id)?.active === false ? (
               <span class="hint">{allWords.value.people.accounts.inactive}</span>
             ) : (
               <PresenceDot id={one.id} />
             )}
-            {may_remove && one.id !== workspace.user.id && (
-              <ConfirmButton
-                action={text.remove}
-                testid="remove-member"
-                label={text.removeOne(one.name)}
-                title={text.removeFrom({ name: one.name, room: title })}
-                warning={room.kind === "private" ? text.removeHintPrivate : text.removeHint}
-                run={() => void remove(one)}
-              />
-            )}
+            {may_change && mayManage(workspace.me.value, room) && <MemberMenu room={room} member={one} send={send} />}
           </li>
         ))}
       </ul>
       {!is_adding.value && <HiddenCount count={hidden_count} showMore={showMore} />}
     </Dialog>
+  );
+}
+
+interface MemberMenuProps {
+  room: RoomSync;
+  member: Person;
+  send: ReturnType<typeof useRequest>["send"];
+}
+
+function MemberMenu({ room, member: { id, name }, send }: MemberMenuProps) {
+  const workspace = useWorkspace();
+  const text = words.value.people.room;
+  const { appoint, dismiss, stepDown, actionsFor } = managerWords.value;
+  const isRemoving = useSignal(false);
+  const isOwn = id === workspace.user.id;
+  const isManager = room.managers.includes(id);
+  const toggle = async () => {
+    if (isOwn && isManager) await handOver(workspace, room);
+    await setManager(room, id, !isManager);
+  };
+  const remove = () =>
+    send(
+      () => workspace.engine.removeMember(room.id, id),
+      () => tell(text.removed(name)),
+    );
+  return (
+    <>
+      <IconButton label={actionsFor(name)} testid="member-menu" popovertarget={`member-menu-${id}`}>
+        <MoreIcon />
+      </IconButton>
+      <Popover id={`member-menu-${id}`} label={actionsFor(name)}>
+        {() => (
+          <Menu>
+            {(isManager || canBeManager(workspace.userCache.get(id))) && (
+              <MenuItem icon={PersonIcon} testid="toggle-manager" run={() => void send(toggle)}>
+                {isManager ? (isOwn ? stepDown : dismiss(name)) : appoint(name)}
+              </MenuItem>
+            )}
+            {!isOwn && (
+              <MenuItem
+                icon={LeaveIcon}
+                testid="remove-member"
+                run={() => {
+                  isRemoving.value = true;
+                }}
+              >
+                {text.removeOne(name)}
+              </MenuItem>
+            )}
+          </Menu>
+        )}
+      </Popover>
+      {isRemoving.value && (
+        <Confirm
+          title={text.removeFrom({ name, room: workspace.titleOf(room) })}
+          action={text.remove}
+          run={() => void remove()}
+          close={() => {
+            isRemoving.value = false;
+          }}
+        >
+          <p>{room.kind === "private" ? text.removeHintPrivate : text.removeHint}</p>
+        </Confirm>
+      )}
+    </>
   );
 }

@@ -4,7 +4,7 @@ import { Suspense } from "preact/compat";
 import { useRef } from "preact/hooks";
 
 import { onDemand } from "../../ui/on-demand.ts";
-import { mayPost } from "../../core/store/room-controls.ts";
+import { mayManage, mayPost } from "../../core/store/room-controls.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";
@@ -16,14 +16,14 @@ import { ConfirmButton } from "../../ui/confirm.tsx";
 import { FormDialog } from "../../ui/form-dialog.tsx";
 import { useUnsaved } from "../../ui/unsaved.ts";
 import { Failure } from "../../ui/failure.tsx";
+import { Unmanaged } from "./managers.tsx";
 import { RoomName } from "./room-name.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
 import { useCloseWithRoom } from "../../ui/use-close-with-room.ts";
 import { useRequest } from "../../ui/use-request.ts";
-import { mayManage } from "../../core/store/may-manage.ts";
 import { leave, leaveWarning, moveOnWhenGone } from "./leave.ts";
 
-const ControlsSection = onDemand(() => import("../room-controls/section.tsx"), "ControlsSection");
+const ControlsSection = onDemand(() => import("../room-controls/section.tsx"), "ControlsSection", { preloaded: false });
 
 export function RoomSettings({ room, close }: RoomDialogProps) {
   const workspace = useWorkspace();
@@ -35,11 +35,12 @@ export function RoomSettings({ room, close }: RoomDialogProps) {
       {room.archived && <p class="warning">{text.archiveHint}</p>}
       {room.kind === "direct" && <p class="hint">{text.directHint}</p>}
       {room.kind === "private" && <p class="hint">{text.privateHint}</p>}
+      {is_shared && <Unmanaged room={room} />}
       {is_shared &&
         !room.archived &&
         workspace.me.value.role !== "guest" &&
         mayPost(workspace.me.value, room) && <Details room={room} />}
-      {is_shared && mayManage(workspace, room) && (
+      {is_shared && mayManage(workspace.me.value, room) && (
         <Suspense fallback={null}>
           <ControlsSection room={room} onDeleted={() => moveOnWhenGone(workspace, room)} />
         </Suspense>
@@ -83,7 +84,7 @@ function Details({ room }: { room: RoomSync }) {
         defaultValue={room.topic}
         failure={describing.failure.value}
       />
-      {mayManage(workspace, room) && (
+      {mayManage(workspace.me.value, room) && (
         <div class="field-row">
           <RoomName field={name} testid="room-new-name" value={room.name} failure={renaming.failure} />
         </div>
@@ -110,7 +111,7 @@ function Archive({ room }: { room: RoomSync }) {
       () => workspace.engine.archiveRoom(room.id, archived),
       () => tell(text.account.saved),
     );
-  if (!mayManage(workspace, room)) return null;
+  if (!mayManage(workspace.me.value, room)) return null;
   return (
     <section class="dialog-part">
       <Failure of={failure} />

@@ -95,3 +95,13 @@ test("passes on what a view writes", () => {
   room.is_scrolled_up = true;
   assert.equal(source.is_scrolled_up, true);
 });
+
+test("follows the managers, who lose the role when they leave", () => {
+  const { source, room } = observedRoom();
+  const seen = renders(() => room.managers);
+  const by = (seq: number, id: number) => ({ seq, slot: seq, ts: 0, author: { id, name: "Ada" } });
+  source.event({ ...by(1, 7), kind: "managers", managers: [7, 8], user: 8 });
+  source.event({ ...by(2, 9), kind: "left" });
+  source.event({ ...by(3, 7), kind: "left" });
+  assert.deepEqual(seen, [[], [7, 8], [8]]);
+});

@@ -41,3 +41,10 @@ test("of many rooms, keeps the favourites and the most recently active ones", ()
     ],
   );
 });
+
+test("keeps the managers of a room, who may post in an announcement room", () => {
+  const room = { id: 1, name: "news", members: 2, is_system: false, kind: "public", topic: "" } as const;
+  const own = { archived: false, people: [], favourite: false, hidden: false };
+  cacheRooms(ME, [{ ...room, ...own, managers: [ME.id] }], new Map());
+  assert.deepEqual(cachedRooms(ME)[0]?.managers, [ME.id]);
+});

@@ -9,15 +9,15 @@ const OPEN = {
   allow_replies: false,
   restrict_mentions: false,
   exempt: [2],
-  creator: 1,
+  creator: 3,
   group: 0,
 };
 const NAMES = { people: new Map(), rooms: new Map() };
 const MEMBER = { id: 3, role: "member" } as const;
 
-test("only moderators, the creator and exempt members post announcements", async () => {
+test("only moderators, managers and exempt members post announcements", async () => {
   await switchTo("en");
-  const room = { controls: { ...OPEN, announcement: true } };
+  const room = { controls: { ...OPEN, announcement: true }, managers: [1] };
   for (const [id, role, isAllowed] of [
     [1, "member", true],
     [1, "guest", false],
@@ -38,8 +38,8 @@ test("only moderators, the creator and exempt members post announcements", async
 
 test("names a restricted mention, unless it is code", async () => {
   await switchTo("en");
-  const room = { controls: { ...OPEN, restrict_mentions: true } };
+  const room = { controls: { ...OPEN, restrict_mentions: true }, managers: [] };
   assert.match(objectionTo("lunch, @here?", NAMES, MEMBER, room, false) ?? "", /can use @here in/);
   assert.equal(objectionTo("`@channel` and @all-hands", NAMES, MEMBER, room, false), undefined);
-  assert.equal(objectionTo("@channel", NAMES, MEMBER, { controls: OPEN }, false), undefined);
+  assert.equal(objectionTo("@channel", NAMES, MEMBER, { controls: OPEN, managers: [] }, false), undefined);
 });

@@ -4,8 +4,7 @@ import type { VNode } from "preact";
 
 import { laterWords } from "../../later/texts/words.ts";
 import { withoutMarks } from "../../../core/markdown/marks.ts";
-import { mayPost } from "../../../core/store/room-controls.ts";
-import { mayModerate } from "../../../core/store/may-manage.ts";
+import { mayManage, mayPost } from "../../../core/store/room-controls.ts";
 import { allWords } from "../../../core/i18n/on-demand/words.ts";
 import { panelWords } from "../../../core/i18n/panels/words.ts";
 import { laterOf } from "../../later/store.ts";
@@ -40,7 +39,7 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
   const isSaved = laterOf(workspace).isSaved(room, event.seq);
   const { seq } = event;
   const is_own = event.author.id === workspace.user.id;
-  const limits = { controls: workspace.room(room)?.controls };
+  const limits = workspace.room(room) ?? { controls: undefined, managers: [] };
   const pin = async () => {
     const is_done = await toggle(
       workspace,
@@ -140,7 +139,7 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
         inspecting.value = event;
       },
     },
-    (is_own || mayModerate(workspace, workspace.room(room))) &&
+    (is_own || mayManage(workspace.me.value, workspace.room(room))) &&
       // The participants of a running huddle would continue in a new one.
       (current.huddle === undefined || current.huddle.ended_ms !== undefined) &&
       (!current.deleted || current.lost) && {
