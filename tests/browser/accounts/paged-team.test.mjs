@@ -45,10 +45,10 @@ before(async () => {
 
 test("loads a room when it is opened, with the people whom it shows", async () => {
   await restart();
-  assert.deepEqual(
-    requests.filter((url) => /events|members|people\?(?!page_size|ids)/.test(url)),
-    [],
-  );
+  // Only the server knows whether the open room has guests.
+  await expect
+    .poll(() => requests.filter((url) => /events|members|people\?(?!page_size|ids)/.test(url)))
+    .toEqual([expect.stringMatching(/rooms\/1\/members\?.*guests=true/)]);
   await olga.enter("hall");
   await olga.message("Thanks").getByTestId("mention").click();
   await expect(olga.id("profile-card")).toContainText(/Ann347.*member/);

@@ -2,6 +2,7 @@
 
 import { words } from "../core/i18n/language.ts";
 import { contentOf } from "../features/message-view/summary.ts";
+import { labelledName } from "../ui/guest-label.tsx";
 import { openRoom } from "../ui/navigation/route.ts";
 import { isThreadOpen } from "../ui/navigation/view-state.ts";
 import { isSilenced } from "../core/store/blocked.ts";
@@ -52,7 +53,7 @@ function announceCall(workspace: Workspace, room: RoomSync, event: RoomEvent): v
 }
 
 function spoken(workspace: Workspace, message: MessageEvent): string {
-  const { name } = workspace.authorOf(message);
+  const name = message.shown_name ?? labelledName(workspace, message.author);
   const text = contentOf(message);
   return message.reply_to === undefined ? `${name}: ${text}` : words.value.timeline.replied({ name, text });
 }

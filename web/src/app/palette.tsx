@@ -5,14 +5,16 @@ import { batch, useComputed, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useId, useLayoutEffect } from "preact/hooks";
 
+import type { RoomSync } from "../core/sync/room-sync.ts";
 import { bestMatches } from "../core/text/rank.ts";
-import type { RoomSummary, SearchHit } from "../generated/api.ts";
+import type { RoomSummary, SearchHit, UserId } from "../generated/api.ts";
 import * as api from "../core/http/api.ts";
 import { language, LANGUAGES, words } from "../core/i18n/language.ts";
 import { allWords } from "../core/i18n/on-demand/words.ts";
 import { settingsWords } from "../core/i18n/settings/words.ts";
 import { unreadRooms } from "../core/store/overview.ts";
 import { isUnread } from "../core/sync/unread.ts";
+import { GuestLabel } from "../ui/guest-label.tsx";
 import { openRoom, showMessage, showRoom } from "../ui/navigation/route.ts";
 import { openDialog, panel } from "../ui/navigation/view-state.ts";
 import type { Workspace } from "../core/store/workspace.ts";
@@ -37,6 +39,8 @@ interface Entry {
   key: string;
   symbol: string | ReturnType<typeof roomSymbol>;
   name: string;
+  /** Whom the name stands for. */
+  of?: UserId | RoomSync;
   /** The kind of the entry, or its shortcut. */
   note: string;
   run(): void;
@@ -158,13 +162,16 @@ function isUnconverted({ isComposing, data }: InputEvent): boolean {
   return isComposing && !matchMedia("(pointer: coarse)").matches && !/\p{sc=Hangul}/u.test(data ?? "");
 }
 
-function entryOption({ key, symbol, name, note, run }: Entry): Option {
+function entryOption({ key, symbol, name, of, note, run }: Entry): Option {
   const content = (
     <>
       <span class="completion-symbol" aria-hidden="true">
         {symbol}
       </span>
-      <span dir="auto">{name}</span>
+      <span dir="auto">
+        {name}
+        <GuestLabel of={of} />
+      </span>
       <span class="completion-note">{note}</span>
     </>
   );
@@ -193,6 +200,7 @@ function rooms(workspace: Workspace): Entry[] {
     key: `room-${room.id}`,
     symbol: roomSymbol(room),
     name: workspace.nameOf(room),
+    of: room,
     note: room.hidden ? blockingWords.value.hiddenNote : unread.has(room) ? text.rooms.unread : text.palette.room,
     run: () => showRoom(room.id),
   }));
@@ -223,6 +231,7 @@ function people(workspace: Workspace): Entry[] {
     .map(({ id, name }) => ({
       key: `person-${id}`,
       symbol: "@",
+      of: id,
       name,
       note: allWords.value.people.direct.title,
       run: () => openDirect(workspace, id),

@@ -4,6 +4,7 @@ import { Suspense } from "preact/compat";
 
 import type { Person } from "../generated/api.ts";
 import { words } from "../core/i18n/language.ts";
+import { GuestLabel } from "../ui/guest-label.tsx";
 import { leaveRoom } from "../ui/navigation/open-list.ts";
 import { openDialog, panel } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
@@ -49,6 +50,7 @@ export function RoomHeader({ room }: { room: RoomSync }) {
             {roomSymbol(room)}
           </span>
           {workspace.nameOf(room)}
+          <GuestLabel of={room} />
         </h1>
         <Suspense fallback={<p>{about}</p>}>
           <RoomAbout room={room} about={about} />

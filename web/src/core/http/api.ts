@@ -124,7 +124,11 @@ export async function people(min_slot: number, query: ListQuery): Promise<ListPa
   return { items: answer.people, hasMore: answer.has_more === true };
 }
 
-export async function members(room: RoomId, min_slot: number, query: ListQuery): Promise<ListPage<Person>> {
+export async function members(
+  room: RoomId,
+  min_slot: number,
+  query: ListQuery & { guests?: boolean },
+): Promise<ListPage<Person>> {
   const answer = await list<MembersAnswer>(`api/v1/rooms/${room}/members`, min_slot, query);
   return { items: answer.members, hasMore: answer.has_more === true };
 }

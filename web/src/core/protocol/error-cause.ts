@@ -9,6 +9,8 @@ export function causeOf({ code, reason, temporary }: Pick<ServerError, "code" | 
       return "blockedBy";
     case "user_blocked":
       return "blocked";
+    case "guest_requires_manager":
+      return "guestNeedsManager";
     case "hourly_mention_limit":
       return "hourlyMentions";
     case "password_too_common":

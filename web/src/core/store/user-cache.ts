@@ -49,6 +49,8 @@ export class UserCache {
   readonly isPartial = signal(false);
   /** Whether the listeners were told to load their lists for the first time. */
   hasStarted = false;
+  /** The version of the first page. Older entries are loaded again when they are shown. */
+  pageVersion = 0;
 
   private readonly options: UserCacheOptions;
   private readonly listeners = new Set<Listener>();
@@ -58,8 +60,6 @@ export class UserCache {
   private version = 0;
   /** The version of each entry, and of each id that the server did not return. */
   private readonly versions = new Map<UserId, number>();
-  /** The version of the first page. Older entries are loaded again when they are shown. */
-  private pageVersion = 0;
   private readonly wanted = new Set<UserId>();
   private readonly postponed = new Set<UserId>();
   private readonly expected = new Set<UserId>();

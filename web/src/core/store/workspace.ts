@@ -367,6 +367,11 @@ export class Workspace {
     return current === undefined ? author : { id: author.id, name: current.name };
   }
 
+  /** Loads no one, like `named`. In a large team, `RoomGuests` loads the guests of the open room. */
+  isGuest(user: UserId): boolean {
+    return this.userCache.byId.value.get(user)?.role === "guest";
+  }
+
   /** Programs name themselves. */
   authorOf({ author, shown_name, shown_emoji }: MessageEvent): ShownAuthor {
     if (shown_name === undefined) return this.named(author);

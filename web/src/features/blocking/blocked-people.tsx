@@ -5,6 +5,7 @@ import { useRef } from "preact/hooks";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import type { Person } from "../../generated/api.ts";
 import { FindField, HiddenCount, useFind } from "../../ui/find.tsx";
+import { labelledName } from "../../ui/guest-label.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { unblock } from "./requests.ts";
 import { blockingWords } from "./texts/words.ts";
@@ -36,7 +37,7 @@ export function BlockedPeople() {
       <ul class="browse-list" data-testid="blocked-people">
         {shown.map((person) => (
           <li key={person.id}>
-            <bdi class="browse-name">{person.name}</bdi>
+            <bdi class="browse-name">{labelledName(workspace, person)}</bdi>
             <button
               type="button"
               class="button button-small"

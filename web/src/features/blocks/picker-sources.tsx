@@ -9,6 +9,7 @@ import type { RoomSync } from "../../core/sync/room-sync.ts";
 import type { BlockDirectory, BlockOption } from "../../generated/api.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { useMatches } from "../../ui/find.tsx";
+import { labelledName } from "../../ui/guest-label.tsx";
 import { usePeopleSearch, useSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { loadOptions } from "./act.ts";
@@ -114,7 +115,7 @@ function useDirectory(include: readonly BlockDirectory[], typed: string): Matche
     .filter(({ active, role }) => active && include.includes(role === "bot" ? "bots" : "people"))
     .map(({ id, name, colour }) => ({
       value: `user:${id}`,
-      label: name,
+      label: labelledName(workspace, { id, name }),
       icon: <Avatar id={id} name={name} colour={colour} small />,
     }));
   const source = (hasPeople ? peopleSearch : undefined) ?? (hasRooms ? roomSearch : undefined);

@@ -13,6 +13,7 @@ import {
   type Suggestion,
   suggestionsFor,
 } from "../../core/text/completion.ts";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { type CommandName, commandIn } from "../slash-commands/commands.ts";
 import { knownApps, refreshApps } from "../apps/app-list.ts";
 import { shortcutsOf } from "../apps/shortcuts.ts";
@@ -317,6 +318,7 @@ export function useCompletion({ field, room, isEdit, commands }: CompletionOptio
 
 export function CompletionList({ completion }: { completion: Completion }) {
   const { shown, list_id, choose } = completion;
+  const { people } = useWorkspace();
   if (shown.value === undefined) return null;
   const { list, selected, partial } = shown.value;
   return (
@@ -346,6 +348,7 @@ export function CompletionList({ completion }: { completion: Completion }) {
           </span>
           <span dir="auto">
             {suggestion.name}
+            {partial.trigger === "@" && <GuestLabel of={people.value.find(({ name }) => name === suggestion.name)?.id} />}
             {suggestion.example !== undefined && <span class="completion-example"> {suggestion.example}</span>}
           </span>
           {suggestion.note !== undefined && <span class="completion-note">{suggestion.note}</span>}

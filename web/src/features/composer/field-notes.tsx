@@ -1,11 +1,12 @@
-// What stands above a message field: its question, notices about mentions, and the warning that no one
-// reads a conversation. Loaded on demand.
+// What stands above a message field: its question, notices about mentions, and the warnings that guests
+// read a conversation or that no one does. Loaded on demand.
 
 import { useSignal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
 
 import { commandWords } from "../../core/i18n/commands/words.ts";
 import { words } from "../../core/i18n/language.ts";
+import { GuestNote } from "../guests/guest-note.tsx";
 import { timeWords } from "../time/texts/words.ts";
 import { isDeserted } from "../../core/store/deserted.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
@@ -37,6 +38,7 @@ export function FieldNotes({
       )}
       <MentionNotices room={room} thread={thread} leave={() => state.field.current?.focus()} />
       <QuestionLine state={state} />
+      <GuestNote room={room} />
     </>
   );
 }

@@ -6,13 +6,14 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { announce } from "../../ui/announcer.tsx";
 import "./typing.css";
+import { labelledName } from "../../ui/guest-label.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 
 /** Covers free space at the end of the history, so that no message moves when it appears. */
 export function TypingLine({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
   const people = workspace.activity.value?.typingIn(room.id) ?? [];
-  const text = sentenceOf(people.map((person) => person.name));
+  const text = sentenceOf(people.map((person) => labelledName(workspace, person)));
   const is_empty = people.length === 0;
   const announced = useRef("");
   useEffect(() => {

@@ -4,6 +4,7 @@
 import { useRef } from "preact/hooks";
 
 import type { Thread } from "../../generated/api.ts";
+import { labelledName } from "../../ui/guest-label.tsx";
 import { threads as loadThreads } from "./http.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
@@ -69,7 +70,7 @@ function ThreadRow({ room, message, replies, last }: Thread) {
         }}
       >
         <span class="list-replies">
-          {allWords.value.lists.thread({ count: replies, last: workspace.named(last.author).name })}
+          {allWords.value.lists.thread({ count: replies, last: labelledName(workspace, last.author) })}
           <ThreadNews {...state} room={room} />
           <span class="list-time">{timeText(last.ts)}</span>
         </span>

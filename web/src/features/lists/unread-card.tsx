@@ -5,6 +5,7 @@ import { useRef } from "preact/hooks";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { threadWords } from "../../core/i18n/threads/words.ts";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { reused, type Row, timeline } from "../messages/timeline.ts";
 import type { Excerpt } from "./unread-messages.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
@@ -107,6 +108,7 @@ export function UnreadCard(props: UnreadCardProps) {
           <button type="button" data-testid="unread-open" onClick={props.open}>
             {props.symbol}
             <bdi>{title}</bdi>
+            <GuestLabel of={room} />
           </button>
         </h2>
         <span class="unread-count">

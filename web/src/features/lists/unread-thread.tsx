@@ -5,6 +5,7 @@ import { useSignal } from "@preact/signals";
 import { panelWords } from "../../core/i18n/panels/words.ts";
 import { directionOf } from "../../core/markdown/direction.ts";
 import type { UnreadThread } from "../../core/store/threads.ts";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { excerptOf } from "./unread-messages.ts";
 import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
 import { changesOf } from "../../core/sync/current-message.ts";
@@ -48,7 +49,8 @@ export function UnreadThreadCard({ thread }: { thread: UnreadThread }) {
     >
       {first?.kind === "message" && (
         <p class="unread-root" dir={directionOf(gistOf(first, room))}>
-          <b dir="auto">{workspace.authorOf(first).name}</b> {withEmojiPictures(gistOf(first, room))}
+          <b dir="auto">{workspace.authorOf(first).name}</b>
+          <GuestLabel of={first.author.id} /> {withEmojiPictures(gistOf(first, room))}
         </p>
       )}
       <MessageDialogs

@@ -5,6 +5,7 @@ import { createPortal } from "preact/compat";
 
 import type { GroupEntry } from "../../generated/api.ts";
 import { language } from "../../core/i18n/language.ts";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { mentionWords } from "./texts/words.ts";
 import { groups, ownId } from "../../core/store/names.ts";
 import { Dialog } from "../../ui/dialog.tsx";
@@ -76,7 +77,10 @@ function GroupMembers({ group, close }: { group: GroupEntry; close(): void }) {
         {shown.map(({ id, name }) => (
           <li key={id} data-person={name}>
             <Avatar id={id} name={name} colour={workspace.colourOf(id)} />
-            <span class="people-name">{name}</span>
+            <span class="people-name">
+              {name}
+              <GuestLabel of={id} />
+            </span>
             <PresenceDot id={id} />
           </li>
         ))}

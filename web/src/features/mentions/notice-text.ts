@@ -2,6 +2,7 @@
 
 import type { UserId } from "../../generated/api.ts";
 import { language } from "../../core/i18n/language.ts";
+import { labelledName } from "../../ui/guest-label.tsx";
 import { mentionWords } from "./texts/words.ts";
 import type { MentionNotice } from "./mention-notices.ts";
 import { movement } from "../../core/store/room-members.ts";
@@ -108,9 +109,7 @@ function cameAfter({ log }: RoomSync, since: number): Set<UserId> {
 function namesOf(workspace: Workspace, users: readonly UserId[]): string {
   const people = users.flatMap((id) => workspace.userCache.byId.value.get(id) ?? []);
   people.sort((a, b) => Number(b.role === "guest") - Number(a.role === "guest"));
-  return listOf(
-    people.map(({ name, role }) => (role === "guest" ? mentionWords.value.notice.guest(name) : name)),
-  );
+  return listOf(people.map((person) => labelledName(workspace, person)));
 }
 
 function listOf(names: readonly string[]): string {

@@ -3,6 +3,7 @@
 import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 
 import { words } from "../../core/i18n/language.ts";
+import { confirmGuests } from "../guests/confirm-guests.ts";
 import { mentionWords } from "./texts/words.ts";
 import { dismissNotices, type MentionNotice, mentionNotices } from "./mention-notices.ts";
 import { isThreadOpen } from "../../ui/navigation/view-state.ts";
@@ -78,7 +79,7 @@ function Notice({ room, notice, leave }: Omit<NoticesProps, "thread"> & { notice
     const mentioned = [...mentions];
     const failed: number[] = [];
     let reason = "";
-    for (const id of people) {
+    for (const id of addsMembers ? await confirmGuests(workspace, room, people) : people) {
       try {
         if (addsMembers) await workspace.engine.addMember(room.id, id);
         mentioned.push(`@${nameOf(id)}`);

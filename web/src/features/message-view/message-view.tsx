@@ -10,6 +10,7 @@ import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { Reaction } from "../../generated/api.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { dayAndTime, fullDate } from "../../ui/dates.ts";
+import { GuestLabel, labelledName } from "../../ui/guest-label.tsx";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import type { MessageProps } from "../../ui/message-props.ts";
 import { permalink, showMessage } from "../../ui/navigation/route.ts";
@@ -94,6 +95,7 @@ export function MessageView(props: MessageViewProps) {
       <Avatar {...author} colour={workspace.colourOf(author.id)} />
       <div class="message-view-heading">
         <b dir="auto">{author.name}</b>
+        <GuestLabel of={author.id} />
         {event.shown_name !== undefined && <span class="name-label">{timeline.bot}</span>}
         <a
           href={permalink(room, event.seq)}
@@ -167,7 +169,11 @@ function Reactions({ reactions }: { reactions: readonly Reaction[] }) {
   return (
     <div class="message-extras">
       {reactions.map(({ emoji, people }) => (
-        <span key={emoji} class="reaction" title={people.map((one) => workspace.named(one).name).join(", ")}>
+        <span
+          key={emoji}
+          class="reaction"
+          title={people.map((one) => labelledName(workspace, one)).join(", ")}
+        >
           {withEmojiPictures(emoji)} <span>{people.length}</span>
         </span>
       ))}

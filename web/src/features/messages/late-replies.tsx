@@ -2,6 +2,7 @@
 
 import { words } from "../../core/i18n/language.ts";
 import { directionOf } from "../../core/markdown/direction.ts";
+import { labelledName } from "../../ui/guest-label.tsx";
 import type { Row } from "./timeline.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { Seq } from "../../core/protocol/event.ts";
@@ -53,7 +54,7 @@ function Quote({ room, of }: { room: RoomSync; of: Seq }) {
   const gist = gistOf(original, room);
   return (
     <span class="message-quote" data-testid="quote" dir="auto">
-      {text.repliesTo(workspace.authorOf(original).name)}{" "}
+      {text.repliesTo(original.shown_name ?? labelledName(workspace, original.author))}{" "}
       <bdi dir={directionOf(gist)}>{withEmojiPictures(gist)}</bdi>
     </span>
   );

@@ -1,6 +1,7 @@
 // The parts of a message around its text: reactions and its thread.
 
 import { words } from "../../core/i18n/language.ts";
+import { labelledName } from "../../ui/guest-label.tsx";
 import { isThreadOpen, menu, panel } from "../../ui/navigation/view-state.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import { SmileIcon } from "../../ui/icons.tsx";
@@ -45,7 +46,7 @@ export function Extras({ read = Infinity, ...props }: ExtrasProps) {
       {current.pinned && <span class="message-pinned">{text.pinned}</span>}
       {current.reactions.map(({ emoji, people }) => {
         const is_own = people.some((person) => person.id === workspace.user.id);
-        const names = people.map((person) => workspace.named(person).name).join(", ");
+        const names = people.map((person) => labelledName(workspace, person)).join(", ");
         return (
           <button
             key={emoji}

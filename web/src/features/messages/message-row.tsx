@@ -5,6 +5,7 @@ import { Suspense } from "preact/compat";
 import { useMemo } from "preact/hooks";
 
 import { words } from "../../core/i18n/language.ts";
+import { GuestLabel, labelledName } from "../../ui/guest-label.tsx";
 import { summaryOf } from "../message-view/summary.ts";
 import type { OutboxEntry } from "../../core/outbox/outbox.ts";
 import { loadMentioned } from "../mentions/shown-mentions.ts";
@@ -251,7 +252,7 @@ function Message({
       tabIndex={isTabStop ? 0 : -1}
       data-deleted={is_deleted}
       data-uneditable={(event?.poll ?? event?.huddle) && true}
-      aria-label={`${author.name}, ${shown && `${shown}, `}${timeOfDay(ts)}${state_text}${remarks}`}
+      aria-label={`${workspace.isGuest(author.id) ? labelledName(workspace, author) : author.name}, ${shown && `${shown}, `}${timeOfDay(ts)}${state_text}${remarks}`}
     >
       <div class="message-side">
         {grouped ? (
@@ -276,6 +277,7 @@ function Message({
             >
               {author.name}
             </span>
+            <GuestLabel of={author.id} />
             {author_status}
             <Time ts={ts} />
           </header>

@@ -4,6 +4,8 @@ import type { ComponentChildren, RefObject } from "preact";
 import { Suspense } from "preact/compat";
 
 import { words } from "../../core/i18n/language.ts";
+import { GuestLabel } from "../../ui/guest-label.tsx";
+import { joinLines } from "./row-window.ts";
 import type { Row } from "./timeline.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { CurrentMessage } from "../../core/sync/current-message.ts";
@@ -19,8 +21,9 @@ import { pendingMessage, storedMessage } from "./message-row.tsx";
 
 const ReplyOrigin = onDemand(() => import("./reply-origin.tsx"), "ReplyOrigin");
 
-/** Marks the place of the topic in a translated sentence. No name has a control character. */
-const TOPIC = "\x01";
+/** These mark the places of elements in a translated sentence. No name has a control character. */
+const [TOPIC, GUEST] = ["\x01", "\x02"];
+const MARKS = new RegExp(`(${TOPIC}|${GUEST})`);
 
 interface RowViewProps {
   row: Row;
@@ -94,18 +97,25 @@ export function RowView(props: RowViewProps) {
           )}
         </SystemMessage>
       );
-    case "joined": {
-      const names = row.events.map((event) => workspace.named(event.author).name);
-      const [first = ""] = names;
-      const last = row.events.at(-1);
+    case "joined":
       return (
-        last && (
-          <SystemMessage event={last} title={names.join(", ")}>
-            {names.length > 1 ? text.joinedMany({ name: first, others: names.length - 1 }) : textOf(last, workspace, room)}
-          </SystemMessage>
-        )
+        <>
+          {joinLines(row.events, (id) => workspace.isGuest(id)).map((events) => {
+            const names = events.map((event) => workspace.named(event.author).name);
+            const [first = ""] = names;
+            const last = events.at(-1);
+            return (
+              last && (
+                <SystemMessage key={events[0]?.seq} event={last} title={names.join(", ")}>
+                  {names.length > 1
+                    ? text.joinedMany({ name: first, others: names.length - 1 })
+                    : sentenceOf(last, workspace, room)}
+                </SystemMessage>
+              )
+            );
+          })}
+        </>
       );
-    }
     case "replies":
       return (
         <Suspense fallback={null}>
@@ -150,23 +160,22 @@ function SystemMessage({ event, title, children }: SystemMessageProps) {
 type Change = Exclude<RoomEvent, MessageEvent | { kind: "notice" }>;
 
 function sentenceOf(event: Change, workspace: Workspace, room: RoomSync): ComponentChildren {
-  const [before, after] = textOf(event, workspace, room).split(TOPIC);
-  return (
-    <>
-      {before}
-      {event.kind === "topic" && (
+  return textOf(event, workspace, room)
+    .split(MARKS)
+    .map((part) => {
+      if (part === GUEST) return <GuestLabel of={event.author.id} />;
+      if (part !== TOPIC || event.kind !== "topic") return part;
+      return (
         <Suspense fallback={event.topic}>
           <Topic text={event.topic} setMs={event.ts} />
         </Suspense>
-      )}
-      {after}
-    </>
-  );
+      );
+    });
 }
 
 function textOf(event: Change, workspace: Workspace, room: RoomSync): string {
   const text = words.value.timeline;
-  const { name } = workspace.named(event.author);
+  const name = workspace.named(event.author).name + (workspace.isGuest(event.author.id) ? GUEST : "");
   switch (event.kind) {
     case "created":
       return room.kind === "direct" ? text.createdDirect(name) : text.created(name);

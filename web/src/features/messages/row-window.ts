@@ -102,6 +102,19 @@ function addJoin(result: Item[], event: JoinEvent): void {
   if (!is_creator) result.push({ kind: "joined", events: [event] });
 }
 
+/** Splits a row of joins so that each guest has a line. Roles change and load later, so `items` cannot do this. */
+export function joinLines<Join extends RoomEvent>(events: readonly Join[], isGuest: (id: number) => boolean): Join[][] {
+  const lines: Join[][] = [];
+  let open: Join[] | undefined;
+  for (const event of events) {
+    const isAlone = isGuest(event.author.id);
+    if (isAlone || open === undefined) lines.push([event]);
+    else open.push(event);
+    open = isAlone ? undefined : lines.at(-1);
+  }
+  return lines;
+}
+
 export function within(all: readonly Item[], window: RowWindow): Item[] {
   return all.filter(
     (item) => lastSeq(item) >= window.from && firstSeq(item) <= (window.to ?? Infinity),

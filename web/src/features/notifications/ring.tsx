@@ -12,6 +12,7 @@ import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { announce } from "../../ui/announcer.tsx";
+import { labelledName } from "../../ui/guest-label.tsx";
 import { HeadphonesIcon } from "../../ui/icons.tsx";
 import { showRoom } from "../../ui/navigation/route.ts";
 import { urgentNotice } from "../../ui/toasts.tsx";
@@ -82,7 +83,7 @@ export function ring(workspace: Workspace, call: Call): void {
 
   const text = teamWords.value.calls;
   // The account's name, because a bot can post under any name.
-  const title = text.calling(workspace.named(event.author).name);
+  const title = text.calling(labelledName(workspace, event.author));
   const notice = (
     <div class="call-card incoming-call" data-testid="incoming-call" data-region="call" tabIndex={-1}>
       {link === undefined ? <HeadphonesIcon /> : <CameraIcon />}

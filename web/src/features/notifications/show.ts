@@ -6,6 +6,7 @@ import { effect } from "@preact/signals";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { teamWords } from "../../core/i18n/team/words.ts";
 import { threadWords } from "../../core/i18n/threads/words.ts";
+import { labelledName } from "../../ui/guest-label.tsx";
 import { contentOf } from "../message-view/summary.ts";
 import { openRoom, showMessage } from "../../ui/navigation/route.ts";
 import { isSilenced } from "../../core/store/blocked.ts";
@@ -122,7 +123,7 @@ async function show(
   rings: boolean,
 ): Promise<void> {
   const ringing = rings && event.huddle !== undefined;
-  const { name } = workspace.authorOf(event);
+  const name = event.shown_name ?? labelledName(workspace, event.author);
   const where = room.kind === "direct" ? undefined : workspace.titleOf(room);
   const thread = event.thread_only && threadWords.value.repliedTo;
   const title = [name, where, thread].filter(Boolean).join(" · ");
@@ -197,7 +198,7 @@ async function update(workspace: Workspace): Promise<void> {
       else await registration.showNotification(title, options);
     };
     if (data.ringing && event !== undefined && message?.huddle?.ended_ms !== undefined) {
-      const caller = preferences.peek()?.hide_text === false ? workspace.named(event.author).name : "";
+      const caller = preferences.peek()?.hide_text === false ? labelledName(workspace, event.author) : "";
       await replace(teamWords.value.calls.missed, caller, { ringing: false });
     }
     // A notification without a text belongs to a user who hides texts.

@@ -9,6 +9,7 @@ import type { PersonEntry } from "../../generated/api.ts";
 import { language } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { teamWords } from "../../core/i18n/team/words.ts";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { showRoom } from "../../ui/navigation/route.ts";
 import { composerField } from "../../ui/composer-field.ts";
 import { Avatar } from "../../ui/avatar.tsx";
@@ -170,7 +171,7 @@ function Row({ person, nowMs, write }: { person: PersonEntry; nowMs: number; wri
   const isOwn = id === workspace.user.id;
   const facts = [
     person.title,
-    people.account.roles[person.role],
+    person.role !== "guest" && people.account.roles[person.role],
     isOwn && text.you,
     active ? localTime(nowMs, person.time_zone) : people.accounts.inactive,
   ];
@@ -180,6 +181,7 @@ function Row({ person, nowMs, write }: { person: PersonEntry; nowMs: number; wri
       <div>
         <div class="people-browser-name">
           <strong dir="auto">{name}</strong>
+          <GuestLabel of={id} />
           {active && <PresenceDot id={id} />}
         </div>
         <p>

@@ -6,6 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { PersonEntry, UserId } from "../../generated/api.ts";
 import { language, words } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { GuestLabel, labelledName } from "../../ui/guest-label.tsx";
 import { showRoom } from "../../ui/navigation/route.ts";
 import { openDialog } from "../../ui/navigation/view-state.ts";
 import { Avatar } from "../../ui/avatar.tsx";
@@ -69,6 +70,7 @@ export function ChoosePerson({ without, everyone = false, choose, finish }: Choo
               <Avatar id={person.id} name={person.name} colour={person.colour} />
               <span class="people-name">
                 {person.name}
+                <GuestLabel of={person.id} />
                 {person.role === "bot" && <span class="name-label">{words.value.timeline.bot}</span>}
               </span>
               {!person.active && <span class="hint">{allWords.value.people.accounts.inactive}</span>}
@@ -146,7 +148,7 @@ export function NewDirect({ close }: { close(): void }) {
                   chosen.value = chosen.value.filter((one) => one.id !== person.id);
                 }}
               >
-                {person.name} ×
+                {labelledName(workspace, person)} ×
               </button>
             </li>
           ))}

@@ -7,6 +7,7 @@ import { plainText } from "../../core/markdown/plain-text.ts";
 import type { RoomId, Seq } from "../../core/protocol/event.ts";
 import type { Person, UserId } from "../../generated/api.ts";
 import { Dialog } from "../../ui/dialog.tsx";
+import { GuestLabel, labelledName } from "../../ui/guest-label.tsx";
 import { Pages } from "../../ui/pages.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { getPoll } from "./http.ts";
@@ -38,7 +39,7 @@ export function Voters({ room, seq, option, index, count, first }: VotersProps) 
       {first.map((person, place) => (
         <span key={person.id}>
           {place > 0 && ", "}
-          <bdi>{workspace.named(person).name}</bdi>
+          <bdi>{labelledName(workspace, person)}</bdi>
         </span>
       ))}{" "}
       {count > first.length && (
@@ -68,6 +69,7 @@ export function Voters({ room, seq, option, index, count, first }: VotersProps) 
                 row={(person: Person) => (
                   <li key={person.id}>
                     <bdi>{workspace.named(person).name}</bdi>
+                    <GuestLabel of={person.id} />
                   </li>
                 )}
               />

@@ -15,6 +15,7 @@ import { CheckField, ChoiceField } from "../../ui/labelled-controls.tsx";
 import { tell } from "../../ui/toast.tsx";
 import { useRequest } from "../../ui/use-request.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import { confirmGuests } from "../guests/confirm-guests.ts";
 import { ExemptMembers } from "./exempt-members.tsx";
 import { controlWords } from "./texts/words.ts";
 
@@ -32,6 +33,8 @@ export function ControlsDialog({ room, close }: { room: RoomSync; close(): void 
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     void send(async () => {
+      const followed = groups.peek()?.find(({ id }) => id === changes?.group);
+      await confirmGuests(workspace, room, followed?.members ?? []);
       await request(`api/v1/rooms/${room.id}/controls`, withBody("PATCH", { cid: newCid(), ...changes }));
       tell(text.saved);
     }, close);

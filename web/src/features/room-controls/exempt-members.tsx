@@ -6,6 +6,7 @@ import { useMemo } from "preact/hooks";
 import { members } from "../../core/http/api.ts";
 import type { RoomId, UserId } from "../../generated/api.ts";
 import { FindField, HiddenCount, useMatches } from "../../ui/find.tsx";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { useSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { controlWords } from "./texts/words.ts";
@@ -49,6 +50,7 @@ export function ExemptMembers({ room, exempt, change }: ExemptMembersProps) {
               onChange={() => toggle(id)}
             />
             <bdi>{name}</bdi>
+            <GuestLabel of={id} />
           </label>
         ))}
         <HiddenCount count={matches.hidden_count} showMore={matches.showMore} />

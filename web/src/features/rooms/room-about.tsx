@@ -5,6 +5,7 @@ import { settingsWords } from "../../core/i18n/settings/words.ts";
 import { isDeserted } from "../../core/store/deserted.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { IconButton } from "../../ui/buttons.tsx";
+import { useGuests } from "../guests/use-guests.ts";
 import { plainTopic, Topic } from "../message-body/topic.tsx";
 import "./room-about.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -15,6 +16,8 @@ import { useMinute } from "../../ui/use-clock.ts";
 
 export function RoomAbout({ room, about }: { room: RoomSync; about: string }) {
   const { label, toggle } = useFavourite(room);
+  // The joins in the history need to know the guests, also in a room without a message field.
+  useGuests(room);
   return (
     <>
       {!room.is_system && !room.isPreview && (

@@ -4,6 +4,7 @@ import { Suspense } from "preact/compat";
 
 import { words } from "../../core/i18n/language.ts";
 import { huddles } from "../../core/store/huddles.ts";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { showFromSidebar } from "../../ui/navigation/open-list.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { isUnread } from "../../core/sync/unread.ts";
@@ -56,6 +57,7 @@ export function RoomItem({ room, is_open }: RoomItemProps) {
           <Avatar id={partner} name={name} colour={workspace.colourOf(partner)} small />
         )}
         <span class="room-item-name">{name}</span>
+        {room.kind === "direct" && <GuestLabel of={room} />}
         {workspace.isNotes(room) && <span class="room-item-note">{text.sidebar.own}</span>}
         {partner !== undefined && (
           <Suspense fallback={null}>

@@ -9,7 +9,10 @@ import { words } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { membersVersion } from "../../core/store/room-members.ts";
 import { Avatar } from "../../ui/avatar.tsx";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { tell } from "../../ui/toast.tsx";
+import { confirmGuests } from "../guests/confirm-guests.ts";
+import { useGuests } from "../guests/use-guests.ts";
 import { PresenceDot } from "../status/presence-dot.tsx";
 import { useSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -47,7 +50,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   const people = list.items;
   const managers = managersOf(workspace, room);
   // These come first, also if they are beyond the loaded pages of a large room.
-  const first = managers;
+  const first = [...managers, ...useGuests(room).map((id) => ({ id, name: "" }))];
   const current = [...new Map([...first, ...people.value].map((one) => [one.id, workspace.named(one)])).values()];
   const { shown, hidden_count, showMore, ...loading } = useMatches(
     typed.value,
@@ -67,7 +70,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   const title = workspace.titleOf(room);
   const add = ({ id, name }: Person) =>
     send(
-      () => workspace.engine.addMember(room.id, id),
+      () => confirmGuests(workspace, room, [id]).then(() => workspace.engine.addMember(room.id, id)),
       () => {
         is_adding.value = false;
         tell(text.added(name));
@@ -105,6 +108,8 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
             <Avatar id={one.id} name={one.name} colour={workspace.colourOf(one.id)} />
             <span class="people-name">
               {one.name}
+              <GuestLabel of={one.id} />
+              {workspace.userCache.get(one.id)?.role === "bot" && <span class="name-label">{words.value.timeline.bot}</span>}
               {managers.some(({ id }) => id === one.id) && (
                 <span class="name-label" data-testid="manager-label">
                   {managerText.label}

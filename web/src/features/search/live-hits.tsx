@@ -10,6 +10,7 @@ import { announce } from "../../ui/announcer.tsx";
 import { reasonOf } from "../../ui/attempt.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { shortDay } from "../../ui/dates.ts";
+import { GuestLabel } from "../../ui/guest-label.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { contentOf } from "../message-view/summary.ts";
 import { search } from "./http.ts";
@@ -58,7 +59,8 @@ export function LiveHit({ hit }: { hit: SearchHit }) {
       <Avatar {...author} colour={workspace.colourOf(author.id)} small />
       <div class="live-hit" data-testid="palette-hit">
         <p class="live-hit-heading">
-          <bdi>{author.name}</bdi>{" "}
+          <bdi>{author.name}</bdi>
+          <GuestLabel of={author.id} />{" "}
           <bdi>{room === undefined ? `#${hit.room_name}` : workspace.titleOf(room)}</bdi>{" "}
           <span class="completion-note">{shortDay(hit.ts)}</span>
         </p>

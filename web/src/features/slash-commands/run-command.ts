@@ -1,6 +1,7 @@
 // Runs the chat's own slash commands, except those that only send a message. Loaded on demand.
 
 import { listOf } from "../../core/i18n/language.ts";
+import { confirmGuests } from "../guests/confirm-guests.ts";
 import { peopleIn, statusIn } from "./command-arguments.ts";
 import type { Command } from "./commands.ts";
 import { replaceEmojiNames } from "../emoji/emoji.ts";
@@ -97,14 +98,13 @@ async function invite(run: Run, command: Command): Promise<void> {
   const nameOf = (id: number) => everyone.find((person) => person.id === id)?.name ?? "";
   const is_member = (id: number) => members.has(id);
   const inGroups = teams.filter(({ id }) => found.people.includes(-id)).flatMap((group) => group.members);
-  const done = [
-    ...people
-      .filter((id) => !is_member(id))
-      .map((id) => engine.addMember(room.id, id).then(() => tell(allWords.value.people.room.added(nameOf(id))))),
-    ...[...new Set(inGroups)]
-      .filter((id) => workspace.userCache.get(id)?.active !== false)
-      .map((id) => engine.addMember(room.id, id)),
-  ];
+  const wanted = [...new Set([...people, ...inGroups])].filter((id) => !is_member(id));
+  const done = (await confirmGuests(workspace, room, wanted))
+    .filter((id) => workspace.userCache.get(id)?.active !== false)
+    .map(async (id) => {
+      await engine.addMember(room.id, id);
+      if (people.includes(id)) tell(allWords.value.people.room.added(nameOf(id)));
+    });
   draft.sent();
   const known = people.filter(is_member).map(nameOf);
   if (known.length > 0) tell(text.isMember({ names: listOf(known), count: known.length }));

@@ -16,6 +16,7 @@ import {
   hasEarlier,
   type Item,
   items,
+  joinLines,
   lastSeq,
   ROWS_FIRST,
   ROWS_MAX,
@@ -86,6 +87,15 @@ test("folds people who join one after another, and the creator of the room", () 
     ["event", 5],
     ["joined", 6],
   ]);
+});
+
+test("never folds the join of a guest", () => {
+  const joins = [1, 2, 3, 4, 5, 6].map((id) => event(id, id, { kind: "joined" }));
+  const lines = joinLines(joins, (id) => id === 3 || id === 4);
+  assert.deepEqual(
+    lines.map((line) => line.map(({ seq }) => seq)),
+    [[1, 2], [3], [4], [5, 6]],
+  );
 });
 
 test("opens a room at its end", () => {

@@ -8,6 +8,7 @@ import type { MessageEvent, RoomId } from "../../../core/protocol/event.ts";
 import { callRoom, huddles } from "../../../core/store/huddles.ts";
 import { changesOf, currentMessage } from "../../../core/sync/current-message.ts";
 import { Avatar } from "../../../ui/avatar.tsx";
+import { labelledName } from "../../../ui/guest-label.tsx";
 import { HeadphonesIcon } from "../../../ui/icons.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
 import { joinHuddle } from "../join.ts";
@@ -36,7 +37,7 @@ export function HuddleCard({ room: roomId, event }: HuddleCardProps) {
     isCaller: event.author.id === workspace.user.id,
     isCallerAlone: people.length === 1 && people[0]?.id === event.author.id,
   });
-  const { name } = workspace.named(event.author);
+  const name = labelledName(workspace, event.author);
   const title = {
     running: text.startedBy(name),
     calling: calls.calling(name),
@@ -60,7 +61,7 @@ export function HuddleCard({ room: roomId, event }: HuddleCardProps) {
             {people.map((person) => (
               <Avatar key={person.id} {...person} colour={workspace.colourOf(person.id)} small />
             ))}
-            <span>{listOf(people.map((person) => person.name))}</span>
+            <span>{listOf(people.map((person) => labelledName(workspace, person)))}</span>
           </p>
         )}
       </div>

@@ -4,6 +4,7 @@ import type { ComponentType } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { Avatar } from "../../../ui/avatar.tsx";
+import { GuestLabel } from "../../../ui/guest-label.tsx";
 import { RetryIcon, WarningIcon } from "../../../ui/icons.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
 import { type CallParticipant, ownMedia, participants } from "../call/call.ts";
@@ -56,6 +57,7 @@ function Tile({ person, testid, isOwn = false }: TileProps) {
       <span class="huddle-name" dir="auto">
         {isOwn ? text.you(name) : name}
       </span>
+      <GuestLabel of={id} />
       <span class="huddle-signs">
         {!isConnected && (
           <Sign

@@ -4,6 +4,7 @@ import { useEffect } from "preact/hooks";
 
 import { mayPost } from "../../../core/store/room-controls.ts";
 import type { PersonEntry } from "../../../generated/api.ts";
+import { GuestLabel } from "../../../ui/guest-label.tsx";
 import { laterWords } from "../../later/texts/words.ts";
 import { isDeserted } from "../../../core/store/deserted.ts";
 import type { Workspace } from "../../../core/store/workspace.ts";
@@ -60,7 +61,10 @@ function TargetName({ target }: { target: Target }) {
       ) : (
         <Avatar id={person} name={target.title} colour={workspace.colourOf(person)} small />
       )}
-      <bdi>{room === undefined ? target.title : workspace.nameOf(room)}</bdi>
+      <span>
+        <bdi>{room === undefined ? target.title : workspace.nameOf(room)}</bdi>
+        <GuestLabel of={room ?? person} />
+      </span>
     </>
   );
 }

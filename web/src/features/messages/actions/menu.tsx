@@ -6,6 +6,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 
 import { words } from "../../../core/i18n/language.ts";
 import { directionOf } from "../../../core/markdown/direction.ts";
+import { GuestLabel } from "../../../ui/guest-label.tsx";
 import { useApps } from "../../apps/app-list.ts";
 import { ShortcutIcon, shortcutsOf } from "../../apps/shortcuts.ts";
 import { laterWords } from "../../later/texts/words.ts";
@@ -101,7 +102,8 @@ export function MessageMenu(props: MessageProps) {
         ) : (
           <>
             <p class="message-menu-of" dir={directionOf(contentOf(current))}>
-              <b dir="auto">{workspace.authorOf(event).name}</b>{" "}
+              <b dir="auto">{workspace.authorOf(event).name}</b>
+              <GuestLabel of={event.author.id} />{" "}
               {current.deleted ? tombstoneOf(current) : contentOf(current)}
             </p>
             {!current.deleted && workspace.room(props.room) && shown.value === "actions" && (

@@ -5,6 +5,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { listOf } from "../../../core/i18n/language.ts";
 import { panelWords } from "../../../core/i18n/panels/words.ts";
 import type { Reaction } from "../../../generated/api.ts";
+import { labelledName } from "../../../ui/guest-label.tsx";
 import { withEmojiPictures } from "../../../ui/images.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
 import "./reactors.css";
@@ -13,6 +14,8 @@ export function Reactors({ reactions }: { reactions: readonly Reaction[] }) {
   const workspace = useWorkspace();
   const section = useRef<HTMLElement>(null);
   const title = panelWords.value.whoReacted;
+  // In a large team, only a loaded entry says who is a guest.
+  for (const { id } of reactions.flatMap(({ people }) => people)) workspace.userCache.get(id);
   useLayoutEffect(() => section.current?.focus(), []);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: A long list scrolls by keyboard.
@@ -22,7 +25,7 @@ export function Reactors({ reactions }: { reactions: readonly Reaction[] }) {
         {reactions.map(({ emoji, people }) => (
           <div key={emoji}>
             <dt>{withEmojiPictures(emoji)}</dt>
-            <dd>{listOf(people.map((person) => workspace.named(person).name))}</dd>
+            <dd>{listOf(people.map((person) => labelledName(workspace, person)))}</dd>
           </div>
         ))}
       </dl>
