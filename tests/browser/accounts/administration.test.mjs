@@ -45,7 +45,7 @@ test("lets a moderator remove a message, and shows that to other users", async (
   await expect(ada.message("from the owner").getByTestId("action-delete")).toHaveCount(0);
 });
 
-test("lets a room's creator remove a message there", async () => {
+test("lets a room's manager remove a message there", async () => {
   await ada.createRoom("garden");
   await dan.joinRoom("garden");
   await dan.send("weeds");
@@ -55,7 +55,7 @@ test("lets a room's creator remove a message there", async () => {
   for (const person of [ada, dan]) await person.enter("general");
 });
 
-test("knows the creator of a room whose first event is not loaded", async (t) => {
+test("knows the manager of a room whose first event is not loaded", async (t) => {
   const room = await roomWith(ada, "orchard", dan);
   for (const number of upTo(300)) await post(dan, room, `apple ${number}`);
   // Otherwise the room would open at its first unread message.

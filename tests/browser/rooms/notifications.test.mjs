@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
+import { api } from "../src/http.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
+import { saveForReview } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { browser, cluster, users } = await setUp({ chromium: { full: true }, users: ["Olga", "Ada", "Bob"] });
@@ -52,4 +54,20 @@ test("counts no messages, all messages or only mentions, as the user chooses", a
   await setLevel("mentions");
   await olga.send("nor in here");
   await general('[data-unread-count="1"][data-mentions="0"]').waitFor();
+});
+
+test("saving a keyword keeps the quiet hours that another device has set meanwhile", async (t) => {
+  const user = await Person.open(browser, cluster, "Cleo");
+  users.push(user);
+  t.after(() => user.close());
+  await user.id("notifications").click();
+  await user.id("notification-keywords").fill("outage");
+  const quiet = { quiet_from: 20 * 60, quiet_until: 6 * 60, time_zone: "Asia/Tokyo" };
+  await api(user, "PUT", "/me/notifications", { preferences: quiet });
+  await expect(user.id("quiet-from")).toHaveValue("20:00");
+  await saveForReview(user.page, "quiet-hours");
+  await user.id("notifications-save").click();
+  await user.id("toast").filter({ hasText: "Saved" }).waitFor();
+  const { preferences } = await api(user, "GET", "/me/notifications");
+  assert.deepEqual(preferences, { ...preferences, ...quiet, keywords: ["outage"] });
 });

@@ -36,7 +36,8 @@ test("hides a private room from everyone but its members", async () => {
   assert.deepEqual(statuses, [404, 404]);
 
   // The room disappears as soon as a member is removed.
-  await ada.page.locator('[data-person="Bob"] [data-testid="remove-member"]').click();
+  await ada.page.locator('[data-person="Bob"] [data-testid="member-menu"]').click();
+  await ada.id("remove-member").click();
   await ada.page.getByRole("dialog", { name: "Remove Bob from #plans?" }).waitFor();
   await ada.id("confirm").click();
   await bob.room("plans").waitFor({ state: "detached" });

@@ -34,7 +34,8 @@ test("shows a notice and the draft to a user who is removed while typing", async
   await meet(ben, ann, "plans");
   await ann.id("composer").pressSequentially("The offer is");
   await ben.id("room-members").click();
-  await ben.page.locator('[data-person="ann"] [data-testid="remove-member"]').click();
+  await ben.page.locator('[data-person="ann"] [data-testid="member-menu"]').click();
+  await ben.id("remove-member").click();
   await ben.id("confirm").click();
   await ben.page.locator('[data-person="ann"]').waitFor({ state: "detached" });
   await ben.page.keyboard.press("Escape");
