@@ -12,6 +12,8 @@ const OUTPUT = path.join(SOURCES, "generated/texts");
 const FIRST = "core/i18n";
 /** Catalogues that most visits never need, each with the folder of its own files. */
 const ON_USE = new Map([
+  ["features/administration/texts", "manage"],
+  ["features/bulk/texts", "bulk"],
   ["features/huddles/panel/texts", "huddle"],
   ["features/huddles/admin/texts", "huddle-admin"],
 ]);

@@ -17,6 +17,7 @@ import type {
   PeopleTableAnswer,
   PersonSignIn,
   ProblemsAnswer,
+  RoomId,
   RoomTableAnswer,
   SendTestMail,
   StorageAnswer,
@@ -50,6 +51,21 @@ export interface TableQuery {
   page_size: number;
 }
 
+export interface PeopleFilter {
+  role?: AccountRole;
+  active?: boolean;
+  room?: RoomId;
+}
+
+/** `private`, `member` and `only_manager` also list private rooms that the admin is not in, which is audited. */
+export interface RoomFilter {
+  archived?: boolean;
+  unmanaged?: boolean;
+  private?: boolean;
+  member?: UserId;
+  only_manager?: UserId;
+}
+
 export function overview(): Promise<OverviewAnswer> {
   return get("api/v1/admin/overview");
 }
@@ -58,11 +74,11 @@ export function problems(): Promise<ProblemsAnswer> {
   return get("api/v1/problems");
 }
 
-export function peopleTable(page: TableQuery, filter: { role?: AccountRole; active?: boolean }): Promise<PeopleTableAnswer> {
+export function peopleTable(page: TableQuery, filter: PeopleFilter): Promise<PeopleTableAnswer> {
   return get(`api/v1/admin/people${query({ ...page, ...filter })}`);
 }
 
-export function roomTable(page: TableQuery, filter: { archived?: boolean }): Promise<RoomTableAnswer> {
+export function roomTable(page: TableQuery, filter: RoomFilter): Promise<RoomTableAnswer> {
   return get(`api/v1/admin/rooms${query({ ...page, ...filter })}`);
 }
 

@@ -1,0 +1,31 @@
+// Tells apart guests and bots wherever people are chosen, and warns before guests are added to a room.
+
+import type { VNode } from "preact";
+
+import { listOf } from "../../core/i18n/language.ts";
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+import type { PersonEntry } from "../../generated/api.ts";
+import { bulkWords } from "./texts/words.ts";
+
+export const isGuest = ({ role }: PersonEntry): boolean => role === "guest";
+
+/** Such as "Gus (guest)". */
+export function labelled({ name, role }: PersonEntry): string {
+  return role === "guest" || role === "bot" ? `${name} (${allWords.value.people.account.roles[role]})` : name;
+}
+
+export function GuestWarning({
+  people,
+  room,
+}: {
+  people: readonly PersonEntry[];
+  room: string;
+}): VNode | null {
+  const names = people.filter(isGuest).map(({ name }) => name);
+  if (names.length === 0) return null;
+  return (
+    <p class="warning" data-testid="guest-warning">
+      {bulkWords.value.guests.warning({ count: names.length, names: listOf(names), room })}
+    </p>
+  );
+}
