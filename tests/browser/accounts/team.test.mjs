@@ -30,9 +30,11 @@ test("adds a newcomer to the default rooms", async (t) => {
   await openTeamSettings();
   await expect(olga.id("default-room").locator("option")).toHaveText(["news", "old"]);
   const chips = olga.id("default-rooms").locator("li");
-  await olga.id("default-room-add").click();
-  await expect(chips).toHaveCount(2);
-  await olga.id("default-room-add").click();
+  for (const count of [2, 3]) {
+    await olga.id("default-room-add").click();
+    await olga.id("add-existing-skip").click();
+    await expect(chips).toHaveCount(count);
+  }
   await olga.page.getByRole("button", { name: "Remove #old from the default rooms" }).click();
   await expect(chips).toHaveText(["#general", "#news ×"]);
   await checkScreen(olga.page, "team-settings");

@@ -15,7 +15,7 @@ export async function openPeople(admin) {
 
 /**
  * Chooses an action from a person's menu. The caller confirms it.
- * @type {(admin: Person, name: string, action: "sign-in" | "remove-picture" | "deactivate" | "reactivate" | "erase") => Promise<void>}
+ * @type {(admin: Person, name: string, action: "rooms" | "rename" | "end-date" | "sign-in" | "remove-picture" | "deactivate" | "reactivate" | "erase") => Promise<void>}
  */
 export async function managePerson(admin, name, action) {
   await openPeople(admin);
@@ -28,5 +28,6 @@ export async function setRole(admin, name, role) {
   await openPeople(admin);
   const field = personRow(admin, name).getByTestId("account-role");
   await field.selectOption(role);
+  if (role === "guest") await admin.id("confirm").click();
   await expect(field).toHaveValue(role);
 }

@@ -36,6 +36,7 @@ export async function changeTeam(change: Omit<ChangeTeam, "cid">): Promise<void>
     default_rooms: rooms,
     ...(url && { call_url: url }),
     ...(history !== undefined && { device_history: history }),
+    ...(typeof change.manager_webhooks === "boolean" && { manager_webhooks: change.manager_webhooks }),
     ...(change.huddles && { huddles: change.huddles }),
   };
 }

@@ -17,15 +17,10 @@ import { SectionsDialog } from "../../ui/sections-dialog.tsx";
 import { useLeaving } from "../../ui/leaving.tsx";
 import { onDemand } from "../../ui/on-demand.ts";
 import { UnsavedForms } from "../../ui/unsaved.ts";
-import { AuditLog } from "./audit-log.tsx";
 import { Delivery } from "./delivery.tsx";
-import { Groups } from "../groups/groups.tsx";
 import { Invitations } from "../invitations/invitations.tsx";
 import { LinkPreviews } from "../link-previews/settings.tsx";
 import { Overview } from "./overview.tsx";
-import { People } from "./people.tsx";
-import { Rooms } from "./rooms.tsx";
-import { Settings } from "./settings.tsx";
 import { SignIn } from "../sign-in/providers/sign-in.tsx";
 import { Storage } from "./storage.tsx";
 
@@ -37,19 +32,35 @@ interface SectionProps {
   show(section: SectionName): void;
 }
 
+/** Has no `close`, which would make a section that cannot be loaded appear as a dialog. */
+interface LoadedProps {
+  fallback: VNode;
+  leave(): void;
+}
+
 /** A section that is loaded when it is opened, to stay within the byte limit of a first visit. */
 function onUse<Name extends string>(
-  load: () => Promise<Record<Name, ComponentType<{ fallback: VNode }>>>,
+  load: () => Promise<Record<Name, ComponentType<LoadedProps>> & { loadWords?(): Promise<unknown> }>,
   name: Name,
-): () => VNode {
-  const Section = onDemand(load, name, { preloaded: false }) as ComponentType<{ fallback: VNode }>;
-  return () => (
+): (props: SectionProps) => VNode {
+  const loadWithWords = async () => {
+    const file = await load();
+    await file.loadWords?.();
+    return file;
+  };
+  const Section = onDemand(loadWithWords, name, { preloaded: false }) as ComponentType<LoadedProps>;
+  return ({ close }) => (
     <Suspense fallback={null}>
-      <Section fallback={<p class="hint hint-error">{words.value.recovery.notLoaded}</p>} />
+      <Section leave={close} fallback={<p class="hint hint-error">{words.value.recovery.notLoaded}</p>} />
     </Suspense>
   );
 }
 
+const AuditLog = onUse(() => import("./audit-log.tsx"), "AuditLog");
+const Groups = onUse(() => import("../groups/groups.tsx"), "Groups");
+const People = onUse(() => import("./people.tsx"), "People");
+const Rooms = onUse(() => import("./rooms.tsx"), "Rooms");
+const Settings = onUse(() => import("./settings.tsx"), "Settings");
 const Bots = onUse(() => import("../integrations/bots.tsx"), "Bots");
 const Export = onUse(() => import("../import-export/export.tsx"), "Export");
 const Import = onUse(() => import("../import-export/import.tsx"), "Import");

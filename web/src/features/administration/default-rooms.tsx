@@ -1,12 +1,14 @@
 // The public rooms that every new member joins.
 
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 
 import * as api from "../../core/http/api.ts";
 import { administration } from "../../core/i18n/administration/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { changeTeam } from "../../core/store/team.ts";
 import { FIRST_ROOM } from "../../core/sync/first-room.ts";
+import type { Person, RoomSummary } from "../../generated/api.ts";
+import { AddExisting, missingFrom } from "./add-existing.tsx";
 import { SubmitButton } from "../../ui/buttons.tsx";
 import { entered, SelectField } from "../../ui/field.tsx";
 import { tell } from "../../ui/toast.tsx";
@@ -22,6 +24,7 @@ export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
   const loading = useLoaded(api.rooms);
   const { busy, failure, send, refuse } = useRequest({ bad_request: text.refused });
   const heading = useRef<HTMLHeadingElement>(null);
+  const [offer, setOffer] = useState<{ room: RoomSummary; people: readonly Person[] }>();
   const rooms = loading.found.value?.filter(({ kind, archived }) => kind === "public" && !archived) ?? [];
   const joined = rooms.filter(({ id }) => id === FIRST_ROOM || chosen.includes(id));
   const others = rooms.filter((room) => !joined.includes(room)).sort((a, b) => a.name.localeCompare(b.name));
@@ -30,13 +33,19 @@ export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
     if (chosen.some((id) => !rooms.some((room) => room.id === id))) loading.reload();
   }, [chosen]);
 
-  const save = (list: readonly number[]) => {
+  const save = (list: readonly number[], added?: RoomSummary) => {
     const further = list.filter((id) => id !== FIRST_ROOM);
     if (further.length > DEFAULT_ROOMS_MAX) return refuse(text.tooMany(DEFAULT_ROOMS_MAX));
     void send(
-      () => changeTeam({ default_rooms: further }),
-      () => {
+      async () => {
+        // Loaded first, so that an error never follows a change that was saved.
+        const people = added ? await missingFrom(added.id) : [];
+        await changeTeam({ default_rooms: further });
+        return people;
+      },
+      (people) => {
         tell(allWords.value.people.account.saved);
+        if (added && people.length > 0) setOffer({ room: added, people });
         // The button that had the focus is gone after a removal, and after adding the last room.
         if (list.length < chosen.length || others.length === 1) heading.current?.focus();
       },
@@ -44,7 +53,8 @@ export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
   };
   const add = (event: SubmitEvent) => {
     event.preventDefault();
-    save([...chosen, Number(entered(event, "room"))]);
+    const room = others.find(({ id }) => id === Number(entered(event, "room")));
+    if (room !== undefined) save([...chosen, room.id], room);
   };
 
   return (
@@ -86,6 +96,7 @@ export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
       )}
       <Failure of={failure} />
       <Failure of={loading.failure} />
+      {offer !== undefined && <AddExisting {...offer} close={() => setOffer(undefined)} />}
     </section>
   );
 }

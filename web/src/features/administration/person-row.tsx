@@ -1,4 +1,4 @@
-// A person in the list of the administration: role, deactivation, sign-in, picture, erasure.
+// A person in the list of the administration: role, rooms, name, end date, sign-in, photo, deactivation, erasure.
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
@@ -13,59 +13,85 @@ import { pictureWords } from "../profile-photos/texts/words.ts";
 import { newCid } from "../../core/store/session.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { tell } from "../../ui/toast.tsx";
-import { PersonIcon, RetryIcon } from "../../ui/icons.tsx";
+import { EditIcon, PersonIcon, RetryIcon } from "../../ui/icons.tsx";
 import { MenuItem } from "../../ui/menu.tsx";
-import { LeaveIcon, LockIcon, TrashIcon } from "../../ui/on-demand-icons.ts";
+import { HistoryIcon, LeaveIcon, ListIcon, LockIcon, TrashIcon } from "../../ui/on-demand-icons.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Confirm } from "../../ui/confirm.tsx";
 import { Failure } from "../../ui/failure.tsx";
-import { EraseAccount } from "../import-export/erase-account.tsx";
+import { Dialog } from "../../ui/dialog.tsx";
+import { shortDay } from "../../ui/dates.ts";
+import { type AccountChange, isAdminRole, rolesGrantedBy } from "./changes.ts";
+import { EndDate, RenamePerson } from "./edit-dialogs.tsx";
+import { ErasePerson } from "./people-dialogs.tsx";
+import { PersonRooms } from "./person-rooms.tsx";
+import { manageWords } from "./texts/words.ts";
 import { useRequest } from "../../ui/use-request.ts";
 import { PersonSignIn } from "./person-sign-in.tsx";
 import { DateCell, RowMenu } from "./table.tsx";
-
-const ROLES: readonly AccountRole[] = ["owner", "admin", "moderator", "member", "guest"];
 
 interface PersonRowProps {
   row: PeopleTableRow;
   /** The only owner keeps the role. */
   isOnlyOwner: boolean;
+  isSelected: boolean;
+  select(isSelected: boolean): void;
+  /** Opens the dialog for a change that needs a confirmation. */
+  ask(change: AccountChange): void;
   changed(): void;
 }
 
-export function PersonRow({ row, isOnlyOwner, changed }: PersonRowProps): VNode {
+export function PersonRow({ row, isOnlyOwner, isSelected, select, ask, changed }: PersonRowProps): VNode {
   const me = useWorkspace().me.value;
   const text = allWords.value.people.accounts;
   const { people: own, access } = administration.value;
   const picture = pictureWords.value;
   const { erasure } = importExportWords.value;
   const { busy, failure, send } = useRequest();
-  /** The user's own new role, until it is confirmed. */
-  const [askedRole, setAskedRole] = useState<AccountRole>();
-  const [dialog, setDialog] = useState<"sign-in" | "photo" | "deactivate" | "erase">();
+  const manage = manageWords.value;
+  const [dialog, setDialog] = useState<"rooms" | "name" | "end-date" | "sign-in" | "photo" | "erase">();
   const close = (): void => setDialog(undefined);
+  const closeAndReload = (): void => {
+    close();
+    changed();
+  };
   const { person } = row;
   const { id, name, active, role } = person;
-  const outranks = me.role === "owner" || (me.role === "admin" && rank(role) > rank("admin"));
+  const outranks = me.role === "owner" || (me.role === "admin" && !isAdminRole(role));
   const mayManage = outranks && !person.erased;
+  const mayEdit = mayManage && id !== me.id;
   const isBot = role === "bot";
 
   // Reloads after an error too, because another admin may have changed this person meanwhile.
   const submit = (request: () => Promise<unknown>, done: string): void =>
     void send(request, () => tell(done)).then(changed);
-  const change = (request: { role: AccountRole } | { active: boolean }): void =>
+  const change = (request: AccountChange): void =>
     submit(() => accounts.changePerson(id, { cid: newCid(), ...request }), text.changed);
   const choose = (chosen: AccountRole): void =>
-    id === me.id ? setAskedRole(chosen) : change({ role: chosen });
+    (id === me.id || chosen === "guest" ? ask : change)({ role: chosen });
 
   return (
     <tr data-person={name} data-active={active}>
       <th scope="row">
         <div class="row-name">
+          <label class="row-check">
+            <input
+              type="checkbox"
+              data-testid="account-select"
+              aria-label={manage.selection.one(name)}
+              checked={isSelected}
+              onChange={({ currentTarget }) => select(currentTarget.checked)}
+            />
+          </label>
           <Avatar id={id} name={name} colour={person.colour} />
           <div>
             <bdi>{name}</bdi>{" "}
             {!active && <span class="row-tag">{person.erased ? erasure.mark : text.inactive}</span>}
+            {row.until_ms !== undefined && (
+              <span class="row-tag" data-testid="account-until">
+                {manage.endDate.until(shortDay(row.until_ms))}
+              </span>
+            )}
             <small>{row.email}</small>
           </div>
         </div>
@@ -81,33 +107,47 @@ export function PersonRow({ row, isOnlyOwner, changed }: PersonRowProps): VNode 
       <DateCell label={own.created} ms={row.created_ms} />
       <DateCell label={own.activity} ms={row.active_ms} none={administration.value.table.noActivity} />
       <td>
-        {mayManage && id !== me.id && (
+        {!person.erased && (
           <RowMenu id={id} name={name}>
-            {!isBot && (
+            <MenuItem icon={ListIcon} testid="account-rooms" run={() => setDialog("rooms")}>
+              {manage.personRooms.open}
+            </MenuItem>
+            {mayEdit && !isBot && (
+              <MenuItem icon={EditIcon} testid="account-rename" run={() => setDialog("name")}>
+                {manage.name.open}
+              </MenuItem>
+            )}
+            {mayEdit && role === "guest" && active && (
+              <MenuItem icon={HistoryIcon} testid="account-end-date" run={() => setDialog("end-date")}>
+                {manage.endDate.open}
+              </MenuItem>
+            )}
+            {mayEdit && !isBot && (
               <MenuItem icon={LockIcon} testid="account-sign-in" run={() => setDialog("sign-in")}>
                 {access.open}
               </MenuItem>
             )}
-            {person.picture !== undefined && (
+            {mayEdit && person.picture !== undefined && (
               <MenuItem icon={PersonIcon} testid="account-remove-picture" run={() => setDialog("photo")}>
                 {picture.removeOther}
               </MenuItem>
             )}
-            {active ? (
+            {mayEdit && active && (
               <MenuItem
                 icon={LeaveIcon}
                 testid="account-deactivate"
                 class="row-menu-danger"
-                run={() => setDialog("deactivate")}
+                run={() => ask({ active: false })}
               >
                 {text.deactivate}
               </MenuItem>
-            ) : (
+            )}
+            {mayEdit && !active && (
               <MenuItem icon={RetryIcon} testid="account-reactivate" run={() => change({ active: true })}>
                 {text.activate}
               </MenuItem>
             )}
-            {!isBot && (
+            {mayEdit && !isBot && (
               <MenuItem
                 icon={TrashIcon}
                 testid="account-erase"
@@ -142,36 +182,15 @@ export function PersonRow({ row, isOnlyOwner, changed }: PersonRowProps): VNode 
             <p>{picture.removeWarning}</p>
           </Confirm>
         )}
-        {dialog === "deactivate" && (
-          <Confirm
-            title={`${text.deactivateOne(name)}?`}
-            action={text.deactivate}
-            run={() => change({ active: false })}
-            close={close}
-          >
-            <p>{isBot ? text.deactivateBotWarning : text.deactivateWarning}</p>
-            {rank(role) <= rank("admin") && <p>{text.deactivateAdminWarning}</p>}
-          </Confirm>
+        {dialog === "rooms" && (
+          <Dialog title={manage.personRooms.title(name)} close={close}>
+            <p class="hint">{manage.audited}</p>
+            <PersonRooms person={person} />
+          </Dialog>
         )}
-        {dialog === "erase" && (
-          <EraseAccount
-            person={person}
-            close={() => {
-              close();
-              changed();
-            }}
-          />
-        )}
-        {askedRole !== undefined && (
-          <Confirm
-            title={own.ownRole}
-            action={own.ownRoleAction}
-            run={() => change({ role: askedRole })}
-            close={() => setAskedRole(undefined)}
-          >
-            <p>{own.ownRoleWarning}</p>
-          </Confirm>
-        )}
+        {dialog === "name" && <RenamePerson person={person} close={closeAndReload} />}
+        {dialog === "end-date" && <EndDate row={row} close={closeAndReload} />}
+        {dialog === "erase" && <ErasePerson person={person} close={closeAndReload} />}
       </td>
     </tr>
   );
@@ -186,7 +205,6 @@ interface RoleFieldProps {
 
 function RoleField({ person, ownRole, isBusy, choose }: RoleFieldProps) {
   const text = allWords.value.people.accounts;
-  const roles = ROLES.filter((role) => ownRole === "owner" || rank(role) > rank("admin"));
   return (
     <select
       class="row-select"
@@ -201,16 +219,11 @@ function RoleField({ person, ownRole, isBusy, choose }: RoleFieldProps) {
         choose(chosen);
       }}
     >
-      {roles.map((role) => (
+      {rolesGrantedBy(ownRole).map((role) => (
         <option key={role} value={role} selected={role === person.role}>
           {administration.value.people.roles[role]}
         </option>
       ))}
     </select>
   );
-}
-
-/** A lower rank has more permissions. */
-function rank(role: AccountRole): number {
-  return role === "bot" ? ROLES.length : ROLES.indexOf(role);
 }

@@ -5,10 +5,11 @@ import { Suspense } from "preact/compat";
 import { administration } from "../../core/i18n/administration/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { settings } from "../../core/store/session.ts";
-import { loadTeam, teamSettings } from "../../core/store/team.ts";
+import { changeTeam, loadTeam, teamSettings } from "../../core/store/team.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Failure } from "../../ui/failure.tsx";
 import { onDemand } from "../../ui/on-demand.ts";
+import { SettingSwitch } from "../../ui/setting-switch.tsx";
 import { SignUpModes, TeamName, useSettings } from "../invitations/team-settings.tsx";
 import { useLoaded } from "../../ui/use-request.ts";
 import { DeviceHistorySetting } from "../device-history/setting.tsx";
@@ -16,6 +17,9 @@ import { PublicRooms } from "../public-rooms/setting.tsx";
 import { CallAddress } from "../video-calls/call-address.tsx";
 import { DefaultRooms } from "./default-rooms.tsx";
 import { LogoSetting } from "./logo.tsx";
+import { manageWords } from "./texts/words.ts";
+
+export { loadWords } from "./texts/words.ts";
 
 const HuddleSetting = onDemand(
   () => import("../huddles/admin/setting.tsx").then((file) => file.loadWords().then(() => file)),
@@ -27,11 +31,21 @@ export function Settings() {
   const workspace = useWorkspace();
   const { failure, reload } = useLoaded(() => loadTeam(workspace));
   const team = teamSettings.value;
+  const { webhooks } = manageWords.value;
   return (
     <>
       <OwnerSettings />
       <PublicRooms />
       <DeviceHistorySetting />
+      {team?.manager_webhooks !== undefined && (
+        <SettingSwitch
+          testid="manager-webhooks"
+          text={webhooks}
+          hint={webhooks.hint}
+          isOn={team.manager_webhooks}
+          change={(manager_webhooks) => changeTeam({ manager_webhooks })}
+        />
+      )}
       {team !== undefined && <DefaultRooms chosen={team.default_rooms} />}
       {team?.huddles !== undefined && (
         <Suspense fallback={null}>

@@ -23,6 +23,8 @@ interface TableProps<Filter extends string> {
   /** The headings of the columns between the name and the actions. */
   columns: Record<"detail" | "created" | "activity", string>;
   count(total: number): string;
+  /** Shown above the rows. */
+  tools?: ComponentChildren;
   children: ComponentChildren;
 }
 
@@ -102,6 +104,7 @@ export function Table<Filter extends string>(props: TableProps<Filter>): VNode {
           </>
         )}
       </div>
+      {props.tools}
       {answer === undefined && (hasFailed ? <Failed retry={reload} /> : <Loading />)}
       {total > 0 && (
         <table>

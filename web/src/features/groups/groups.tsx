@@ -18,6 +18,8 @@ import { useLoaded, useRequest } from "../../ui/use-request.ts";
 import { GroupForm } from "./group-form.tsx";
 import { GroupPeople } from "./group-people.tsx";
 
+export { loadWords } from "../bulk/texts/words.ts";
+
 const GROUPS_MAX = 200;
 
 export function Groups() {

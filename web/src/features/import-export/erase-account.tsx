@@ -2,7 +2,7 @@
 // already erased, it offers to delete what the erasure has kept.
 
 import { useSignal } from "@preact/signals";
-import type { VNode } from "preact";
+import type { ComponentChildren, VNode } from "preact";
 
 import type { PersonEntry } from "../../generated/api.ts";
 import { eraseAccount } from "./http.ts";
@@ -21,10 +21,15 @@ type Extent = "keep" | "remove" | "purge";
 
 interface EraseAccountProps {
   person: Pick<PersonEntry, "id" | "name" | "erased">;
+  /** `children` still load a further question. */
+  isLoading?: boolean;
+  /** Carries out the answer to that question. */
+  erased?(): Promise<void>;
   close(): void;
+  children?: ComponentChildren;
 }
 
-export function EraseAccount({ person, close }: EraseAccountProps): VNode {
+export function EraseAccount({ person, isLoading, erased, close, children }: EraseAccountProps): VNode {
   const workspace = useWorkspace();
   const text = importExportWords.value.erasure;
   const isOwn = person.id === workspace.user.id;
@@ -47,6 +52,7 @@ export function EraseAccount({ person, close }: EraseAccountProps): VNode {
       panel.value = undefined;
     } else {
       await request();
+      await erased?.();
       void workspace.loadPeople();
     }
     tell(person.erased ? text.contentDone : text.done);
@@ -60,13 +66,17 @@ export function EraseAccount({ person, close }: EraseAccountProps): VNode {
           {text.purgeWarning}
         </p>
       )}
+      {children}
       <Failure of={failure} />
       <ConfirmActions
         action={person.erased ? text.contentAction : text.action}
         testid="erase-confirm"
-        is_busy={busy.value}
+        is_busy={busy.value || isLoading === true}
         cancel={close}
-        confirm={() => (messages.value === undefined ? refuse(text.choose) : void send(erase, close))}
+        confirm={() => {
+          if (messages.value === undefined) refuse(text.choose);
+          else if (!isLoading) void send(erase, close);
+        }}
       />
     </Dialog>
   );
