@@ -13,7 +13,7 @@ import { CloseIcon } from "../../ui/icons.tsx";
 import { Pages } from "../../ui/pages.tsx";
 import { describePermissions } from "../integrations/bot-permissions.tsx";
 import { ChoosePerson } from "../people/people.tsx";
-import { sentenceOf } from "./audit-sentence.ts";
+import { memberChangesOf, sentenceOf } from "./audit-sentence.ts";
 
 export function AuditLog() {
   const text = administration.value.audit;
@@ -101,6 +101,11 @@ function Entry({ entry }: { entry: AuditEntry }) {
       {entry.action === "bot_urls_changed" && entry.detail && (
         <span class="hint audit-reason">{entry.detail.replaceAll(" ", ", ")}</span>
       )}
+      {memberChangesOf(entry).map((line) => (
+        <span key={line} class="hint audit-reason">
+          {line}
+        </span>
+      ))}
       {entry.reason !== undefined && (
         <span class="hint audit-reason" lang="en">
           {entry.reason}

@@ -1,6 +1,7 @@
 // An entry of the audit log as a sentence. Tests: test/features/administration/audit-sentence.test.ts
 
 import { isolated } from "../../core/i18n/isolated.ts";
+import { listOf } from "../../core/i18n/language.ts";
 import { fill } from "../../core/i18n/message.ts";
 import type { AuditEntry } from "../../generated/api.ts";
 import { administration } from "../../core/i18n/administration/words.ts";
@@ -26,11 +27,19 @@ export function sentenceOf(entry: AuditEntry): string {
     method: method ?? "",
     detail,
     count: Number(detail),
-    time: action === "cluster_restored" ? exactDate(Number(detail)) : "",
+    time: action === "cluster_restored" || action === "end_date_changed" ? exactDate(Number(detail)) : "",
     retention: Number(detail) === 0 ? "unset" : detail,
     provider: isolated(provider ?? ""),
     is_own: user?.id === author.id,
     is_visitor: isVisitor(entry),
+  });
+}
+
+/** Who was added to a group, and who was removed. */
+export function memberChangesOf(entry: AuditEntry): string[] {
+  return (["added", "removed"] as const).flatMap((kind) => {
+    const names = entry[kind]?.map(({ name }) => isolated(name)) ?? [];
+    return names.length === 0 ? [] : administration.value.audit[kind](listOf(names));
   });
 }
 

@@ -11,7 +11,7 @@ fake("localStorage", { getItem: () => null });
 fake("navigator", { languages: ["en-GB"] });
 const { switchTo } = await import("../../../src/core/i18n/language.ts");
 const { administration } = await import("../../../src/core/i18n/administration/words.ts");
-const { sentenceOf } = await import("../../../src/features/administration/audit-sentence.ts");
+const { memberChangesOf, sentenceOf } = await import("../../../src/features/administration/audit-sentence.ts");
 
 const ann = { id: 1, name: "Ann" };
 const ben = { id: 2, name: "Ben" };
@@ -64,6 +64,29 @@ test("writes what an admin did to whom", async () => {
     ["Ann hat einen privaten Raum archiviert", "room_archived", { room_name: "" }],
   ] as const)
     assert.equal(written(action, about), sentence);
+});
+
+test("writes what happened to guests, managers and the members of a group", async () => {
+  await switchTo("en");
+  const nobody = { id: 0, name: "" };
+  const lab = { user: ben, room_name: "lab" };
+  for (const [sentence, action, about] of [
+    ["Ann added the guest Ben to #lab", "guest_added", lab],
+    ["Ben joined a private room as a guest", "guest_added", { author: ben, user: ben, room_name: "" }],
+    ["The guest Ben was added to #lab through the group @ops", "guest_added", { ...lab, author: nobody, group: "ops" }],
+    ["Ann made Ben a manager of #lab", "manager_appointed", lab],
+    ["Ann dismissed Ben as manager of #lab", "manager_dismissed", lab],
+    ["Ben stepped down as manager of #lab", "manager_dismissed", { ...lab, author: ben }],
+    ["Ann renamed a private room", "room_renamed", { room_name: "" }],
+    ["Ann removed Ben's end date", "end_date_changed", { user: ben }],
+    ["The guest Ben was deactivated on their end date", "guest_expired", { author: nobody, user: ben }],
+  ] as const)
+    assert.equal(written(action, about), sentence);
+  const detail = String(Date.UTC(2031, 5, 15));
+  assert.match(written("end_date_changed", { user: ben, detail }), /^Ann set Ben's access to end on .*June 2031/);
+  const change: AuditEntry = { id: "1", ts: 0, author: ann, action: "group_changed" };
+  assert.deepEqual(memberChangesOf(change), []);
+  assert.deepEqual(memberChangesOf({ ...change, added: [ann, ben], removed: [ben] }), ["Added: Ann and Ben", "Removed: Ben"]);
 });
 
 test("writes how people signed in, and names visitors, providers and operators as authors", async () => {
