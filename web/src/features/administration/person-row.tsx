@@ -117,7 +117,7 @@ export function PersonRow({ row, isOnlyOwner, isSelected, select, ask, changed }
                 {manage.name.open}
               </MenuItem>
             )}
-            {mayEdit && role === "guest" && active && (
+            {mayEdit && role === "guest" && (
               <MenuItem icon={HistoryIcon} testid="account-end-date" run={() => setDialog("end-date")}>
                 {manage.endDate.open}
               </MenuItem>
