@@ -35,7 +35,7 @@ async function privateRoom(name, creator, ...members) {
 
 async function actOn(names, action) {
   for (const name of names) await personRow(olga, name).getByTestId("account-select").check();
-  await olga.id("selection-menu").click();
+  await olga.id("selection-actions").click();
   await olga.id(`selection-${action}`).click();
 }
 
@@ -70,7 +70,7 @@ test("shows which rooms a new guest keeps, removes them from one, and sets their
   await olga.id("edit-value").fill("2099-03-31");
   await checkScreen(olga.page, "guest-end-date", SIZES);
   await olga.id("edit-save").click();
-  await expect(olga.id("account-until")).toHaveText("Last day: Mar 31, 2099");
+  await expect(olga.id("account-until")).toHaveText("Last day: 31 Mar 2099");
   assert.equal((await rowsOf("people?q=Gus"))[0].until_ms, new Date(2099, 3, 1).getTime() - 1);
 });
 
@@ -121,7 +121,7 @@ test("adds the selected people to a room, after a warning about guests", async (
   await expect(olga.id("guest-warning")).toContainText("Gus is a guest");
   await checkScreen(olga.page, "add-selected-to-room", SIZES);
   await olga.id("confirm").click();
-  await expect(olga.id("selection-menu")).toHaveCount(0);
+  await expect(olga.id("selection-actions")).toHaveCount(0);
   assert.equal((await roomNamed("launch")).room.members, 3);
 });
 
@@ -140,6 +140,17 @@ test("changes all matches within the write limit, and repeats only the change th
   await expect(olga.id("bulk-progress")).toHaveText(`${TEMPS - 1} of ${TEMPS} done`);
   await checkScreen(olga.page, "bulk-failures", SIZES);
   await olga.id("bulk-retry").click();
-  await expect(olga.id("selection-menu")).toHaveCount(0);
+  await expect(olga.id("selection-actions")).toHaveCount(0);
   assert.equal((await api(olga, "GET", "/admin/people?role=moderator")).total, TEMPS);
+});
+
+test("adds the selected people to a group", async () => {
+  await api(olga, "POST", "/groups", { name: "crew", members: [] });
+  await olga.id("accounts-find").fill("");
+  await actOn(["Ada", "Eve"], "group");
+  await olga.id("bulk-group").selectOption({ label: "@crew" });
+  await checkScreen(olga.page, "add-selected-to-group", SIZES);
+  await olga.id("confirm").click();
+  await expect(olga.id("selection-actions")).toHaveCount(0);
+  assert.deepEqual((await api(olga, "GET", "/groups")).groups[0].members, [team.Ada.id, team.Eve.id]);
 });

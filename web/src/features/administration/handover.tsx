@@ -89,7 +89,7 @@ export function useHandover(people: readonly PersonEntry[]): Handover {
           </ul>
         </>
       )}
-      {rows.some(({ room }) => isClosed(room)) && <p class="hint">{manageWords.value.audited}</p>}
+      {found.value?.some(({ room }) => isClosed(room)) && <p class="hint">{text.audited}</p>}
     </>
   );
   const isLoading = leaving.size > 0 && found.value === undefined && failure.value === undefined;

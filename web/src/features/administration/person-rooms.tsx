@@ -68,6 +68,7 @@ export function PersonRooms({ person }: { person: PersonEntry }): VNode {
         empty={text.none}
         row={row}
       />
+      <p class="hint">{text.audited}</p>
     </div>
   );
 }

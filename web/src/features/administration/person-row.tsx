@@ -184,7 +184,6 @@ export function PersonRow({ row, isOnlyOwner, isSelected, select, ask, changed }
         )}
         {dialog === "rooms" && (
           <Dialog title={manage.personRooms.title(name)} close={close}>
-            <p class="hint">{manage.audited}</p>
             <PersonRooms person={person} />
           </Dialog>
         )}

@@ -34,7 +34,7 @@ export function RoomManagers({ row: { room, managers = [] }, changed, close }: R
     <Dialog title={text.title(room.name)} close={close}>
       <p class="hint">{text.lead}</p>
       {managers.length === 0 && <p class="browse-empty">{text.none}</p>}
-      <ul class="people-list" data-testid="room-managers">
+      <ul class="people-list manage-managers" data-testid="room-managers">
         {managers.map((person) => (
           <li key={person.id} data-person={person.name}>
             <Avatar id={person.id} name={person.name} colour={workspace.colourOf(person.id)} />

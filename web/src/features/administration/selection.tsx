@@ -40,6 +40,7 @@ export function SelectionBar({ selected, page, total, loadMatches, select, act }
       <label class="row-check">
         <input
           type="checkbox"
+          id="select-page"
           data-testid="select-page"
           aria-label={text.page}
           checked={hasPage}
@@ -48,7 +49,7 @@ export function SelectionBar({ selected, page, total, loadMatches, select, act }
         />
       </label>
       <span role="status" data-testid="selected-count">
-        {selected.size === 0 ? text.page : text.count(selected.size)}
+        {selected.size === 0 ? <label for="select-page">{text.page}</label> : text.count(selected.size)}
       </span>
       {hasPage && total > page.length && (
         <button
@@ -73,7 +74,7 @@ export function SelectionBar({ selected, page, total, loadMatches, select, act }
           <button
             type="button"
             class="button button-small button-primary"
-            data-testid="selection-menu"
+            data-testid="selection-actions"
             popovertarget="selection-menu"
           >
             {table.actions}

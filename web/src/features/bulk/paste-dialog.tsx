@@ -85,15 +85,7 @@ export function PasteDialog(props: PasteDialogProps): VNode {
               onInput={({ currentTarget }) => setPasted(currentTarget.value)}
             />
             {team === undefined && (failure.value === undefined ? <Loading /> : <Failed retry={reload} />)}
-            {(["found", "members", "deactivated", "unknown"] as const).map(
-              (kind) =>
-                preview[kind].length > 0 && (
-                  <section key={kind} class="paste-preview" data-testid={`paste-${kind}`}>
-                    {heading(kind, preview[kind].length)}
-                    <p class={kind === "unknown" ? "hint hint-error" : "hint"}>{listOf(preview[kind])}</p>
-                  </section>
-                ),
-            )}
+            {/* Problems come first, because the other lists can be long. */}
             {unclear.length > 0 && (
               <section class="paste-preview">
                 {heading("unclear", unclear.length)}
@@ -112,7 +104,16 @@ export function PasteDialog(props: PasteDialogProps): VNode {
                 ))}
               </section>
             )}
-            <div class="dialog-actions">
+            {(["unknown", "deactivated", "found", "members"] as const).map(
+              (kind) =>
+                preview[kind].length > 0 && (
+                  <section key={kind} class="paste-preview" data-testid={`paste-${kind}`}>
+                    {heading(kind, preview[kind].length)}
+                    <p class={kind === "unknown" ? "hint hint-error" : "hint"}>{listOf(preview[kind])}</p>
+                  </section>
+                ),
+            )}
+            <div class="dialog-actions paste-actions">
               <button type="button" class="button" onClick={close}>
                 {words.value.cancel}
               </button>
