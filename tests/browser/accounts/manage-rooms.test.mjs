@@ -1,17 +1,24 @@
 // Admins manage rooms without joining them, and add lists of people to rooms and groups.
 
 import assert from "node:assert/strict";
-import { before, test } from "node:test";
+import { after, before, test } from "node:test";
 
 import { Client } from "../../support/client.mjs";
 import { expect } from "../../support/expect.mjs";
+import { MailServer } from "../../support/servers/mail-server.mjs";
+import { outgoingSettings } from "../../support/team.mjs";
 import { api } from "../src/http.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const SIZES = { phone: [360, 740], desktop: [1280, 800] };
 
-const { cluster, users } = await setUp({ users: ["Olga"] });
+const mail = await MailServer.start();
+after(() => mail.stop());
+const { cluster, users } = await setUp({
+  cluster: { env: ({ url }) => outgoingSettings(url, mail) },
+  users: ["Olga"],
+});
 const [olga] = users;
 const team = {};
 
@@ -31,6 +38,8 @@ async function membersOf(name) {
 before(async () => {
   for (const name of ["Ann Lee", "Ann Roe", "Ben", "Gus"])
     team[name] = await new Client(cluster.url, { retries: true }).signUp(name);
+  await team.Ben.ok("PUT", "/me/email", { email: "b.stone@example.org", language: "en" });
+  await fetch(/^http\S+$/m.exec(await mail.next())[0], { method: "POST" });
   await api(olga, "PATCH", `/people/${team.Gus.id}`, { role: "guest" });
   for (const name of ["design", "news"]) await team.Ben.ok("POST", "/rooms", { name });
   await team.Ben.ok("POST", "/rooms", { name: "payroll", private: true });
@@ -61,7 +70,7 @@ test("lists and changes a private room only when the admin asks, and never opens
 
 test("adds a pasted list to a room, after a preview and a question about guests", async () => {
   await manageRoom("design", "people");
-  await olga.id("paste-people").fill("@BEN; Ann\nGus, Zed");
+  await olga.id("paste-people").fill("b.stone@example.org; Ann\n@GUS, Zed");
   await expect(olga.id("paste-members")).toContainText("Ben");
   await expect(olga.id("paste-unknown")).toContainText("Zed");
   await olga.id("paste-unclear").selectOption({ label: "Ann Roe" });
@@ -96,7 +105,7 @@ test("adds people to a group with Enter and from a list, and names them in the a
   await olga.id("group-new").click();
   await olga.id("group-name").fill("crew");
   await olga.id("group-save").click();
-  await olga.id("group-find").fill("@ben");
+  await olga.id("group-find").fill("B.Stone@example.org");
   await olga.id("group-find").press("Enter");
   await expect(olga.id("group-count")).toHaveText("1 member");
   await checkScreen(olga.page, "group-members", SIZES);
