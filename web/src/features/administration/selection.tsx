@@ -5,8 +5,9 @@ import type { VNode } from "preact";
 import { administration } from "../../core/i18n/administration/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import type { PersonEntry, UserId } from "../../generated/api.ts";
+import { IconButton } from "../../ui/buttons.tsx";
 import { Failure } from "../../ui/failure.tsx";
-import { PeopleIcon, PersonIcon, PlusIcon, RetryIcon } from "../../ui/icons.tsx";
+import { CloseIcon, PeopleIcon, PersonIcon, PlusIcon, RetryIcon } from "../../ui/icons.tsx";
 import { Menu, MenuItem } from "../../ui/menu.tsx";
 import { LeaveIcon } from "../../ui/on-demand-icons.ts";
 import { Popover } from "../../ui/popover.tsx";
@@ -54,7 +55,7 @@ export function SelectionBar({ selected, page, total, loadMatches, select, act }
       {hasPage && total > page.length && (
         <button
           type="button"
-          class="button button-small"
+          class="button button-small selection-all"
           data-testid="select-all"
           aria-disabled={busy.value}
           onClick={() => void send(loadMatches, (matches) => select(matches, true))}
@@ -64,13 +65,9 @@ export function SelectionBar({ selected, page, total, loadMatches, select, act }
       )}
       {selected.size > 0 && (
         <>
-          <button
-            type="button"
-            class="button button-small"
-            onClick={() => select([...selected.values()], false)}
-          >
-            {text.clear}
-          </button>
+          <IconButton label={text.clear} onClick={() => select([...selected.values()], false)}>
+            <CloseIcon />
+          </IconButton>
           <button
             type="button"
             class="button button-small button-primary"
