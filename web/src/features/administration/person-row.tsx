@@ -109,6 +109,11 @@ export function PersonRow({ row, isOnlyOwner, isSelected, select, ask, changed }
       <td>
         {!person.erased && (
           <RowMenu id={id} name={name}>
+            {mayEdit && !isBot && (
+              <MenuItem icon={LockIcon} testid="account-sign-in" run={() => setDialog("sign-in")}>
+                {access.open}
+              </MenuItem>
+            )}
             <MenuItem icon={ListIcon} testid="account-rooms" run={() => setDialog("rooms")}>
               {manage.personRooms.open}
             </MenuItem>
@@ -120,11 +125,6 @@ export function PersonRow({ row, isOnlyOwner, isSelected, select, ask, changed }
             {mayEdit && role === "guest" && (
               <MenuItem icon={HistoryIcon} testid="account-end-date" run={() => setDialog("end-date")}>
                 {manage.endDate.open}
-              </MenuItem>
-            )}
-            {mayEdit && !isBot && (
-              <MenuItem icon={LockIcon} testid="account-sign-in" run={() => setDialog("sign-in")}>
-                {access.open}
               </MenuItem>
             )}
             {mayEdit && person.picture !== undefined && (
