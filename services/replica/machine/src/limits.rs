@@ -428,6 +428,8 @@ pub const JOB_KINDS_MAX: usize = 16;
 pub const JOB_ERROR_CHARS_MAX: usize = 500;
 /// How long the audit log keeps its entries: a year.
 pub const AUDIT_KEPT_MS: u64 = 365 * 24 * 60 * 60 * 1000;
+/// For this long, one audit entry stands for all lists of private rooms that an admin reads.
+pub const AUDIT_REPEAT_MS: u64 = 10 * 60 * 1000;
 /// Old entries that are deleted with each new one.
 pub const AUDIT_DELETED_PER_ENTRY: i64 = 4;
 pub const AUDIT_LISTED_MAX: usize = 200;

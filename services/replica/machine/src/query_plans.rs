@@ -121,6 +121,11 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "events_by_room",
         "takes the first row",
     ),
+    (
+        "FROM audit ORDER BY id DESC LIMIT 20",
+        "SCAN audit",
+        "takes the last rows",
+    ),
     ("INSERT INTO backlog", "SCAN r", "once per search index"),
     (
         "FROM backlog",

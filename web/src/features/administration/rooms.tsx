@@ -22,6 +22,7 @@ import { PasteIntoRoom } from "../bulk/paste-into-room.ts";
 import { bulkWords } from "../bulk/texts/words.ts";
 import { DeleteRoomDialog, MakePrivateDialog } from "../room-controls/dialogs.tsx";
 import { isClosed } from "./changes.ts";
+import { plainTopic } from "../message-body/topic.tsx";
 import { RenameRoom } from "./edit-dialogs.tsx";
 import { archiveRoom } from "./http.ts";
 import { RoomSymbol } from "./pickers.tsx";
@@ -104,7 +105,7 @@ function RoomRow({ row, changed, open }: { row: RoomTableRow; changed(): void; o
         <RoomSymbol room={room} />
         <bdi>{room.name}</bdi> {room.kind === "private" && <span class="row-tag">{shared.private}</span>}{" "}
         {room.archived && <span class="row-tag">{shared.isArchived}</span>}
-        <small>{room.topic}</small>
+        <small>{plainTopic(room.topic ?? "")}</small>
         <small data-testid="room-table-managed">
           {managers.length === 0
             ? manage.managers.none

@@ -22,6 +22,7 @@ import { useRequest } from "../../ui/use-request.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { hasJustJoined, suggestedRooms } from "./newcomer.ts";
 import { onboardingWords } from "./texts/words.ts";
+import { plainTopic } from "../message-body/topic.tsx";
 import "./member-welcome.css";
 
 /** Stores `due` after `prepareWelcome` in features/sign-in/state.ts, then the id of the card's room, and finally `hidden`. */
@@ -117,7 +118,7 @@ function SuggestedRoom({ room }: { room: RoomSummary }) {
   const { busy, failure, send } = useRequest();
   const joined = workspace.room(room.id);
   const isMember = joined !== undefined;
-  const about = room.topic || rooms.members((joined ?? room).members);
+  const about = plainTopic(room.topic ?? "") || rooms.members((joined ?? room).members);
   const join = () =>
     send(
       () => workspace.untilJoined(workspace.engine.joinRoom(room.id)),

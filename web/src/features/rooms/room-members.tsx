@@ -1,6 +1,7 @@
 // The members of a room: who they are, adding and removing them, and appointing managers.
 
 import { useSignal } from "@preact/signals";
+import { Suspense } from "preact/compat";
 import { useEffect, useRef } from "preact/hooks";
 
 import type { Person } from "../../generated/api.ts";
@@ -11,6 +12,7 @@ import { membersVersion } from "../../core/store/room-members.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { GuestLabel } from "../../ui/guest-label.tsx";
 import { tell } from "../../ui/toast.tsx";
+import { PasteIntoRoom } from "../bulk/paste-into-room.ts";
 import { confirmGuests } from "../guests/confirm-guests.ts";
 import { useGuests } from "../guests/use-guests.ts";
 import { PresenceDot } from "../status/presence-dot.tsx";
@@ -43,6 +45,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   useCloseWithRoom(close);
   const text = words.value.people.room;
   const is_adding = useSignal(false);
+  const isPasting = useSignal(false);
   const managerText = managerWords.value;
   const { failure, send } = useRequest({ invalid_manager: managerText.invalid, too_many_managers: managerText.tooMany });
   const typed = useSignal("");
@@ -94,6 +97,29 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
         >
           {text.add}
         </button>
+      )}
+      {is_adding.value && (
+        <button
+          type="button"
+          class="button button-small dialog-button"
+          data-testid="paste-members"
+          onClick={() => {
+            isPasting.value = true;
+          }}
+        >
+          {managerText.paste}
+        </button>
+      )}
+      {isPasting.value && (
+        <Suspense fallback={null}>
+          <PasteIntoRoom
+            room={room.id}
+            name={room.name}
+            close={() => {
+              isPasting.value = is_adding.value = false;
+            }}
+          />
+        </Suspense>
       )}
       {is_adding.value ? (
         <ChoosePerson without={current.map(({ id }) => id)} choose={(chosen) => void add(chosen)} />

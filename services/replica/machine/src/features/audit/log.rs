@@ -77,6 +77,25 @@ impl Context<'_> {
         self.delete_old_records()
     }
 
+    /// Whether the newest entries have this action of the author, from the same address and the last few minutes.
+    pub(crate) fn has_just_recorded(
+        &self,
+        author: UserId,
+        action: AuditAction,
+    ) -> Result<bool, StorageError> {
+        let newest: Vec<(i64, i64, Vec<u8>)> = self.connection.rows(
+            "SELECT author, at_ms, record FROM audit ORDER BY id DESC LIMIT 20",
+            [],
+            |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
+        )?;
+        Ok(newest.iter().any(|(by, at_ms, record)| {
+            from_sql(*by) == author.0
+                && self.timestamp.0.abs_diff(from_sql(*at_ms)) < limits::AUDIT_REPEAT_MS
+                && AuditRecord::decode(&record[..])
+                    .is_ok_and(|one| one.action() == action && one.address == self.address)
+        }))
+    }
+
     fn delete_old_records(&self) -> Result<(), StorageError> {
         let kept_from = self.confirmed_ms.saturating_sub(limits::AUDIT_KEPT_MS);
         let corrections = Corrections::read(self.connection)?;

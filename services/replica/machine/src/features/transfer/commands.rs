@@ -109,7 +109,10 @@ impl Context<'_> {
             by_operator: author == NO_ONE,
             ..AuditRecord::default()
         };
-        self.record(author, action, record)?;
+        // A table of rooms is read again after each search and each change.
+        if action != AuditAction::PrivateRoomsListed || !self.has_just_recorded(author, action)? {
+            self.record(author, action, record)?;
+        }
         Ok(Answer::done())
     }
 

@@ -110,3 +110,21 @@ fn deletes_old_entries() {
     fixture.fresh(|cid| command(cid, ANN, Body::SetRole(role)));
     assert_eq!(entries(&fixture, ANN).unwrap().len(), 1);
 }
+
+#[test]
+fn records_repeated_lists_of_private_rooms_once_in_ten_minutes() {
+    use crate::support::sign_in::{ADMIN, MINUTE_MS, OWNER, Team};
+    use proto::v1::{RecordTransfer, record_transfer::Kind};
+
+    let mut team = Team::new();
+    let before = team.audit().len();
+    for (author, minutes, entries) in [(ADMIN, 0, 1), (ADMIN, 9, 1), (OWNER, 0, 2), (ADMIN, 2, 3)] {
+        team.wait(minutes * MINUTE_MS);
+        let listed = RecordTransfer {
+            kind: Kind::ListPrivate.into(),
+            ..RecordTransfer::default()
+        };
+        team.applied(author, Body::RecordTransfer(listed));
+        assert_eq!(team.audit().len(), before + entries);
+    }
+}
