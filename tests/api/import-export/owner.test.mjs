@@ -57,6 +57,12 @@ test("a script goes on without a namesake, or with --owner none", async () => {
   assert.deepEqual([report.matched, report.added.people], [[], 1]);
 });
 
+test("a second workspace asks for the owner again", async () => {
+  const [first, second] = ["first", "second"].map((name) => exportOf(name, ["Owner"]).slack);
+  await runImport(team, first, "--source", "two", "--owner", "Owner");
+  assert.match(await (await startImport(team, second, "--source", "two")).error(), /seems to be .*--owner/);
+});
+
 testWith("script", "the command asks in a terminal", async (t) => {
   const { slack } = exportOf("asked", ["Abe"], ["Zoe", { is_admin: true }]);
   const command = 'exec "$CHATTERBOX" import slack "$EXPORT" --source asked --data "$DATA"';

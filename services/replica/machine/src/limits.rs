@@ -430,6 +430,10 @@ pub const JOB_ERROR_CHARS_MAX: usize = 500;
 pub const AUDIT_KEPT_MS: u64 = 365 * 24 * 60 * 60 * 1000;
 /// For this long, one audit entry stands for all lists of private rooms that an admin reads.
 pub const AUDIT_REPEAT_MS: u64 = 10 * 60 * 1000;
+/// The former names of an erased account that a legal hold keeps. Each exported message repeats them.
+pub const HELD_NAMES_MAX: usize = 20;
+/// A guest's end date is at most 100 years ahead, so that every client can show it.
+pub const GUEST_END_MS_MAX: u64 = 100 * 366 * 24 * 60 * 60 * 1000;
 /// Old entries that are deleted with each new one.
 pub const AUDIT_DELETED_PER_ENTRY: i64 = 4;
 pub const AUDIT_LISTED_MAX: usize = 200;

@@ -25,12 +25,12 @@ use proto::v1::TeamSettings;
 use rusqlite::{Connection, params};
 
 use crate::model::error::StorageError;
-use crate::model::ids::UserId;
+use crate::model::ids::{UserId, from_sql};
 use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::model::rules::{Rule, Rules};
-use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
+use crate::storage::{clock, encoded};
 
 /// Which accounts have a permission. Except for [`Self::Anonymous`], they must be active.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -215,6 +215,16 @@ pub(crate) fn reader_role(
     )?;
     let role = number.and_then(Role::from_number);
     Ok(role.filter(|role| allowed_to(read).includes(*role, false)))
+}
+
+/// Whether a guest's end date has come. The deactivation waits for the confirmed time, which is five minutes
+/// behind after an outage, so sessions and sign-ins check this meanwhile.
+pub(crate) fn has_ended(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
+    let query = "SELECT until_ms FROM guest_ends WHERE user = ?1";
+    Ok(match connection.find_value(query, [user])? {
+        Some(until_ms) => from_sql(until_ms) <= clock::read(connection)?.now_ms,
+        None => false,
+    })
 }
 
 /// Whether the user may read and search public rooms without joining them.

@@ -51,7 +51,8 @@ const CHANGES_MESSAGES: &[Exclusion] = &[
     Exclusion::Archived,
 ];
 /// For commands that work in archived rooms, but not in direct rooms.
-const IN_GROUP: &[Exclusion] = &[Exclusion::Cluster, Exclusion::NonMember, Exclusion::Direct];
+pub(crate) const IN_GROUP: &[Exclusion] =
+    &[Exclusion::Cluster, Exclusion::NonMember, Exclusion::Direct];
 /// For commands that change a room or what others did in it. Members of a direct room are equals, so a
 /// moderator must not remove what another member wrote there.
 const MANAGES_ROOM: &[Exclusion] = &[

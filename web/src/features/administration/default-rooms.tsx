@@ -3,6 +3,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 
 import * as api from "../../core/http/api.ts";
+import { team } from "../../core/http/team.ts";
 import { administration } from "../../core/i18n/administration/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { changeTeam } from "../../core/store/team.ts";
@@ -15,12 +16,14 @@ import { tell } from "../../ui/toast.tsx";
 import "../../ui/styles/team.css";
 import { Failure } from "../../ui/failure.tsx";
 import { useLoaded, useRequest } from "../../ui/use-request.ts";
+import { useWorkspace } from "../../ui/use-workspace.ts";
 
 /** The limit of the state machine. */
 const DEFAULT_ROOMS_MAX = 20;
 
 export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
   const text = administration.value.defaultRooms;
+  const { engine } = useWorkspace();
   const loading = useLoaded(api.rooms);
   const { busy, failure, send, refuse } = useRequest({ bad_request: text.refused });
   const heading = useRef<HTMLHeadingElement>(null);
@@ -33,28 +36,30 @@ export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
     if (chosen.some((id) => !rooms.some((room) => room.id === id))) loading.reload();
   }, [chosen]);
 
-  const save = (list: readonly number[], added?: RoomSummary) => {
-    const further = list.filter((id) => id !== FIRST_ROOM);
-    if (further.length > DEFAULT_ROOMS_MAX) return refuse(text.tooMany(DEFAULT_ROOMS_MAX));
+  const save = (room: number, added?: RoomSummary) => {
+    const changed = (list: readonly number[]) =>
+      [...list.filter((id) => id !== room), ...(added ? [room] : [])].filter((id) => id !== FIRST_ROOM);
+    if (changed(chosen).length > DEFAULT_ROOMS_MAX) return refuse(text.tooMany(DEFAULT_ROOMS_MAX));
     void send(
       async () => {
         // Loaded first, so that an error never follows a change that was saved.
         const people = added ? await missingFrom(added.id) : [];
-        await changeTeam({ default_rooms: further });
+        // The list on the screen may lack what another admin has just added.
+        await changeTeam({ default_rooms: changed((await team(engine.seen_slot)).default_rooms) });
         return people;
       },
       (people) => {
         tell(allWords.value.people.account.saved);
         if (added && people.length > 0) setOffer({ room: added, people });
         // The button that had the focus is gone after a removal, and after adding the last room.
-        if (list.length < chosen.length || others.length === 1) heading.current?.focus();
+        if (added === undefined || others.length === 1) heading.current?.focus();
       },
     );
   };
   const add = (event: SubmitEvent) => {
     event.preventDefault();
     const room = others.find(({ id }) => id === Number(entered(event, "room")));
-    if (room !== undefined) save([...chosen, room.id], room);
+    if (room !== undefined) save(room.id, room);
   };
 
   return (
@@ -73,7 +78,7 @@ export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
                 type="button"
                 class="chip"
                 aria-label={text.remove(name)}
-                onClick={() => save(chosen.filter((other) => other !== id))}
+                onClick={() => save(id)}
               >
                 #{name} ×
               </button>

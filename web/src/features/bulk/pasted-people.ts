@@ -50,6 +50,8 @@ export class Directory<Person extends Named> {
         if (key !== "" && index.get(key)?.push(person) === undefined) index.set(key, [person]);
       };
       add(this.byName, foldName(person.name));
+      // An import numbers namesakes: `Ann Lee` and `Ann Lee 2`.
+      if (/\D [2-9]$/.test(person.name)) add(this.byName, foldName(person.name.slice(0, -2)));
       add(this.byLooseName, looseName(person.name));
       add(this.byEmail, foldName(person.email ?? ""));
       for (const word of new Set(wordsOf(person.name))) add(this.byWord, word);
@@ -62,28 +64,27 @@ export class Directory<Person extends Named> {
       .split(/[\r\n\u2028]/)
       .filter((line) => line.trim() !== "")
       .map((line) => ({ line, cells: cellsOf(line) }));
-    const width = lines[0]?.cells.length;
-    // The first line may have the headings.
-    const isCsv =
-      lines.length > 1 &&
-      lines.slice(1).every(({ cells }) => cells.length === width && addressesIn(cells).length === 1);
+    // Titles and headings may surround the records of a CSV file, so two lines of one shape are enough.
+    const shapes = new Map<string, number>();
+    for (const { cells } of lines) shapes.set(shapeOf(cells), (shapes.get(shapeOf(cells)) ?? 0) + 1);
     const rows = lines.map(({ line, cells }) => {
+      const shape = shapeOf(cells);
+      const isCsv = shape.includes("@") && shape.includes("-") && (shapes.get(shape) ?? 0) > 1;
       const isTabbed = line.includes("\t");
-      return { line, isTabbed, columns: this.readLine(line, cells, isTabbed || isCsv) };
+      const isRecord = isCsv || (isTabbed && (lines.length > 1 || addressesIn(cells).length === 1));
+      return { line, isTabbed, columns: this.readLine(line, cells, isRecord) };
     });
-    const peopleColumns = new Set(
-      rows.flatMap(({ columns }) =>
-        columns.flatMap((entries, index) => (entries.some(isKnown) ? index : [])),
-      ),
-    );
+    const peopleColumn = rows
+      .map(({ isTabbed, columns }) => (isTabbed ? columns.findIndex((column) => column.some(isKnown)) : -1))
+      .reduce((first, index) => (index < 0 ? first : Math.min(first, index)), Infinity);
 
     const found = new Map<number | string, Entry<Person>>();
     for (const { line, isTabbed, columns } of rows) {
       let entries = columns.flat();
-      // A spreadsheet has other columns too, such as a department.
-      if (isTabbed && rows.length > 1)
+      // A row of a spreadsheet is about one person. Its other columns may name a manager or a department.
+      if (isTabbed && rows.length > 1 && columns.length > 1)
         entries = entries.some(isKnown)
-          ? columns.filter((_, index) => peopleColumns.has(index)).flat()
+          ? columns.flatMap((column, index) => (index === peopleColumn ? column : asQuestions(column)))
           : [{ text: tidy(line), candidates: [] }];
       for (const entry of entries) {
         const key = entry.person?.id ?? foldName(entry.text);
@@ -93,14 +94,15 @@ export class Directory<Person extends Named> {
     return [...found.values()];
   }
 
-  /** The entries in each column. `isRecord`: a line with one email address is about one person. */
+  /** The entries in each column. `isRecord`: a line is about the person with its first email address. */
   private readLine(line: string, cells: readonly Cell[], isRecord: boolean): Entry<Person>[][] {
     if (this.byName.has(foldName(line))) return [[this.readName(tidy(line))]];
     const [address, ...others] = addressesIn(cells);
-    if (isRecord && address !== undefined && others.length === 0) {
+    if (isRecord && address !== undefined) {
       const [first = "", second = ""] = cells.map(({ text }) => nameIn(text)).filter((name) => name !== "");
       const both = `${first} ${second}`;
-      return [[this.readAddress(address, this.named(both).length > 0 ? both : first)]];
+      const person = this.readAddress(address, this.named(both).length > 0 ? both : first);
+      return [[person, ...asQuestions(others.map((other) => this.readAddress(other, "")))]];
     }
     const columns: Entry<Person>[][] = [];
     for (let index = 0; index < cells.length; index++) {
@@ -137,8 +139,9 @@ export class Directory<Person extends Named> {
     if (owners !== undefined) return entryOf(address, owners);
     const text = name === "" ? address : `${name.trim()} <${address}>`;
     const { person, candidates } = this.readName(name);
-    // Someone with the same name but another email address may be a namesake.
-    return person?.email ? { text, candidates: [person] } : { text, candidates, ...(person && { person }) };
+    // Someone with the same name but not this email address may be a namesake. Only admins see addresses.
+    if (person !== undefined && this.byEmail.size > 0) return { text, candidates: [person] };
+    return { text, candidates, ...(person && { person }) };
   }
 
   private readName(text: string): Entry<Person> {
@@ -167,6 +170,14 @@ function entryOf<Person>(text: string, people: readonly Person[]): Entry<Person>
 
 const isKnown = ({ person, candidates }: Entry<unknown>): boolean =>
   person !== undefined || candidates.length > 0;
+/** Keeps the known people, but lets the user decide on each. */
+const asQuestions = <Person>(entries: readonly Entry<Person>[]): Entry<Person>[] =>
+  entries
+    .filter(isKnown)
+    .map(({ text, person, candidates }) => ({ text, candidates: person ? [person] : candidates }));
+/** Which cells are an email address (`@`), and which are other text (`-`). */
+const shapeOf = (cells: readonly Cell[]): string =>
+  cells.map(({ text, addresses }) => (addresses.length > 0 ? "@" : text && "-")).join("");
 const addressesIn = (cells: readonly Cell[]): string[] => cells.flatMap(({ addresses }) => addresses);
 const tidy = (text: string): string => text.replace(/\s+/g, " ").trim();
 

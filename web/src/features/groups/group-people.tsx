@@ -21,6 +21,7 @@ import { type Account, findAccounts } from "../bulk/http.ts";
 import { PasteDialog } from "../bulk/paste-dialog.tsx";
 import { bulkWords } from "../bulk/texts/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { attempt } from "../../ui/attempt.ts";
 import { useRequest } from "../../ui/use-request.ts";
 
 const MEMBERS_MAX = 500;
@@ -108,7 +109,10 @@ export function GroupPeople({ group }: { group: GroupEntry }) {
           initial={pasted}
           loadMembers={async () => group.members}
           add={(added) => addingToGroup(group.id, added)}
-          close={() => setPasted(undefined)}
+          close={() => {
+            setPasted(undefined);
+            void attempt(loadGroups(workspace));
+          }}
         />
       )}
       {shown.length === 0 && <p class="browse-empty">{pending ?? text.nobodyFound}</p>}

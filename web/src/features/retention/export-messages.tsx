@@ -71,6 +71,7 @@ export function ExportMessages(): VNode {
           label={text.addPerson}
           hint={text.addPersonHint}
           testid="export-add-person"
+          withHeld
           choose={({ id, name }) => add(people, id, name)}
         />
       </ChosenList>

@@ -2,7 +2,7 @@
 
 import { get, request, withBody } from "../../core/http/api.ts";
 import type { RoomId } from "../../core/protocol/event.ts";
-import type { HeldPeopleAnswer, HoldRoomsAnswer, RetentionAnswer, UserId } from "../../generated/api.ts";
+import type { HeldPeopleAnswer, HeldPerson, HoldRoomsAnswer, RetentionAnswer, UserId } from "../../generated/api.ts";
 
 export interface RetentionRule {
   /** Undefined: the rule of the team. */
@@ -25,8 +25,9 @@ export async function setRetention({ room, days }: RetentionRule, cid: string): 
   await request(path, withBody("PUT", { cid, days }));
 }
 
-export function heldPeople(after = 0): Promise<HeldPeopleAnswer> {
-  return get(`api/v1/legal-holds/people?after=${after}`);
+export async function loadHeldPeople(after = 0): Promise<{ items: HeldPerson[]; next: number | undefined }> {
+  const { people, next } = await get<HeldPeopleAnswer>(`api/v1/legal-holds/people?after=${after}`);
+  return { items: people, next };
 }
 
 export interface HoldRoomFilter {

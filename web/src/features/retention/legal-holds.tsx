@@ -11,7 +11,7 @@ import { fullDate } from "../../ui/dates.ts";
 import { Pages } from "../../ui/pages.tsx";
 import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { heldPeople, setHold } from "./http.ts";
+import { loadHeldPeople, setHold } from "./http.ts";
 import { PersonButton, RoomList, RoomSearch, roomTitle } from "./pickers.tsx";
 import { retentionWords } from "./texts/words.ts";
 import "../../ui/styles/data-pages.css";
@@ -83,10 +83,7 @@ function HeldPeople({ holds }: { holds: Holds }): VNode {
       </div>
       <div class="browse-list">
         <Pages<HeldPerson>
-          load={async (after) => {
-            const { people, next } = await heldPeople(after);
-            return { items: people, next };
-          }}
+          load={loadHeldPeople}
           version={holds.version}
           empty={text.noPeople}
           row={({ id, name, since_ms }) => (

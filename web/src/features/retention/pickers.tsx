@@ -4,12 +4,12 @@ import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 
-import type { HoldRoom, PersonEntry } from "../../generated/api.ts";
+import type { HeldPerson, HoldRoom, Person } from "../../generated/api.ts";
 import { Dialog } from "../../ui/dialog.tsx";
 import { FindField } from "../../ui/find.tsx";
 import { Pages } from "../../ui/pages.tsx";
 import { ChoosePerson } from "../people/people.tsx";
-import { type HoldRoomFilter, holdRooms } from "./http.ts";
+import { type HoldRoomFilter, holdRooms, loadHeldPeople } from "./http.ts";
 import { retentionWords } from "./texts/words.ts";
 
 const TYPING_DELAY_MS = 200;
@@ -27,7 +27,7 @@ interface RoomActions {
 export function RoomSearch(actions: RoomActions): VNode {
   const text = retentionWords.value.holds;
   const typed = useSignal("");
-  const [filter, setFilter] = useState<{ name: string } | { person: PersonEntry }>();
+  const [filter, setFilter] = useState<{ name: string } | { person: Person }>();
   useEffect(() => {
     const name = typed.value.trim();
     const keepPerson = (old: typeof filter) => (old !== undefined && "person" in old ? old : undefined);
@@ -43,6 +43,7 @@ export function RoomSearch(actions: RoomActions): VNode {
           label={text.findByPerson}
           hint={text.findByPersonHint}
           testid="hold-find-person"
+          withHeld
           choose={(person) => {
             typed.value = "";
             setFilter({ person });
@@ -92,11 +93,25 @@ interface PersonButtonProps {
   label: string;
   hint: string;
   testid: string;
-  choose(person: PersonEntry): void;
+  /** Also offers the people on hold, since an erased person has their name only there. */
+  withHeld?: boolean;
+  choose(person: Person): void;
 }
 
-export function PersonButton({ label, hint, testid, choose }: PersonButtonProps): VNode {
+export function PersonButton({ label, hint, testid, withHeld, choose }: PersonButtonProps): VNode {
   const [isOpen, setOpen] = useState(false);
+  const text = retentionWords.value.holds;
+  const chosen = (person: Person): void => {
+    setOpen(false);
+    choose(person);
+  };
+  const heldRow = (person: HeldPerson): VNode => (
+    <li key={person.id}>
+      <button type="button" class="button button-small" data-testid="choose-held" onClick={() => chosen(person)}>
+        <bdi>{person.name}</bdi>
+      </button>
+    </li>
+  );
   return (
     <>
       <button type="button" class="button" data-testid={testid} onClick={() => setOpen(true)}>
@@ -105,14 +120,13 @@ export function PersonButton({ label, hint, testid, choose }: PersonButtonProps)
       {isOpen && (
         <Dialog title={label} close={() => setOpen(false)}>
           <p class="hint">{hint}</p>
-          <ChoosePerson
-            without={[]}
-            everyone
-            choose={(person) => {
-              setOpen(false);
-              choose(person);
-            }}
-          />
+          <ChoosePerson without={[]} everyone choose={chosen} />
+          {withHeld && (
+            <section class="dialog-part browse-list">
+              <h4>{text.people}</h4>
+              <Pages<HeldPerson> load={loadHeldPeople} version="" empty={text.noPeople} row={heldRow} />
+            </section>
+          )}
         </Dialog>
       )}
     </>

@@ -72,7 +72,21 @@ test("reports what it cannot find, but not a spreadsheet's other columns", () =>
   assert.deepEqual(read("Ben\tZed"), ["Ben", "Zed?"]);
   assert.deepEqual(read("Zed, Ann Lee <ann@x.org>"), ["Zed?", "Ann Lee"]);
   assert.deepEqual(read("Ben\tSales\nZed\tLegal"), ["Ben", "Zed Legal?"]);
-  assert.deepEqual(read("Ben\tAnn Lee\nCleo Díaz\tZed"), ["Ben", "Ann Lee", "Cleo Díaz", "Zed?"]);
+});
+
+test("adds nobody from a spreadsheet's other columns without asking", () => {
+  assert.deepEqual(read("Ben\tAnn Lee\nCleo Díaz\tZed"), ["Ben", "Ann Lee?Ann Lee", "Cleo Díaz"]);
+  for (const separator of ["\t", ","]) {
+    const rows = ["Staff", "Ben|ben@x.org|roe@x.org|René", "---", "Cleo|cleo@x.org|roe@x.org|René"];
+    const found = read(rows.join("\n").replaceAll("|", separator));
+    assert.deepEqual(found, ["Staff?", "Ben", "roe@x.org?Ann Roe", "---?", "Cleo Díaz"]);
+  }
+});
+
+test("asks about a namesake", () => {
+  const namesakes = new Directory(["Ann Lee", "Ann Lee 2"].map((name, id) => ({ id, name })));
+  assert.deepEqual(read("Ann Lee\nAnn Lee 2", namesakes), ["Ann Lee?Ann Lee|Ann Lee 2", "Ann Lee 2"]);
+  assert.deepEqual(read("René <rene@supplier.org>"), ["René <rene@supplier.org>?René"]);
 });
 
 test("uses the name beside an email address if the addresses are not known", () => {

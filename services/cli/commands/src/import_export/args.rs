@@ -117,13 +117,13 @@ pub(crate) struct SelectionArgs {
     /// Export selected messages as HTML and CSV, including private ones and those that a legal hold has kept.
     #[arg(long)]
     pub(crate) messages: bool,
-    /// Select these authors [default: everyone].
+    /// Select these authors, by their ids in `GET /api/v1/people` [default: everyone].
     #[arg(long, value_name = "ID,…", value_delimiter = ',')]
     pub(crate) people: Vec<u64>,
     /// Also select everyone else's messages in the rooms that these people are or were in.
     #[arg(long, requires = "people")]
     pub(crate) conversations: bool,
-    /// Select these rooms [default: all].
+    /// Select these rooms, by the ids in their URLs [default: all].
     #[arg(long, value_name = "ID,…", value_delimiter = ',')]
     pub(crate) rooms: Vec<u64>,
     /// First selected day, such as 2026-03-01.

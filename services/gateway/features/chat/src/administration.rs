@@ -179,7 +179,7 @@ async fn rooms(
         page: Some(query.page()?),
         archived: filter
             .archived
-            .or((filter.only_manager > 0).then_some(false)),
+            .or_else(|| (filter.only_manager > 0).then_some(false)),
         private: filter.private || filter.member > 0 || filter.only_manager > 0,
         member: filter.member,
         only_manager: (filter.unmanaged || filter.only_manager > 0).then_some(filter.only_manager),

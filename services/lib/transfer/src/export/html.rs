@@ -24,7 +24,7 @@ const STYLE: &str = ":root{color-scheme:light dark}\
     body{font:16px/1.45 system-ui,sans-serif;max-width:50rem;margin:auto;padding:1rem;overflow-wrap:anywhere}\
     article{margin:1rem 0}article article,.change,blockquote{margin-left:.5rem;padding-left:.75rem;border-left:2px solid #8888}\
     p,ul,ol,pre{margin:.25rem 0}pre{overflow:auto;padding:.5rem;background:#8882}small{opacity:.75}\
-    img{display:block;max-width:100%;max-height:24rem}td,th{padding:0 .5rem;text-align:start}";
+    img{display:block;max-width:100%;max-height:24rem}td,th{padding:0 .5rem;text-align:start}th{overflow-wrap:normal}";
 
 pub(super) const END: &str = "</main></body></html>";
 

@@ -59,10 +59,7 @@ pub(super) fn ask(
 }
 
 fn candidates(contents: &Contents, plan: &Plan, owner: &OutlinePerson) -> Vec<OwnerCandidate> {
-    let mut earlier = plan.known.values();
-    if plan.people.iter().any(|target| target.id == owner.user)
-        || earlier.any(|known| known.is_account && known.id == owner.user)
-    {
+    if plan.people.iter().any(|target| target.id == owner.user) {
         return Vec::new();
     }
     let people = contents.people.iter().zip(&plan.people);

@@ -457,7 +457,7 @@ command_refusals! {
     GuestNeedsManager = 203, Forbidden, "guest_requires_manager",
         "only a manager can add a guest to a private room: ask a manager of the room";
     EndDateInvalid = 204, BadRequest, "invalid_end_date",
-        "until_ms: must be in the future, and the account must be a guest";
+        "until_ms: must be within the next 100 years, and the account must be a guest";
     ManagerHooksOff = 205, Forbidden, "manager_webhooks_off",
         "only admins can add webhooks in this team: ask an admin";
     TooManyOwnHooks = 206, BadRequest, "too_many_own_webhooks",

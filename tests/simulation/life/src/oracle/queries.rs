@@ -313,10 +313,15 @@ impl Inspection<'_> {
             let record = entry.record.clone().unwrap_or_default();
             if let AuditAction::LegalHoldPlaced | AuditAction::LegalHoldLifted = record.action() {
                 allow(is_owner || record.user == 0, user, "audit", &record)?;
-                // Owners learn the name of any room through its hold.
-                if is_owner {
-                    entry.room_name.clear();
-                }
+            }
+            // Owners learn the name of any room through its hold or its management.
+            let named = "LEGAL_HOLD GUEST_ADDED MANAGER_ ROOM_RENAMED ROOM_ARCHIVED ROOM_REOPENED";
+            if is_owner
+                && named
+                    .split(' ')
+                    .any(|part| record.action().as_str_name().contains(part))
+            {
+                entry.room_name.clear();
             }
         }
         self.shows_admins(user, "audit", audit.as_ref())?;

@@ -5,9 +5,10 @@ use proto::v1::{AuditAction, SetGuestEnd};
 use rusqlite::{Connection, params};
 
 use crate::features::audit;
+use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
-use crate::model::ids::{NO_ONE, UserId, from_sql, to_sql_saturating};
+use crate::model::ids::{NO_ONE, UserId, from_sql, to_sql};
 use crate::model::refusal::CommandRefusal;
 use crate::model::roles::Role;
 use crate::shared::context::Context;
@@ -32,7 +33,9 @@ impl Context<'_> {
         self.require_role(author, None)?;
         let (user, until_ms) = (UserId(command.user), command.until_ms);
         if self.other_account(user)?.role != Role::Guest
-            || (1..=self.confirmed_ms).contains(&until_ms)
+            || until_ms != 0
+                && !(1..=limits::GUEST_END_MS_MAX)
+                    .contains(&until_ms.saturating_sub(self.timestamp.0))
         {
             return Err(CommandRefusal::EndDateInvalid.into());
         }
@@ -42,7 +45,7 @@ impl Context<'_> {
         } else {
             self.connection.run(
                 "INSERT OR REPLACE INTO guest_ends (user, until_ms) VALUES (?1, ?2)",
-                params![user, to_sql_saturating(until_ms)],
+                params![user, to_sql(until_ms)],
             )?;
             about.detail = until_ms.to_string();
         }

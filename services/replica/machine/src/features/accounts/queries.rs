@@ -18,7 +18,7 @@ use crate::model::roles::Role;
 use crate::permissions::bot_admins::is_suspended;
 use crate::permissions::bots::{is_granted, sees_everyone};
 use crate::permissions::programs::is_valid_session;
-use crate::permissions::{Read, known_accounts, reader_role, share_a_room};
+use crate::permissions::{Read, has_ended, known_accounts, reader_role, share_a_room};
 use crate::shared::reader::{Caller, Reader, View};
 use crate::shared::selection;
 use crate::storage::encoded;
@@ -109,7 +109,7 @@ impl Reader {
                 return Ok(None);
             };
             let user = UserId(from_sql(row.get(0)?));
-            if !is_valid_session(connection, user, token_hash)? || is_suspended(connection, user)? {
+            if !is_valid_session(connection, user, token_hash)? || is_suspended(connection, user)? || has_ended(connection, user)? {
                 return Ok(None);
             }
             Ok(Some(GetSessionResponse {

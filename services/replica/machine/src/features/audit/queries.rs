@@ -74,7 +74,22 @@ pub(super) fn entries_before(
             author_name: row.get(3)?,
             ..AuditEntry::default()
         };
-        name_subjects(connection, caller, is_hold && is_owner, &mut entry, &record)?;
+        let is_oversight = matches!(
+            record.action(),
+            AuditAction::GuestAdded
+                | AuditAction::ManagerAppointed
+                | AuditAction::ManagerDismissed
+                | AuditAction::RoomRenamed
+                | AuditAction::RoomArchived
+                | AuditAction::RoomReopened
+        );
+        name_subjects(
+            connection,
+            caller,
+            is_owner && (is_hold || is_oversight),
+            &mut entry,
+            &record,
+        )?;
         entry.record = Some(record);
         entries.push(entry);
     }
@@ -83,7 +98,7 @@ pub(super) fn entries_before(
 
 /// Adds the user and room names to an entry, hiding private rooms that the caller is not in.
 /// `names_any_room` shows those rooms too. It is set when an owner reads about a legal hold,
-/// because the list of holds shows the owner that name anyway.
+/// a guest or a room's management, because an owner can list those rooms anyway.
 fn name_subjects(
     connection: &Connection,
     caller: UserId,

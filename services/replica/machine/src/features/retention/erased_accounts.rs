@@ -11,6 +11,7 @@ use crate::features::accounts::erased::Erased;
 use crate::features::accounts::profiles;
 use crate::features::audit;
 use crate::features::retention::removals::Removed;
+use crate::limits;
 use crate::model::applied::Answer;
 use crate::model::error::CommandError;
 use crate::model::ids::{FileId, RoomId, UserId, from_sql, to_sql};
@@ -128,9 +129,14 @@ impl Context<'_> {
             "SELECT 1 FROM held_accounts UNION ALL SELECT 1 FROM room_retention WHERE hold > 0";
         if self.rules.has(Rule::HIDDEN_VERSIONS) && self.connection.exists(query, [])? {
             let mut name = self.author_name(user)?;
-            let query =
-                "SELECT name FROM former_names WHERE user = ?1 ORDER BY until DESC LIMIT 10";
-            let former: Vec<String> = self.connection.rows(query, [user], |row| row.get(0))?;
+            // The oldest names are kept, so that nobody can push out their real name by renaming themselves.
+            let query = "SELECT name FROM former_names WHERE user = ?1 ORDER BY until";
+            let mut former: Vec<String> = Vec::new();
+            for one in self.connection.rows(query, [user], |row| row.get(0))? {
+                if one != name && former.len() < limits::HELD_NAMES_MAX && !former.contains(&one) {
+                    former.push(one);
+                }
+            }
             if !former.is_empty() {
                 name = format!("{name} (formerly {})", former.join(", "));
             }

@@ -18,6 +18,7 @@ use crate::model::roles::Role;
 use crate::model::room_kind;
 use crate::model::rules::Rule;
 use crate::permissions::{Allowed, Permission};
+use crate::policy::IN_GROUP;
 use crate::shared::context::Context;
 use crate::shared::hourly_limits::Counted;
 use crate::storage::sql::Sql as _;
@@ -152,7 +153,14 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         let user = UserId(command.user);
         let room = match self.is_guarded_guest(user)? {
-            true => self.overseen_room(author, command.room)?,
+            // A guest can still read an archived room.
+            true => {
+                let permission = Permission {
+                    excluded: IN_GROUP,
+                    ..self.permission
+                };
+                self.with_permission(permission, |this| this.overseen_room(author, command.room))?
+            }
             false => self.managed_room(author, command.room)?,
         };
         if !self.cache.is_member(self.connection, room, user)? {

@@ -14,7 +14,7 @@ use crate::features::sign_in::{grants, offboarding, providers, tickets};
 use crate::model::error::{Error, QueryError, StorageError};
 use crate::model::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::programs::is_program;
-use crate::permissions::{Read, reader_role};
+use crate::permissions::{Read, has_ended, reader_role};
 use crate::shared::reader::{Caller, Reader, View, latest_time};
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
@@ -222,7 +222,12 @@ impl Reader {
                 }
             };
             match found {
-                Some(found) if is_program(connection, found.user)? => Ok(None),
+                Some(found)
+                    if is_program(connection, found.user)?
+                        || has_ended(connection, found.user)? =>
+                {
+                    Ok(None)
+                }
                 Some(found) => Ok(Some(Credentials {
                     sign_in: of(connection, found.user)?,
                     ..found

@@ -9,6 +9,7 @@ use crate::features::rooms::managers::set_manager;
 use crate::support::history::DAY_MS;
 use crate::support::sign_in::{ADMIN, ANN, BEN, NO_ONE, OWNER, Team};
 use crate::support::team::invitation;
+use crate::support::token;
 
 const GUEST: u64 = BEN;
 
@@ -60,11 +61,23 @@ fn only_a_manager_adds_a_guest_to_a_private_room() {
     );
 
     team.applied(ADMIN, Body::LeaveRoom(LeaveRoom { room }));
+    team.applied(OWNER, Body::LeaveRoom(LeaveRoom { room }));
+    team.applied(
+        ADMIN,
+        Body::ArchiveRoom(ArchiveRoom {
+            room,
+            archived: true,
+        }),
+    );
+    for (reader, name) in [(OWNER, "plans"), (ADMIN, "")] {
+        let entries = team.reader().audit(UserId(reader), 0, 1).unwrap().value;
+        assert_eq!(entries.unwrap()[0].room_name, name);
+    }
     team.applied(
         ADMIN,
         Body::RemoveMember(RemoveMember { room, user: GUEST }),
     );
-    assert_eq!(team.joined(ANN, room).members, 2);
+    assert_eq!(team.joined(ANN, room).members, 1);
 }
 
 #[test]
@@ -133,13 +146,22 @@ fn deactivates_a_guest_at_the_end_date() {
         (GUEST, end(GUEST, 0), Forbidden),
         (ADMIN, end(ANN, until_ms), BadRequest),
         (ADMIN, end(GUEST, 1), BadRequest),
+        (ADMIN, end(GUEST, 9_000_000_000_000_000), BadRequest),
     ] {
         assert_eq!(team.send(author, body), Err(expected));
     }
     team.applied(ADMIN, end(GUEST, until_ms));
     assert_eq!(team.retention(NO_ONE, None).unwrap().next_ms, until_ms);
     assert!(is_active_after(&mut team, 1));
-    assert!(!is_active_after(&mut team, 2));
+    team.wait(2 * DAY_MS);
+    team.fixture.apply(Vec::new());
+    let session = team.reader().session(&token(GUEST)).unwrap().value;
+    assert_eq!(
+        (session, team.found_by("Ben")),
+        (None, None),
+        "before the job has run"
+    );
+    assert!(!is_active_after(&mut team, 0));
     assert_eq!(team.audit()[0].1.action(), AuditAction::GuestExpired);
     team.set_active(GUEST, true);
     assert!(is_active_after(&mut team, 1));

@@ -201,14 +201,13 @@ fn keeps_the_result_of_a_deleted_poll() {
 #[test]
 fn keeps_an_erased_name_and_topic_only_for_held_rooms() {
     let mut team = Team::new();
-    let name = "Zebulon".to_owned();
-    team.applied(
-        ANN,
-        Body::ChangeProfile(ChangeProfile {
-            name,
+    for _ in 0..=machine::limits::HELD_NAMES_MAX {
+        let change = ChangeProfile {
+            name: "Zebulon".to_owned(),
             ..ChangeProfile::default()
-        }),
-    );
+        };
+        team.applied(ANN, Body::ChangeProfile(change));
+    }
     let (held, free) = (team.direct_room(ANN, BEN), team.new_room(ANN, "free", true));
     let topics = team.new_room(ANN, "topics", true);
     team.applied(
