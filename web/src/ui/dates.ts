@@ -66,6 +66,11 @@ export function exactDate(ts: number): string {
   return format(ts, { dateStyle: "full", timeStyle: "medium" });
 }
 
+/** For `<time dateTime>`. Undefined for a time outside the range of `Date`, where `toISOString` would throw. */
+export function isoDate(ts: number): string | undefined {
+  return new Date(ts).toJSON() ?? undefined;
+}
+
 /** By locale and options: creating one takes longer than rendering the row that needs it. */
 const formatters = new Map<string, Intl.DateTimeFormat>();
 
@@ -80,7 +85,9 @@ function format(ts: number, options: Intl.DateTimeFormatOptions): string {
     formatter = new Intl.DateTimeFormat(locale(), { ...options, timeZone: options.timeZone || "UTC" });
     formatters.set(key, formatter);
   }
-  return formatter.format(ts - shiftMs);
+  // Users and imports supply times. One outside the range of `Date` would throw, and crash the app.
+  const shown = new Date(ts - shiftMs);
+  return Number.isNaN(shown.getTime()) ? "–" : formatter.format(shown);
 }
 
 /** With the region from the browser's settings, if any: en-GB has 15:04, en-US has 3:04 PM. */

@@ -99,3 +99,12 @@ test("joins a day and a time with the language's punctuation", async () => {
     assert.match(dayAndTime(Date.now()), expected);
   }
 });
+
+test("no time makes formatting throw", async () => {
+  const { zoneOffset: _, ...formats } = await import("../../src/ui/dates.ts");
+  const { dayValue } = await import("../../src/features/administration/end-date.ts");
+  for (const ts of [9e15, -9e15, 8.64e15, -8.64e15, 2 ** 64, Number.NaN])
+    for (const format of [...Object.values(formats), dayValue]) assert.doesNotThrow(() => format(ts));
+  assert.equal(fullDate(9e15), "–");
+  assert.deepEqual([0, 9e15].map(formats.isoDate), ["1970-01-01T00:00:00.000Z", undefined]);
+});

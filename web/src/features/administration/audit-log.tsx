@@ -8,7 +8,7 @@ import { deviceZoneName } from "../time/zone-names.ts";
 import type { AuditAction, AuditEntry, PersonEntry } from "../../generated/api.ts";
 import { type AuditFilter, auditFile, auditLog } from "../../core/http/administration.ts";
 import { administration } from "../../core/i18n/administration/words.ts";
-import { dayName, dayOf, exactDate, timeOfDay } from "../../ui/dates.ts";
+import { dayName, dayOf, exactDate, isoDate, timeOfDay } from "../../ui/dates.ts";
 import { CloseIcon } from "../../ui/icons.tsx";
 import { Pages } from "../../ui/pages.tsx";
 import { describePermissions } from "../integrations/bot-permissions.tsx";
@@ -83,7 +83,7 @@ function Entry({ entry }: { entry: AuditEntry }) {
       <span>{sentenceOf(entry)}</span>
       <span class="hint">
         {entry.address !== undefined && `${entry.address} · `}
-        <time dateTime={new Date(entry.ts).toISOString()} title={exactDate(entry.ts)}>
+        <time dateTime={isoDate(entry.ts)} title={exactDate(entry.ts)}>
           {timeOfDay(entry.ts)}
         </time>
         {" · "}

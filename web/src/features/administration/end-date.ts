@@ -7,6 +7,7 @@ export function endOfDay(day: string): number {
   return new Date(year, month - 1, date + 1).getTime() - 1;
 }
 
+/** Empty for a time outside the range of `Date`. */
 export function dayValue(ms: number): string {
-  return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+  return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toJSON()?.slice(0, 10) ?? "";
 }

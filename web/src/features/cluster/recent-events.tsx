@@ -5,7 +5,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { serverWords } from "./texts/words.ts";
 import { showFromSidebar } from "../../ui/navigation/open-list.ts";
 import { panel } from "../../ui/navigation/view-state.ts";
-import { fullDate, timeOfDay } from "../../ui/dates.ts";
+import { fullDate, isoDate, timeOfDay } from "../../ui/dates.ts";
 import { NextIcon } from "../../ui/on-demand-icons.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { clusterEventText } from "./event-text.ts";
@@ -26,7 +26,7 @@ export function RecentEvents() {
       <ol data-testid="cluster-timeline">
         {events.map((event) => (
           <li key={event.seq} data-what={event.notice.what}>
-            <time dateTime={new Date(event.ts).toISOString()} title={fullDate(event.ts)}>
+            <time dateTime={isoDate(event.ts)} title={fullDate(event.ts)}>
               {timeOfDay(event.ts)}
             </time>
             <span>{clusterEventText(event.notice, allWords.value.clusterEvents, language.value)}</span>

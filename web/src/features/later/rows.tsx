@@ -21,6 +21,7 @@ import { ClockIcon } from "./icons.tsx";
 import { MessageLink } from "./message-link.tsx";
 import { change, failureText, reminderText, save } from "./requests.ts";
 import { useMessage } from "./use-message.ts";
+import { isoDate } from "../../ui/dates.ts";
 
 export function SavedRow({ of }: { of: MessageReference }) {
   const workspace = useWorkspace();
@@ -136,7 +137,7 @@ function When({ atMs, children }: { atMs: number; children?: ComponentChildren }
   return (
     <p class="later-when">
       {children}
-      <time dateTime={new Date(atMs).toISOString()}>
+      <time dateTime={isoDate(atMs)}>
         <ClockIcon />
         {choiceName(atMs)}
       </time>

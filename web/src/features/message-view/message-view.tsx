@@ -9,7 +9,7 @@ import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { Reaction } from "../../generated/api.ts";
 import { Avatar } from "../../ui/avatar.tsx";
-import { dayAndTime, fullDate } from "../../ui/dates.ts";
+import { dayAndTime, fullDate, isoDate } from "../../ui/dates.ts";
 import { GuestLabel, labelledName } from "../../ui/guest-label.tsx";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import type { MessageProps } from "../../ui/message-props.ts";
@@ -109,7 +109,7 @@ export function MessageView(props: MessageViewProps) {
               {" · "}
             </>
           )}
-          <time dateTime={new Date(event.ts).toISOString()} title={fullDate(event.ts)}>
+          <time dateTime={isoDate(event.ts)} title={fullDate(event.ts)}>
             {when}
           </time>
         </a>

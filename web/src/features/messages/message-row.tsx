@@ -15,7 +15,7 @@ import type { CurrentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { Avatar } from "../../ui/avatar.tsx";
-import { fullDate, timeOfDay } from "../../ui/dates.ts";
+import { fullDate, isoDate, timeOfDay } from "../../ui/dates.ts";
 import { tombstoneOf } from "../message-view/tombstone.ts";
 import { ActionBar, EditBox, FailedMessage, LaterNote, UserStatus } from "./deferred-parts.ts";
 import { loadedLater } from "../later/loaded-store.ts";
@@ -308,7 +308,7 @@ function Message({
 
 function Time({ ts }: { ts: number }) {
   return (
-    <time dateTime={new Date(ts).toISOString()} title={fullDate(ts)}>
+    <time dateTime={isoDate(ts)} title={fullDate(ts)}>
       {timeOfDay(ts)}
     </time>
   );

@@ -11,7 +11,7 @@ import type { Workspace } from "../../core/store/workspace.ts";
 import type { CurrentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
-import { dayName, timeOfDay } from "../../ui/dates.ts";
+import { dayName, isoDate, timeOfDay } from "../../ui/dates.ts";
 import { openRoom } from "../../ui/navigation/route.ts";
 import { openDialog } from "../../ui/navigation/view-state.ts";
 import { onDemand } from "../../ui/on-demand.ts";
@@ -152,7 +152,7 @@ function SystemMessage({ event, title, children }: SystemMessageProps) {
       data-what={event.kind === "notice" ? event.notice.what : event.kind}
     >
       {children}
-      <time dateTime={new Date(event.ts).toISOString()}>{timeOfDay(event.ts)}</time>
+      <time dateTime={isoDate(event.ts)}>{timeOfDay(event.ts)}</time>
     </p>
   );
 }

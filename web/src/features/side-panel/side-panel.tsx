@@ -10,7 +10,7 @@ import { changesOf } from "../../core/sync/current-message.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { CloseButton } from "../../ui/close-button.tsx";
-import { fullDate } from "../../ui/dates.ts";
+import { fullDate, isoDate } from "../../ui/dates.ts";
 import { isTouch, isTyping } from "../../ui/typing-hand.ts";
 import { ClusterDetails } from "../cluster/cluster-details.tsx";
 import { Body, WrittenAt } from "../message-body/message-body.tsx";
@@ -131,7 +131,7 @@ function Versions({ room, seq }: { room: RoomSync; seq: Seq }) {
         row={(event) =>
           "body" in event && (
             <li key={event.seq} class="panel-version">
-              <time dateTime={new Date(event.ts).toISOString()}>{fullDate(event.ts)}</time>
+              <time dateTime={isoDate(event.ts)}>{fullDate(event.ts)}</time>
               <div class="message-body">
                 <WrittenAt.Provider value={event.ts}>
                   {event.body === "" ? words.value.actions.deleted : <Body text={event.body} />}

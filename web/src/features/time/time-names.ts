@@ -2,7 +2,7 @@
 
 import { language } from "../../core/i18n/language.ts";
 import { timeWords } from "./texts/words.ts";
-import { dateOf, dayOf, timeOfDay, weekdayAndTime } from "../../ui/dates.ts";
+import { dateOf, dayOf, isoDate, timeOfDay, weekdayAndTime } from "../../ui/dates.ts";
 
 /** Such as "tomorrow, Friday 18 December at 09:00", on the device's clock. */
 export function fullTime(atMs: number): string {
@@ -21,7 +21,8 @@ export function fullTime(atMs: number): string {
 export function choiceName(atMs: number, all: readonly number[] = []): string {
   const name = fullTime(atMs);
   const label = name.charAt(0).toUpperCase() + name.slice(1);
-  if (!all.some((other) => other !== atMs && fullTime(other) === name)) return label;
+  const isShared = all.some((other) => other !== atMs && fullTime(other) === name);
+  if (!isShared || isoDate(atMs) === undefined) return label;
   const parts = new Intl.DateTimeFormat(language.value, { timeZoneName: "shortOffset" }).formatToParts(atMs);
   return `${label} (${parts.find(({ type }) => type === "timeZoneName")?.value})`;
 }
