@@ -33,6 +33,18 @@ export function isActiveGuest(person: PersonEntry | undefined): boolean {
   return person?.role === "guest" && person.active;
 }
 
+/** The authors of the loaded events who have not left. Offline, the device knows no other members. */
+function seenMembers({ log }: Pick<RoomSync, "log">): UserId[] {
+  const isMember = new Map<UserId, boolean>();
+  for (const piece of log.pieces)
+    for (const event of piece.kind === "loaded" ? piece.events : []) {
+      const moved = movement(event);
+      if (moved !== undefined || !isMember.has(event.author.id))
+        isMember.set(event.author.id, moved !== "went");
+    }
+  return [...isMember].filter(([, isIn]) => isIn).map(([id]) => id);
+}
+
 export class RoomGuests {
   private readonly answer = signal<Answer | undefined>(undefined);
   private readonly state = computed(() => this.derive());
@@ -92,7 +104,10 @@ export class RoomGuests {
   private derive(): { ids: UserId[]; isOutdated: boolean } {
     const { room, userCache } = this.options;
     const [answer, people, isPartial] = [this.answer.value, userCache.byId.value, userCache.isPartial.value];
-    if (answer === undefined) return { ids: [], isOutdated: userCache.isLoaded };
+    if (answer === undefined) {
+      const ids = seenMembers(room).filter((id) => isActiveGuest(people.get(id)));
+      return { ids, isOutdated: userCache.isLoaded };
+    }
     // A large team loads its first page again if it has missed changes.
     let isOutdated = isPartial && userCache.pageVersion !== answer.pageVersion;
     const isMember = new Map(answer.ids.map((id) => [id, true]));

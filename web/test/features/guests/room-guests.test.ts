@@ -9,7 +9,7 @@ import type { PersonEntry } from "../../../src/generated/api.ts";
 import { FakePeople, person } from "../../fakes/people.ts";
 
 /** The room has the members 1 to 3, and those in `inRoom`. */
-async function setUp(teamSize: number, guestIds: number[], inRoom: number[] = []) {
+async function setUp(teamSize: number, guestIds: number[], inRoom: number[] = [], isOnline = true) {
   const server = new FakePeople(teamSize);
   server.people = server.people.map((one) => (guestIds.includes(one.id) ? { ...one, role: "guest" } : one));
   const userCache = new UserCache(server);
@@ -32,11 +32,13 @@ async function setUp(teamSize: number, guestIds: number[], inRoom: number[] = []
   };
   const guests = new RoomGuests({ ...server, room: observed.room, userCache, fetch });
   const stop = guests.follow();
-  await userCache.load();
+  if (isOnline) await userCache.load();
+  else userCache.restore(server.people);
   await server.clock.advance(1);
   return {
     source,
     members,
+    userCache,
     stop,
     move(kind: "added" | "joined" | "left", id: number) {
       members[kind === "left" ? "delete" : "add"](id);
@@ -98,4 +100,23 @@ test("in a large team, a join takes no request, and unknown people who are added
   move("added", 700);
   stop();
   assert.equal((await after()).requests, 2);
+});
+
+test("until the server answers, counts the guests in the loaded events who have not left", async () => {
+  const { source, userCache, move, after } = await setUp(10, [2, 3, 5, 6], [], false);
+  source.event({
+    kind: "message",
+    seq: 1,
+    slot: 1,
+    ts: 0,
+    author: { id: 2, name: "" },
+    body: "Hello",
+    cid: "a",
+    msg_no: 1,
+  });
+  for (const id of [4, 5, 6]) move("added", id);
+  move("left", 6);
+  assert.deepEqual(await after(), { ids: [2, 5], requests: 0 });
+  await userCache.load();
+  assert.deepEqual(await after(), { ids: [2, 3, 5], requests: 1 });
 });
