@@ -78,6 +78,21 @@ test("labels a guest's join, messages, suggestion and conversation", async () =>
   await checkScreen(ben.page, "guest-in-room", SIZES);
 });
 
+test("says in the dialogs that post to a room that a guest can read it", async () => {
+  const seesNote = async (name) => {
+    await expect(ben.id("dialog-guest-note")).toHaveText("1 guest can read this");
+    await checkScreen(ben.page, name, SIZES);
+    await ben.page.keyboard.press("Escape");
+    await expect(ben.page.locator("dialog[open]")).toHaveCount(0);
+  };
+  await ben.act("Hello from Acme", "forward");
+  await ben.id("forward-find").fill("acme");
+  await ben.id("forward-target").first().click();
+  await seesNote("guest-forward");
+  await ben.send("/poll ");
+  await seesNote("guest-poll");
+});
+
 test("says at the message fields how many guests can read, as they come and go", async () => {
   await ada.act("Hello from Acme", "reply");
   await expect(ada.id("guest-note")).toHaveText(["1 guest can read this", "1 guest can read this"]);

@@ -4,6 +4,7 @@ import type { Signal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { DialogGuestNote } from "../guests/guest-note.tsx";
 import { FieldBox } from "./field-box.tsx";
 import { inputOf } from "./text-input.ts";
 import type { Typing } from "./tools.tsx";
@@ -59,6 +60,7 @@ export function DialogField({ room, text, label, testid, describedBy }: DialogFi
           return submits;
         }}
       />
+      {room && <DialogGuestNote room={room} />}
     </div>
   );
 }

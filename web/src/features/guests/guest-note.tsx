@@ -28,3 +28,18 @@ export function GuestNote({ room }: { room: RoomSync }) {
     </button>
   );
 }
+
+/** For a dialog that posts to a room. It is not a button, because opening the member list would leave the dialog. */
+export function DialogGuestNote({ room }: { room: RoomSync }) {
+  const { user } = useWorkspace();
+  return <GuestCount count={useGuests(room).filter((id) => id !== user.id).length} />;
+}
+
+export function GuestCount({ count }: { count: number }) {
+  if (count === 0) return null;
+  return (
+    <p class="guest-note" data-testid="dialog-guest-note">
+      {guestWords.value.canRead(count)}
+    </p>
+  );
+}

@@ -21,6 +21,7 @@ import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
 import { useRequest } from "../../ui/use-request.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { withEmoji } from "../emoji/with-emoji.ts";
+import { DialogGuestNote } from "../guests/guest-note.tsx";
 import { withRetries } from "../sign-in/retries.ts";
 import { choiceName } from "../time/time-names.ts";
 import { TimeDialog } from "../time/time-picker.tsx";
@@ -130,6 +131,7 @@ function PollForm({ room: roomId, thread, close, toLatest, ...target }: NewPollP
           void send(post, show);
         }}
       >
+        {room && <DialogGuestNote room={room} />}
         <fieldset disabled={unanswered.value !== undefined}>
           <Field
             label={text.question}

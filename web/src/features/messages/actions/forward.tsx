@@ -5,6 +5,7 @@ import { useEffect, useRef } from "preact/hooks";
 
 import { DialogField } from "../../composer/dialog-field.tsx";
 import { withEmoji } from "../../emoji/with-emoji.ts";
+import { GuestCount } from "../../guests/guest-note.tsx";
 import type { Person } from "../../../generated/api.ts";
 import { LIST_PAGE, members } from "../../../core/http/api.ts";
 import { postMessage } from "../../later/http.ts";
@@ -110,6 +111,7 @@ export function Forward({ message: selected, close }: { message: MessageProps; c
             label={text.comment}
             testid="forward-comment"
           />
+          {"person" in to && workspace.isGuest(to.person.id) && <GuestCount count={1} />}
           <Outsiders key={room} source={room} target={to} />
           <label class="check">
             <input
