@@ -1,5 +1,6 @@
 // The managers of a room: appointing them, handing over, and their webhooks.
 
+import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
@@ -61,6 +62,15 @@ test("the only manager is asked who takes over when leaving", async () => {
   await ada.id("confirm").click();
   await expect(ada.id("choose-successor")).toHaveText([/Ben/]);
   await checkScreen(ada.page, "successor", SIZES);
+  // In so low a window, even one member makes the dialog scroll.
+  await ada.page.setViewportSize({ width: 1280, height: 300 });
+  const isInView = await ada.id("skip-successor").evaluate((skip) => {
+    const dialog = skip.closest("dialog");
+    dialog.scrollTop = 0;
+    return skip.getBoundingClientRect().bottom <= dialog.getBoundingClientRect().bottom;
+  });
+  assert.ok(isInView, "Skip is in view");
+  await ada.page.setViewportSize({ width: 1280, height: 800 });
   await ada.id("choose-successor").click();
   await expect(ada.room("garden")).toHaveCount(0);
   await expect(ada.page.locator("dialog")).toHaveCount(0);

@@ -18,6 +18,7 @@ import { useRequest } from "../../ui/use-request.ts";
 import { useSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { setManager } from "./managers.tsx";
+import "./successor.css";
 import { managerWords } from "./texts/words.ts";
 
 export async function askForSuccessor(workspace: Workspace, room: RoomSync): Promise<void> {
@@ -65,7 +66,7 @@ function Successor({ room, done, cancel }: { room: RoomSync; done(): void; cance
         <HiddenCount count={matches.hidden_count} showMore={matches.showMore} />
         {matches.shown.length === 0 && <p class="browse-empty">{matches.pending ?? notFound}</p>}
       </div>
-      <div class="dialog-actions">
+      <div class="dialog-actions successor-actions">
         <button type="button" class="button" onClick={cancel}>
           {words.value.cancel}
         </button>
