@@ -39,29 +39,43 @@ export class RoomNames {
 
   /**
    * Loads an unknown name, and then renders the calling component again. `writtenMs`: when the text was last
-   * changed, if that is known.
+   * changed, if that is known. `writtenIn`: the room of the message.
    */
-  find(name: string, isPublic: boolean, writtenMs?: number): { room: RoomId; name: string } | undefined {
+  find(
+    name: string,
+    isPublic: boolean,
+    writtenMs?: number,
+    writtenIn?: RoomId,
+  ): { room: RoomId; name: string } | undefined {
     const { joined } = this.options;
     const key = foldName(name);
     const known = this.known.value.get(key);
-    const entries = (known?.entries ?? []).filter(
-      ({ room }) => !isPublic || joined(room)?.kind !== "private",
-    );
+    const isPrivate = ({ room }: Entry) => joined(room)?.kind === "private";
+    const entries = (known?.entries ?? []).filter((entry) => !isPublic || !isPrivate(entry));
     const current = entries.filter((entry) => entry.until_ms === undefined);
-    const own = current.filter(({ room }) => joined(room) !== undefined);
-    // A newer text may mean a newer room, unless the name is a ticket's number or still that of a joined room.
+    // A newer text may mean a newer room, unless the name is a ticket's number or still that of a joined room
+    // that no other room could take precedence over.
     const isSettled = () =>
-      /^\d+$/.test(key) || own.some(({ room }) => foldName(joined(room)?.name ?? "") === key);
+      /^\d+$/.test(key) ||
+      current.some(
+        (entry) =>
+          (entry.room === writtenIn || !isPrivate(entry)) && foldName(joined(entry.room)?.name ?? "") === key,
+      );
     if (known === undefined || ((writtenMs ?? 0) > known.asOf && !isSettled()))
       this.want(key, writtenMs ?? 0);
 
     const former = entries
       .filter((entry) => entry.until_ms !== undefined)
       .sort((a, b) => (a.until_ms ?? 0) - (b.until_ms ?? 0));
-    const then = former.find(({ until_ms = 0 }) => until_ms > (writtenMs ?? Infinity));
-    // A name that several of the user's rooms share links to none of them.
-    const found = then ?? (own.length > 1 ? undefined : (own[0] ?? current[0] ?? former.at(-1)));
+    const then = former.filter(({ until_ms = 0 }) => until_ms > (writtenMs ?? Infinity));
+    const candidates = [...then, ...current];
+    const found =
+      candidates.find((entry) => entry.room === writtenIn && isPrivate(entry)) ??
+      // The author may not be in the reader's private room, or even know of it.
+      candidates.find((entry) => !isPrivate(entry)) ??
+      then[0] ??
+      // A name that several private rooms share links to none of them.
+      (current.length > 1 ? undefined : (current[0] ?? former.at(-1)));
     return found && { room: found.room, name: joined(found.room)?.name ?? found.current_name };
   }
 

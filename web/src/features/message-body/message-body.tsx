@@ -22,6 +22,8 @@ type BlockOf<Kind> = Extract<Block, { kind: Kind }>;
 
 /** When the text inside was last changed, which decides the room that a reused `#name` means. */
 export const WrittenAt = createContext<number | undefined>(undefined);
+/** The room of the message inside, which decides between a public and a private room with one name. */
+export const WrittenIn = createContext<number | undefined>(undefined);
 
 /** `isOpen`: the text is not collapsed when it becomes long. */
 export function Body({ text, isOpen = false }: { text: string; isOpen?: boolean }) {
@@ -233,9 +235,9 @@ export function Link({ address, children }: { address: string; children: Compone
 
 /** Text with highlighted mentions. */
 export function Text({ text, onlyRooms = false }: { text: string; onlyRooms?: boolean }) {
-  const writtenMs = useContext(WrittenAt);
+  const written = [useContext(WrittenAt), useContext(WrittenIn)] as const;
   if (!/[@＠#＃]/.test(text)) return <>{text}</>;
-  const findRoom = (name: string, isPublic: boolean) => roomNames.value?.find(name, isPublic, writtenMs);
+  const findRoom = (name: string, isPublic: boolean) => roomNames.value?.find(name, isPublic, ...written);
   return (
     <>
       {mentions(text, { ...names.value, findRoom }).map((part) => {

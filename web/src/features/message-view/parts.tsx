@@ -12,7 +12,7 @@ import { onDemand } from "../../ui/on-demand.ts";
 import type { Origin } from "../blocks/actions.ts";
 import { Content } from "../blocks/message-content.tsx";
 import { MentionsMe } from "../mentions/mention.tsx";
-import { WrittenAt } from "../message-body/message-body.tsx";
+import { WrittenAt, WrittenIn } from "../message-body/message-body.tsx";
 
 const files = () => import("../files/message-files.tsx");
 const MessageFiles = onDemand(files, "MessageFiles");
@@ -58,7 +58,9 @@ export function MessageText({
   return (
     <MentionsMe.Provider value={isMentioned}>
       <WrittenAt.Provider value={editedMs ?? event?.ts}>
-        <Content body={forward?.comment ?? body} blocks={blocks} origin={origin} />
+        <WrittenIn.Provider value={origin.room}>
+          <Content body={forward?.comment ?? body} blocks={blocks} origin={origin} />
+        </WrittenIn.Provider>
         {event?.poll !== undefined && (
           <Suspense fallback={null}>
             <PollCard

@@ -24,16 +24,16 @@ function setUp(
     spreadMs: () => 4_000,
   });
   const rooms = new Map(Object.entries(joined).map(([id, { name }]) => [name, Number(id)]));
-  const show = (text: string, writtenMs?: number) =>
+  const show = (text: string, writtenMs?: number, writtenIn?: number) =>
     mentions(text, {
       people: new Map(),
       rooms,
-      findRoom: (...name) => store.find(...name, writtenMs),
+      findRoom: (...name) => store.find(...name, writtenMs, writtenIn),
     }).flatMap((part) => (part.kind === "room" ? [`${part.room} ${part.name ?? part.text}`] : []));
-  const links = async (text: string, writtenMs?: number) => {
-    show(text, writtenMs);
+  const links = async (...message: Parameters<typeof show>) => {
+    show(...message);
     await server.clock.advance(5_000);
-    return show(text, writtenMs);
+    return show(...message);
   };
   return { server, requests, show, links };
 }
@@ -53,12 +53,23 @@ test("a reused name means the room that had it when the text was written", async
   assert.deepEqual(await links("#ops-eu"), []);
 });
 
-test("prefers a joined room, unless the server has named a public one", async () => {
+test("prefers the public room, except in a message of the private room itself", async () => {
   const entries = [1, 2].map((room) => ({ name: "ops", room, current_name: "ops" }));
   const joined = { 2: { name: "renamed", kind: "private" } } as const;
-  assert.deepEqual(await setUp(entries, joined).links("#ops #ops\u2063"), ["2 renamed", "1 ops"]);
+  assert.deepEqual(await setUp(entries, joined).links("#ops", 1, 9), ["1 ops"]);
+  assert.deepEqual(await setUp(entries, joined).links("#ops #ops\u2063", 1, 2), ["2 renamed", "1 ops"]);
   const both = { ...joined, 1: { name: "other", kind: "public" } } as const;
-  assert.deepEqual(await setUp(entries, both).links("#ops"), []);
+  assert.deepEqual(await setUp(entries, both).links("#ops"), ["1 other"]);
+  const twoPrivate = { ...joined, 1: { name: "other", kind: "private" } } as const;
+  assert.deepEqual(await setUp(entries, twoPrivate).links("#ops"), []);
+});
+
+test("a newer text finds a new public room with the name of a private one", async () => {
+  const entries = [{ name: "ops", room: 2, current_name: "ops" }];
+  const { links } = setUp(entries, { 2: { name: "ops", kind: "private" } });
+  assert.deepEqual(await links("#ops", 1), ["2 ops"]);
+  entries.push({ name: "ops", room: 1, current_name: "ops" });
+  assert.deepEqual(await links("#ops", 2), ["1 ops"]);
 });
 
 test("asks once for the names of a screen, and again only for a newer text that may mean a new room", async () => {
