@@ -154,3 +154,36 @@ test("adds the selected people to a group", async () => {
   await expect(olga.id("selection-actions")).toHaveCount(0);
   assert.deepEqual((await api(olga, "GET", "/groups")).groups[0].members, [team.Ada.id, team.Eve.id]);
 });
+
+test("asks before each way of adding a guest to a group, and names the rooms that follow it", async () => {
+  const [crew] = (await api(olga, "GET", "/groups")).groups;
+  await api(olga, "POST", "/rooms", { name: "backstage", private: true });
+  await api(olga, "PATCH", `/rooms/${(await roomNamed("backstage")).room.id}/controls`, { group: crew.id });
+  const seesWarning = async () => {
+    await expect(olga.id("guest-warning")).toContainText("whole history of every room that follows @crew");
+    await expect(olga.id("following-rooms")).toContainText(": #backstage.");
+  };
+  const cancel = async () => {
+    await olga.page.keyboard.press("Escape");
+    await expect(olga.id("guest-warning")).toHaveCount(0);
+  };
+  await actOn(["Gus"], "group");
+  await olga.id("bulk-group").selectOption({ label: "@crew" });
+  await seesWarning();
+  await cancel();
+
+  await olga.id("open-groups").click();
+  await olga.id("groups").getByRole("button").first().click();
+  await olga.id("group-people").getByRole("button", { name: "Gus" }).click();
+  await seesWarning();
+  await checkScreen(olga.page, "group-guest", SIZES);
+  await cancel();
+  assert.deepEqual((await api(olga, "GET", "/groups")).groups[0].members, crew.members);
+
+  await olga.id("group-paste").click();
+  await olga.id("paste-people").fill("Gus");
+  await olga.id("paste-add").click();
+  await seesWarning();
+  await olga.id("confirm").click();
+  await expect(olga.id("group-count")).toHaveText("3 members");
+});

@@ -22,6 +22,7 @@ import { addingToRoom } from "../bulk/http.ts";
 import { byReason, TaskDialog } from "../bulk/task-dialog.tsx";
 import { runTasks } from "../bulk/tasks.ts";
 import { bulkWords } from "../bulk/texts/words.ts";
+import { GroupGuestWarning } from "../groups/group-guests.tsx";
 import { addingToGroup } from "../groups/http.ts";
 import { groupWords } from "../groups/texts/words.ts";
 import { EraseAccount } from "../import-export/erase-account.tsx";
@@ -201,6 +202,7 @@ export function AddToGroup({ selected, done, close }: PeopleDialogProps): VNode 
             value={chosen}
             change={setChosen}
           />
+          {group && <GroupGuestWarning people={people} group={group} />}
           <Failure of={failure} />
           <AddActions
             count={group ? people.length : 0}

@@ -6,13 +6,11 @@ import { useMemo, useState } from "preact/hooks";
 import * as api from "../../core/http/api.ts";
 import { language, listOf, words } from "../../core/i18n/language.ts";
 import type { UserId } from "../../generated/api.ts";
-import { Dialog } from "../../ui/dialog.tsx";
-import { ConfirmActions } from "../../ui/confirm.tsx";
 import { ChoiceField, TextAreaField } from "../../ui/labelled-controls.tsx";
 import { Failed, Loading } from "../../ui/pages.tsx";
 import { useLoaded } from "../../ui/use-request.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { GuestWarning, isGuest, labelled } from "./guests.tsx";
+import { GuestQuestion, isGuest, labelled } from "./guests.tsx";
 import { type Account, allAccounts, allItems } from "./http.ts";
 import { Directory } from "./pasted-people.ts";
 import { TaskDialog } from "./task-dialog.tsx";
@@ -22,8 +20,8 @@ import { bulkWords } from "./texts/words.ts";
 interface PasteDialogProps {
   /** Such as `#design` or `@design`. */
   target: string;
-  /** Adding guests to a room needs a confirmation. */
-  isRoom?: boolean;
+  /** Says what the guests among these people will be able to read. */
+  guestWarning(people: readonly Account[]): VNode;
   /** What the user has already pasted elsewhere. */
   initial?: string;
   loadMembers(): Promise<readonly UserId[]>;
@@ -32,9 +30,9 @@ interface PasteDialogProps {
 }
 
 export function PasteDialog(props: PasteDialogProps): VNode {
-  const { target, isRoom, initial = "", loadMembers, add, close } = props;
+  const { target, guestWarning, initial = "", loadMembers, add, close } = props;
   const { may_administer: isAdmin, engine } = useWorkspace();
-  const { paste: text, guests, added } = bulkWords.value;
+  const { paste: text, added } = bulkWords.value;
   const [pasted, setPasted] = useState(initial);
   /** The user's answers for the unclear entries, by their text. */
   const [choices, setChoices] = useState<ReadonlyMap<string, UserId>>(new Map());
@@ -122,22 +120,15 @@ export function PasteDialog(props: PasteDialogProps): VNode {
                 class="button button-primary"
                 data-testid="paste-add"
                 disabled={people.length === 0}
-                onClick={() => (isRoom && people.some(isGuest) ? setAsking(true) : run())}
+                onClick={() => (people.some(isGuest) ? setAsking(true) : run())}
               >
                 {text.add(people.length)}
               </button>
             </div>
             {isAsking && (
-              <Dialog title={guests.title(target)} close={() => setAsking(false)}>
-                <GuestWarning people={people} room={target} />
-                <ConfirmActions
-                  action={text.add(people.length)}
-                  testid="confirm"
-                  is_harmless
-                  cancel={() => setAsking(false)}
-                  confirm={({ detail }) => detail < 2 && run()}
-                />
-              </Dialog>
+              <GuestQuestion target={target} count={people.length} add={run} cancel={() => setAsking(false)}>
+                {guestWarning(people)}
+              </GuestQuestion>
             )}
           </>
         );

@@ -5,6 +5,7 @@ import type { VNode } from "preact";
 import * as api from "../../core/http/api.ts";
 import type { RoomId, UserId } from "../../generated/api.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import { GuestWarning } from "./guests.tsx";
 import { addingToRoom, allAccounts, allItems } from "./http.ts";
 import { PasteDialog } from "./paste-dialog.tsx";
 
@@ -29,7 +30,7 @@ export function RoomDialog({ room, name, close }: RoomDialogProps): VNode {
   return (
     <PasteDialog
       target={`#${name}`}
-      isRoom
+      guestWarning={(people) => <GuestWarning people={people} room={`#${name}`} />}
       loadMembers={loadMembers}
       add={(people) => addingToRoom(room, people)}
       close={close}

@@ -4,6 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useMemo, useState } from "preact/hooks";
 
 import type { GroupEntry, PersonEntry } from "../../generated/api.ts";
+import { confirmGuest, GroupGuestWarning } from "./group-guests.tsx";
 import { addingToGroup, changeGroup } from "./http.ts";
 import { groupWords } from "./texts/words.ts";
 import { language } from "../../core/i18n/language.ts";
@@ -106,6 +107,7 @@ export function GroupPeople({ group }: { group: GroupEntry }) {
       {pasted !== undefined && (
         <PasteDialog
           target={`@${group.name}`}
+          guestWarning={(added) => <GroupGuestWarning people={added} group={group} />}
           initial={pasted}
           loadMembers={async () => group.members}
           add={(added) => addingToGroup(group.id, added)}
@@ -134,9 +136,10 @@ function useMembership(group: GroupEntry) {
     forbidden: text.needsOwner,
     not_found: text.gone,
   });
-  const change = (kind: "add" | "remove", { id }: PersonEntry, then?: () => void) =>
+  const change = (kind: "add" | "remove", person: PersonEntry, then?: () => void) =>
     send(async () => {
-      await changeGroup(group.id, { cid: newCid(), [kind]: [id] });
+      if (kind === "add") await confirmGuest(workspace, group, person);
+      await changeGroup(group.id, { cid: newCid(), [kind]: [person.id] });
       await loadGroups(workspace);
     }, then);
   return { busy, failure, change };
