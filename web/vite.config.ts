@@ -7,7 +7,7 @@ import { emojiLicence } from "./scripts/texts/emoji.mjs";
 
 const LANGUAGE = /\/generated\/texts\/(?!index)([\w-]+?)(?:-rest)?\.ts$/;
 /** Large files that many visits never need. */
-const ON_USE = /\/highlighter\.ts$|\/chrono-node\/|\/texts\/(bulk|huddle(-admin)?|manage)\/|\/huddles\/(admin\/setting|card\/card)\.tsx$|\/(administration\/(?:audit-log|people|rooms|settings)|bot-installation\/consent|bulk\/room-dialog|editor\/editor|groups\/groups|integrations\/bots|import-export\/(?:im|ex)port|retention\/legal-holds|panel\/open|room-controls\/section|rooms\/(?:room-members|successor)|guests\/question)\.tsx?$/;
+const ON_USE = /\/highlighter\.ts$|\/chrono-node\/|\/texts\/(bulk|huddle(-admin)?|manage)\/|\/huddles\/(admin\/setting|card\/card)\.tsx$|\/(administration\/(?:audit-log|people|rooms|settings)|bot-installation\/consent|bulk\/room-dialog|editor\/editor|groups\/groups|integrations\/bots|import-export\/(?:im|ex)port|retention\/legal-holds|panel\/open|room-controls\/section|rooms\/(?:hooks-question|room-members|successor)|guests\/question)\.tsx?$/;
 /** Large parts that the first screen does not show. */
 const EXTRAS = /\/(account\/account|administration\/administration|apps\/(?:home|modal)|emoji\/emoji|installed-app\/(?:install|share)|polls\/new-poll|slash-commands\/start-command)\.tsx?$/;
 

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
 import { Client } from "../../support/client.mjs";
+import { newSecret } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import { upTo } from "../../support/waiting.mjs";
 import { managePerson, openPeople, personRow } from "../src/administration.mjs";
@@ -91,7 +92,9 @@ test("hands over the rooms whose managers leave together", async () => {
   const shared = await privateRoom("payroll", team.Ben, team.Cleo, team.Eve, team.Gus);
   await team.Ben.ok("PUT", `/rooms/${shared}/managers/${team.Cleo.id}`, { manager: true });
   await privateRoom("offsite", team.Cleo, team.Eve);
+  await team.Ben.ok("POST", "/hooks", { name: "Payslips", room: shared, secret: newSecret() });
   await actOn(["Ben", "Cleo", "Olga"], "deactivate");
+  await expect(olga.id("stopped-hooks")).toContainText(": Payslips.");
   await expect(olga.id("affected")).toContainText("Ben and Cleo1 selected person is left out");
   await olga.id("handover").locator('[data-room="offsite"] select').selectOption("archive");
   await chooseSuccessor("payroll", ["Eve"]);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { newSecret } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { checkScreen } from "../src/screens.mjs";
@@ -79,7 +80,13 @@ test("the only manager is asked who takes over when leaving", async () => {
 
 test("a manager who steps down without a successor leaves the room to the admins", async () => {
   await ada.joinRoom("garden");
+  await api(olga, "PATCH", "/team", { manager_webhooks: true });
+  const { id: room } = (await api(ben, "GET", "/rooms")).rooms.find(({ name }) => name === "garden");
+  await api(ben, "POST", "/hooks", { name: "Rain gauge", room, secret: newSecret() });
   await toggleManager(ben, "Ben");
+  await expect(ben.id("stopped-hooks")).toContainText("Rain gauge (#garden)");
+  await checkScreen(ben.page, "stopped-hooks", SIZES);
+  await ben.id("suspend-hooks").click();
   await ben.id("skip-successor").click();
   await expect(ben.id("no-manager")).toContainText("An admin can appoint one");
   await expect(ben.id("notice").last()).toContainText("Ben is no longer a manager");

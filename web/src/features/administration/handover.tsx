@@ -1,4 +1,5 @@
-// Asks what happens to the rooms that lose their last manager when people are deactivated, erased or made guests.
+// Asks what happens to the rooms that lose their last manager when people are deactivated, erased or made guests,
+// and names the webhooks that this suspends.
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
@@ -12,6 +13,7 @@ import { Dialog } from "../../ui/dialog.tsx";
 import { useLoaded } from "../../ui/use-request.ts";
 import { allItems, tablePage } from "../bulk/http.ts";
 import type { Task } from "../bulk/tasks.ts";
+import { hooksBy, StoppedHooks } from "../integrations/stopped-hooks.tsx";
 import { isClosed, orphanedRooms } from "./changes.ts";
 import { archiveRoom, setManager } from "./http.ts";
 import { ChooseManager, RoomSymbol } from "./pickers.tsx";
@@ -38,12 +40,16 @@ export function useHandover(people: readonly PersonEntry[]): Handover {
   );
   const { found, failure, reload } = useLoaded(async () => {
     const [first] = leaving;
-    if (first === undefined) return [];
+    if (first === undefined) return undefined;
     const filter = leaving.size === 1 ? { only_manager: first } : { private: true, archived: false };
-    return allItems((offset) => tablePage((page) => roomTable(page, filter), { offset }));
+    const [rooms, hooks] = await Promise.all([
+      allItems((offset) => tablePage((page) => roomTable(page, filter), { offset })),
+      hooksBy(people),
+    ]);
+    return { rooms, hooks };
   });
   const [decisions, setDecisions] = useState<ReadonlyMap<RoomId, Decision>>(new Map());
-  const rows = orphanedRooms(found.value ?? [], leaving);
+  const rows = orphanedRooms(found.value?.rooms ?? [], leaving);
 
   const tasks: Handover["tasks"] = (hasLeft) =>
     rows.flatMap(({ room, managers = [] }) => {
@@ -73,6 +79,7 @@ export function useHandover(people: readonly PersonEntry[]): Handover {
           </button>
         </p>
       )}
+      <StoppedHooks stopped={found.value?.hooks ?? []} />
       {rows.length > 0 && (
         <>
           <h3 class="manage-heading">{text.title(rows.length)}</h3>
@@ -89,7 +96,7 @@ export function useHandover(people: readonly PersonEntry[]): Handover {
           </ul>
         </>
       )}
-      {found.value?.some(({ room }) => isClosed(room)) && <p class="hint">{text.audited}</p>}
+      {found.value?.rooms.some(({ room }) => isClosed(room)) && <p class="hint">{text.audited}</p>}
     </>
   );
   const isLoading = leaving.size > 0 && found.value === undefined && failure.value === undefined;

@@ -7,7 +7,7 @@ import type { Workspace } from "../../core/store/workspace.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { openRoom, showRoom } from "../../ui/navigation/route.ts";
 import { tell } from "../../ui/toast.tsx";
-import { handOver } from "./managers.tsx";
+import { confirmHooks, handOver } from "./managers.tsx";
 
 export function leaveWarning(room: RoomSync): string {
   const text = allWords.value.people.room;
@@ -15,6 +15,7 @@ export function leaveWarning(room: RoomSync): string {
 }
 
 export async function leave(workspace: Workspace, room: RoomSync): Promise<void> {
+  await confirmHooks(workspace, room, workspace.user.id, "member");
   await handOver(workspace, room);
   await workspace.engine.leaveRoom(room.id);
   tell(allWords.value.people.room.leftNow(workspace.titleOf(room)));

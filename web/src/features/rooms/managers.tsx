@@ -7,10 +7,26 @@ import type { Workspace } from "../../core/store/workspace.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import type { UserId } from "../../generated/api.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
+import { type Loss, losesHooks } from "./loses-hooks.ts";
 import { managerWords } from "./texts/words.ts";
 
 export async function setManager(room: RoomSync, user: UserId, manager: boolean): Promise<void> {
   await request(`api/v1/rooms/${room.id}/managers/${user}`, withBody("PUT", { cid: newCid(), manager }));
+}
+
+/** Names the webhooks that the change suspends. Rejects with `RequestCancelled` if the user changes their mind. */
+export async function confirmHooks(
+  workspace: Workspace,
+  room: RoomSync,
+  id: UserId,
+  loss: Loss,
+): Promise<void> {
+  // A request to leave waits for the connection, so it must not fail here.
+  if (room.kind === "direct" || workspace.status.peek().kind !== "ready") return;
+  await workspace.userCache.require([id]);
+  const person = workspace.userCache.get(id);
+  if (person !== undefined && losesHooks(person, room, loss))
+    await (await import("./hooks-question.tsx")).askAboutHooks(workspace, room.id, person);
 }
 
 /** Asks the room's only manager who takes over. Rejects with `RequestCancelled` if they change their mind. */

@@ -34,7 +34,7 @@ import { MoreIcon, PersonIcon } from "../../ui/icons.tsx";
 import { Menu, MenuItem } from "../../ui/menu.tsx";
 import { LeaveIcon } from "../../ui/on-demand-icons.ts";
 import { Popover } from "../../ui/popover.tsx";
-import { handOver, setManager, Unmanaged } from "./managers.tsx";
+import { confirmHooks, handOver, setManager, Unmanaged } from "./managers.tsx";
 import { managerWords } from "./texts/words.ts";
 
 /** Fewer are found at a glance. */
@@ -170,12 +170,13 @@ function MemberMenu({ room, member: { id, name }, send }: MemberMenuProps) {
   const isOwn = id === workspace.user.id;
   const isManager = room.managers.includes(id);
   const toggle = async () => {
+    if (isManager) await confirmHooks(workspace, room, id, "manager");
     if (isOwn && isManager) await handOver(workspace, room);
     await setManager(room, id, !isManager);
   };
   const remove = () =>
     send(
-      () => workspace.engine.removeMember(room.id, id),
+      () => confirmHooks(workspace, room, id, "member").then(() => workspace.engine.removeMember(room.id, id)),
       () => tell(text.removed(name)),
     );
   return (
