@@ -16,6 +16,8 @@ const [olga, ada, ben] = users;
 
 const managers = (user) => user.id("members").locator("li", { has: user.id("manager-label") });
 
+const gardenId = async () => (await api(ben, "GET", "/rooms")).rooms.find(({ name }) => name === "garden").id;
+
 async function toggleManager(user, name) {
   await user.page.locator(`[data-person="${name}"] [data-testid="member-menu"]`).click();
   await user.id("toggle-manager").click();
@@ -39,7 +41,8 @@ test("the creator appoints and dismisses a manager, who gains and loses the righ
   await ada.page.keyboard.press("Escape");
 });
 
-test("a manager adds and deletes a webhook, unless the team forbids it", async () => {
+test("a manager adds and deletes a webhook, also in an announcement room, unless the team forbids it", async () => {
+  await api(ada, "PATCH", `/rooms/${await gardenId()}/controls`, { announcement: true });
   await ada.id("room-settings").click();
   await ada.id("room-hooks").click();
   await ada.id("hook-name").fill("Sensor");
@@ -48,6 +51,7 @@ test("a manager adds and deletes a webhook, unless the team forbids it", async (
     data: { text: "The soil is dry" },
   });
   await ben.sees("The soil is dry");
+  await api(ada, "PATCH", `/rooms/${await gardenId()}/controls`, { announcement: false });
   await checkScreen(ada.page, "room-hooks", SIZES);
   await ada.id("hook-delete").click();
   await ada.id("confirm").click();
@@ -81,8 +85,7 @@ test("the only manager is asked who takes over when leaving", async () => {
 test("a manager who steps down without a successor leaves the room to the admins", async () => {
   await ada.joinRoom("garden");
   await api(olga, "PATCH", "/team", { manager_webhooks: true });
-  const { id: room } = (await api(ben, "GET", "/rooms")).rooms.find(({ name }) => name === "garden");
-  await api(ben, "POST", "/hooks", { name: "Rain gauge", room, secret: newSecret() });
+  await api(ben, "POST", "/hooks", { name: "Rain gauge", room: await gardenId(), secret: newSecret() });
   await toggleManager(ben, "Ben");
   await expect(ben.id("stopped-hooks")).toContainText("Rain gauge (#garden)");
   await checkScreen(ben.page, "stopped-hooks", SIZES);

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
 import type { RoomId } from "../../generated/api.ts";
-import { createHook, hooks } from "./hooks-http.ts";
+import { allowToPost, createHook, hooks } from "./hooks-http.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { newCid } from "../../core/store/session.ts";
 import { makeSecret } from "../../core/store/secret.ts";
@@ -98,7 +98,12 @@ function NewHook({ room, onCreated }: { room: RoomId | undefined; onCreated(hook
       calls_room: entered(event, "calls_room") !== "",
     };
     void send(
-      () => createHook(body),
+      async () => {
+        const id = await createHook(body);
+        // The webhook exists now, so its URL must be shown even if this fails.
+        await allowToPost(id, body.room).catch(() => refuse(text.notAllowed));
+        return id;
+      },
       (id) => {
         if (field.current !== null) field.current.value = "";
         onCreated({ id, name, address: new URL(`hooks/${secret}`, document.baseURI).href });
