@@ -51,6 +51,23 @@ async function withoutEditor(t, name) {
 
 for (const [name, step] of Object.entries(EDITOR_STEPS)) editorTest(name, step);
 
+editorTest("keeps the caret when keys arrive while an emoji name is being replaced", async () => {
+  await keyboard.type(":tada:");
+  await steps.value().toBe("🎉");
+  // The replacement takes a few tasks, and the next key may arrive after any of them.
+  for (let tasks = 0; tasks < 8; tasks += 1) {
+    await steps.clear();
+    await keyboard.type(":palm_tree");
+    await ada.page.evaluate(async (count) => {
+      document.execCommand("insertText", false, ":");
+      for (let task = 0; task < count; task += 1) await scheduler.postTask(() => {});
+      document.execCommand("insertText", false, "a");
+    }, tasks);
+    await keyboard.type("bc");
+    await expect(field).toHaveValue(/^(?:🌴|:palm_tree:)abc$/u);
+  }
+});
+
 editorTest("is a labelled text box with a placeholder and spell checking", async () => {
   await expect(ada.page.getByRole("textbox", { name: "Message to general" })).toBeFocused();
   await expect(field).toHaveAttribute("aria-multiline", "true");

@@ -302,13 +302,16 @@ async function replaceEmojiName(field: HTMLElement | null): Promise<void> {
   const before = inputOf(field)?.surroundings();
   if (before === undefined || before.isInCode) return;
   const typed = before.text.slice(0, before.from);
-  const replaced = await withEmoji(typed);
-  const input = inputOf(field);
-  if (replaced === typed || !field?.isConnected || input?.surroundings().text !== before.text) return;
   // Only the last name: replacing the text since an earlier one would remove its formatting.
   const start = typed.search(/:[a-z0-9_+-]+:$/);
-  const emoji = await withEmoji(typed.slice(start));
-  if (start >= 0 && replaced.endsWith(emoji) && emoji !== typed.slice(start)) input.replace(start, before.from, emoji);
+  if (start < 0) return;
+  const [replaced, emoji] = await Promise.all([withEmoji(typed), withEmoji(typed.slice(start))]);
+  if (replaced === typed || !replaced.endsWith(emoji) || emoji === typed.slice(start)) return;
+  // Checked after the last `await`: replacing moves the caret and takes the focus, and keys may have arrived meanwhile.
+  const input = field === document.activeElement ? inputOf(field) : undefined;
+  const now = input?.surroundings();
+  if (now?.text === before.text && now.from === before.from && now.to === before.to)
+    input?.replace(start, before.from, emoji);
 }
 
 /** The place of a thread's field is `ROOM.THREAD.reply`. */
