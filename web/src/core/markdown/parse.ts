@@ -26,7 +26,8 @@ export type Block =
   | { kind: "paragraph"; children: readonly Inline[] }
   /** The message field shows headings, tables and rules as their `source`. */
   | { kind: "heading"; source: string; children: readonly Inline[] }
-  | { kind: "code"; text: string; language: string | undefined }
+  /** A collapsed message shows only the first `shownLength` characters. `isProse`: a text that is too large to format. */
+  | { kind: "code"; text: string; language: string | undefined; shownLength?: number; isProse?: true }
   | { kind: "quote"; children: readonly Block[] }
   | {
       kind: "list";

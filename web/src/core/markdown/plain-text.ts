@@ -23,31 +23,32 @@ function endBefore(text: string, at: number): number {
   return new segmenter().segment(text).containing(at)?.index ?? at;
 }
 
-export function textOf(blocks: readonly Block[]): string {
-  return blocks.map(blockText).join("\n");
+/** `hasUrls`: the label of a link is followed by its URL. */
+export function textOf(blocks: readonly Block[], hasUrls = false): string {
+  return blocks.map((block) => blockText(block, hasUrls)).join("\n");
 }
 
-function blockText(block: Block): string {
+function blockText(block: Block, hasUrls: boolean): string {
   switch (block.kind) {
     case "paragraph":
     case "heading":
-      return inlineText(block.children);
+      return inlineText(block.children, hasUrls);
     case "code":
       return block.text;
     case "quote":
-      return textOf(block.children);
+      return textOf(block.children, hasUrls);
     case "list":
       return block.items
         .map(({ checked, children }, index) => {
           const end = block.is_bracketed ? ")" : ".";
           const sign = block.start === undefined ? "-" : `${block.start + index}${end}`;
           const box = checked === undefined ? sign : checked ? "☑" : "☐";
-          return `${box} ${textOf(children)}`;
+          return `${box} ${textOf(children, hasUrls)}`;
         })
         .join("\n");
     case "table":
       return [...(block.head === undefined ? [] : [block.head]), ...block.rows]
-        .map((row) => row.map(inlineText).join("\t"))
+        .map((row) => row.map((cell) => inlineText(cell, hasUrls)).join("\t"))
         .join("\n");
     case "rule":
     case "gap":
@@ -55,6 +56,13 @@ function blockText(block: Block): string {
   }
 }
 
-function inlineText(parts: readonly Inline[]): string {
-  return parts.map((part) => ("text" in part ? part.text : inlineText(part.children))).join("");
+function inlineText(parts: readonly Inline[], hasUrls: boolean): string {
+  const partText = (part: Inline) => {
+    if ("text" in part) return part.text;
+    const text = inlineText(part.children, hasUrls);
+    if (!hasUrls || part.kind !== "link") return text;
+    const isUrl = text.includes(".") && part.address.includes(text);
+    return isUrl ? text : `${text} (${part.address})`;
+  };
+  return parts.map(partText).join("");
 }

@@ -2,13 +2,14 @@
 
 import { type Signal, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect } from "preact/hooks";
+import { useLayoutEffect, useMemo } from "preact/hooks";
 
 import { directionOf } from "../../core/markdown/direction.ts";
 import type { Origin, ViewOrigin } from "./actions.ts";
 import type { Block, BlockElement } from "../../generated/api.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
-import { Body } from "../message-body/message-body.tsx";
+import { beyondLimit } from "../message-body/fold.ts";
+import { Body, Unformatted } from "../message-body/message-body.tsx";
 import "./blocks.css";
 import { BlockButton } from "./button.tsx";
 import { FormField } from "./field.tsx";
@@ -48,6 +49,7 @@ export function Blocks(props: BlocksProps) {
   useLayoutEffect(() => {
     values.value = pruned(blocks, values.peek());
   }, [blocks, values]);
+  const unformatted = useMemo(() => beyondLimit(markdownIn(blocks)), [blocks]);
   const form: Form = {
     origin,
     values,
@@ -61,9 +63,18 @@ export function Blocks(props: BlocksProps) {
   return (
     <div class="message-body blocks" data-testid="blocks">
       {blocks.some(({ type }) => !KNOWN[type]) && fallback}
-      {blocks.map((block) => blockView(block, form, isOpen))}
+      <Unformatted.Provider value={unformatted}>
+        {blocks.map((block) => blockView(block, form, isOpen))}
+      </Unformatted.Provider>
     </div>
   );
+}
+
+/** The texts of sections, fields, context lines and options, at any depth. */
+function markdownIn(value: unknown, key = ""): string[] {
+  if (typeof value === "string") return /^(?:text|fields|markdown|description)$/.test(key) ? [value] : [];
+  if (Array.isArray(value)) return value.flatMap((one) => markdownIn(one, key));
+  return Object.entries(value ?? {}).flatMap(([name, one]) => markdownIn(one, name));
 }
 
 function blockView(block: Block, form: Form, isOpen: boolean): ComponentChildren {

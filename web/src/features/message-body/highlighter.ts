@@ -4,6 +4,8 @@
 import type { ElementContent, Root } from "hast";
 import { common, createLowlight } from "lowlight";
 
+import { PIECE_CHARS_MAX } from "./code-pieces.ts";
+
 /** `scope`: a class of body.css, or empty. */
 export interface Segment {
   text: string;
@@ -15,6 +17,7 @@ const lowlight = createLowlight(common);
 /** Returns nothing for an unknown language. The joined texts are equal to the code. */
 export function highlight(code: string, language: string): readonly Segment[] | undefined {
   if (!lowlight.registered(language)) return undefined;
+  if (code.length > PIECE_CHARS_MAX) return [{ text: code, scope: "" }];
   return segments(lowlight.highlight(language, code).children, "");
 }
 

@@ -10,13 +10,14 @@ import { words } from "../../core/i18n/language.ts";
 import { type Inline, inlines as parseInlines } from "../../core/markdown/inline.ts";
 import { type Direction, directionOf, proseOf, RIGHT_TO_LEFT, splitByDirection } from "../../core/markdown/direction.ts";
 import { mentions } from "../../core/markdown/mentions.ts";
-import { type Block, parse } from "../../core/markdown/parse.ts";
+import { withoutMarks } from "../../core/markdown/marks.ts";
+import type { Block } from "../../core/markdown/parse.ts";
 import { names, roomNames } from "../../core/store/names.ts";
 import { showMessage } from "../../ui/navigation/route.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import { Mention } from "../mentions/mention.tsx";
 import { CodeBlock } from "./code-block.tsx";
-import { isLong } from "./fold.ts";
+import { fold, formatted, isLong } from "./fold.ts";
 
 type BlockOf<Kind> = Extract<Block, { kind: Kind }>;
 
@@ -25,17 +26,23 @@ export const WrittenAt = createContext<number | undefined>(undefined);
 /** The room of the message inside, which decides between a public and a private room with one name. */
 export const WrittenIn = createContext<number | undefined>(undefined);
 
+/** The texts that are shown as they were typed, because the texts before them are already too large. */
+export const Unformatted = createContext<ReadonlySet<string> | undefined>(undefined);
+
 /** `isOpen`: the text is not collapsed when it becomes long. */
 export function Body({ text, isOpen = false }: { text: string; isOpen?: boolean }) {
+  const isUnformatted = useContext(Unformatted)?.has(text);
   // Memoized, so that a new render of the history does not compare unchanged messages.
   return useMemo(() => {
-    const blocks = parse(text);
+    const blocks = (isUnformatted ? undefined : formatted(text)) ?? [
+      { kind: "code", text: withoutMarks(text), language: undefined, isProse: true },
+    ];
+    if (isLong(blocks)) return <Folded blocks={blocks} isOpen={isOpen} />;
     const shown = <Blocks blocks={blocks} isOuter />;
-    if (isLong(blocks)) return <Folded isOpen={isOpen}>{shown}</Folded>;
     // A custom emoji counts like any standard one.
     const plain = emojiPieces(text).map((piece) => (typeof piece === "string" ? piece : "🎉"));
     return <div class={isOnlyEmoji(plain.join("")) ? "message-body message-emoji" : "message-body"}>{shown}</div>;
-  }, [text, text.includes(":") && customEmoji.value]);
+  }, [text, isUnformatted, text.includes(":") && customEmoji.value]);
 }
 
 /** One line of Markdown without blocks, such as an option of a poll. */
@@ -44,14 +51,16 @@ export function Line({ text }: { text: string }) {
 }
 
 /** Shows the beginning of a long text, and a button for the rest. */
-function Folded({ isOpen, children }: { isOpen: boolean; children: ComponentChildren }) {
+function Folded({ blocks, isOpen }: { blocks: readonly Block[]; isOpen: boolean }) {
   const open = useSignal(isOpen);
   const id = useId();
   const text = words.value.body;
+  const { beginning, rest } = open.value ? { beginning: blocks, rest: "" } : fold(blocks);
   return (
     <div class="message-fold">
       <div id={id} class={open.value ? "message-body" : "message-body message-folded"}>
-        {children}
+        <Blocks blocks={beginning} isOuter />
+        {rest !== "" && <p hidden>{rest}</p>}
       </div>
       <button
         type="button"
@@ -92,7 +101,7 @@ function BlockView({ block, isOuter }: { block: Block; isOuter: boolean }) {
     case "heading":
       return <Paragraph block={block} />;
     case "code":
-      return <CodeBlock text={block.text} language={block.language} />;
+      return <CodeBlock {...block} />;
     case "quote":
       return (
         <blockquote dir={isOuter ? blockDirection(block) : undefined}>
