@@ -47,7 +47,7 @@ export async function addFiles(
 export function withPastedName(file: File): File {
   if (file.name !== "" && file.name !== "image.png") return file;
   const time = new Date(file.lastModified - new Date().getTimezoneOffset() * 60_000).toISOString();
-  const extension = file.type.split("/").at(-1) ?? "png";
+  const extension = file.type === "text/plain" ? "txt" : (file.type.split("/").at(-1) ?? "png");
   const name = `${time.slice(0, 19).replace("T", " ").replaceAll(":", ".")}.${extension}`;
   return new File([file], name, { type: file.type });
 }

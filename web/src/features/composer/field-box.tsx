@@ -1,5 +1,5 @@
 // The frame of a message field: the text, its tools and its buttons. The text is in a text area until the
-// editor is loaded, or if the user prefers that.
+// editor is loaded, if it is too large for the editor, or if the user prefers that.
 
 import type { Signal } from "@preact/signals";
 import type { ComponentChildren, RefObject } from "preact";
@@ -11,10 +11,14 @@ import type { Draft } from "../../core/store/drafts.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { onDemand } from "../../ui/on-demand.ts";
 import { editorModule, prefersPlainField } from "./editor-choice.ts";
+import { exceedsEditor, FIELD_CHARS_MAX } from "./text-size.ts";
 import type { Typing } from "./tools.tsx";
 
 const Tools = onDemand(() => import("./tools.tsx"), "Tools");
+const LongText = onDemand(() => import("./long-text.tsx"), "LongText");
 
+/** What is shown of a text that is too long to edit. */
+const PREVIEW_CHARS = 2_000;
 const AFTER_COMPOSITION_MS = 100;
 
 export interface FieldBoxProps {
@@ -55,13 +59,24 @@ export function FieldBox(props: FieldBoxProps) {
   const composed = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   // A dialog returns the focus to the element that had it.
   const [awaitsDialog, setAwaitsDialog] = useState(false);
-  const Editor =
-    prefersPlainField.value || isComposing || awaitsDialog ? undefined : editorModule.value?.Editor;
+  // Until the field is empty, so that it does not change back and forth while the user shortens the text.
+  const isLarge = useRef(false);
+  isLarge.current = value !== "" && (isLarge.current || exceedsEditor(value));
+  const isLocked = value.length > FIELD_CHARS_MAX;
+  const isPlain = prefersPlainField.value || isComposing || awaitsDialog || isLarge.current;
+  const Editor = isPlain ? undefined : editorModule.value?.Editor;
+  const leavesEditor = isPlain && editor.current === document.activeElement;
+  const previous = useRef(value);
   // The text area stays until the editor has taken the focus from it, or a phone would close its keyboard.
   const [hadEditor, setHadEditor] = useState(Editor !== undefined);
 
   useLayoutEffect(() => {
     field.current = editor.current ?? textarea.current;
+    if (leavesEditor) {
+      const caret = endOfChange(previous.current, value);
+      textarea.current?.setSelectionRange(caret, caret);
+      textarea.current?.focus();
+    }
     if (hadEditor !== (Editor !== undefined)) {
       setHadEditor(!hadEditor);
       typing.current?.onReplace();
@@ -70,7 +85,10 @@ export function FieldBox(props: FieldBoxProps) {
       field.current = null;
     };
   }, [Editor]);
-  useLayoutEffect(() => fitHeight(textarea.current), [value, Editor]);
+  useLayoutEffect(() => {
+    previous.current = value;
+    fitHeight(textarea.current);
+  }, [value, Editor]);
   useEffect(() => {
     // Another width changes the line breaks, and with them the height.
     const listener = () => fitHeight(textarea.current);
@@ -79,6 +97,8 @@ export function FieldBox(props: FieldBoxProps) {
   }, []);
 
   const onInput = (text: string, event?: InputEvent) => {
+    // The toolbar can change a read-only text area, whose preview must not replace the draft.
+    if (isLocked) return;
     draft.write(text);
     props.onInput?.(text);
     typing.current?.onInput(event);
@@ -100,7 +120,7 @@ export function FieldBox(props: FieldBoxProps) {
     onBlur: () => typing.current?.onBlur(),
   };
 
-  return (
+  const box = (
     <div class="message-field-box">
       {(Editor === undefined || !hadEditor) && (
         <textarea
@@ -109,7 +129,8 @@ export function FieldBox(props: FieldBoxProps) {
           rows={1}
           data-empty={value === ""}
           placeholder={placeholder}
-          value={value}
+          value={isLocked ? `${value.slice(0, PREVIEW_CHARS)}…` : value}
+          readOnly={isLocked}
           // Each line has its own direction.
           dir="auto"
           onInput={(event) => onInput(event.currentTarget.value, event)}
@@ -157,6 +178,21 @@ export function FieldBox(props: FieldBoxProps) {
       <div class="message-field-buttons">{props.children}</div>
     </div>
   );
+  return (
+    <>
+      <Suspense fallback={null}>
+        <LongText field={field} typing={typing} draft={draft} place={place} />
+      </Suspense>
+      {box}
+    </>
+  );
+}
+
+/** The offset in `after` from which it is equal to the end of `before`. */
+function endOfChange(before: string, after: string): number {
+  let same = 0;
+  while (same < after.length && before.at(-1 - same) === after.at(-1 - same)) same += 1;
+  return after.length - same;
 }
 
 /** For browsers without `field-sizing`. */

@@ -13,6 +13,7 @@ import { announce } from "../../ui/announcer.tsx";
 import { onDemand } from "../../ui/on-demand.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { FieldBox } from "./field-box.tsx";
+import { bytesOf } from "./text-size.ts";
 import type { Typing } from "./tools.tsx";
 
 const AttachmentList = onDemand(() => import("./attachments.tsx"), "AttachmentList");
@@ -140,8 +141,4 @@ function sends({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent, isInCode: boo
   if (key !== "Enter" || shiftKey) return false;
   if (ctrlKey || metaKey) return true;
   return !matchMedia("(pointer: coarse)").matches && !isInCode;
-}
-
-function bytesOf(text: string): number {
-  return new TextEncoder().encode(text).length;
 }

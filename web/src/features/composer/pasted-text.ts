@@ -5,9 +5,7 @@ import { safeAddress } from "../../core/markdown/address.ts";
 import { inlines } from "../../core/markdown/inline.ts";
 import { endsInCodeBlock } from "../../core/markdown/open-code.ts";
 import { COMMAND_START } from "../slash-commands/looks-like-command.ts";
-
-/** Several times the longest message. Longer text cannot be sent, and converting it would freeze the page. */
-const TEXT_CHARS_MAX = 65_536;
+import { FIELD_CHARS_MAX } from "./text-size.ts";
 
 export interface Clipboard {
   text: string;
@@ -17,7 +15,7 @@ export interface Clipboard {
 
 export function clipboardOf(data: DataTransfer): Clipboard {
   const text = data.getData("text/plain").replace(/\r\n?/g, "\n");
-  return { text, html: text.length > TEXT_CHARS_MAX ? "" : data.getData("text/html") };
+  return { text, html: text.length > FIELD_CHARS_MAX ? "" : data.getData("text/html") };
 }
 
 /** The URL, if the text is nothing else. */

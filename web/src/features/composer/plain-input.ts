@@ -3,6 +3,7 @@
 import { endsInCodeBlock } from "../../core/markdown/open-code.ts";
 import { continued, formatted, type Replacement } from "./formatting.ts";
 import type { TextInput } from "./text-input.ts";
+import { exceedsEditor } from "./text-size.ts";
 
 export function plainInput(field: HTMLTextAreaElement): TextInput {
   return {
@@ -12,6 +13,7 @@ export function plainInput(field: HTMLTextAreaElement): TextInput {
     },
     replace: (start, end, text, caret = start + text.length) =>
       apply(field, { start, end, text, selected: [caret, caret] }),
+    paste: (markdown) => plainInput(field).replace(field.selectionStart, field.selectionEnd, markdown),
     format: (format) =>
       apply(field, formatted(field.value, field.selectionStart, field.selectionEnd, format)),
     focusEnd: () => {
@@ -32,9 +34,11 @@ export function continueList(field: HTMLTextAreaElement): void {
 function apply(field: HTMLTextAreaElement, { start, end, text, selected: [from, to] }: Replacement): void {
   field.focus();
   field.setSelectionRange(start, end);
-  // Deprecated, but nothing else writes into the undo history of a text field.
+  // Deprecated, but nothing else writes into the undo history of a text field. Chromium inserts line by line, which
+  // takes seconds for a large text.
   const is_done =
-    text === "" ? document.execCommand("delete") : document.execCommand("insertText", false, text);
+    !exceedsEditor(text) &&
+    (text === "" ? document.execCommand("delete") : document.execCommand("insertText", false, text));
   if (!is_done) {
     field.setRangeText(text, start, end);
     field.dispatchEvent(new InputEvent("input", { bubbles: true }));

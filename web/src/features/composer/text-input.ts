@@ -17,6 +17,8 @@ export interface TextInput {
   surroundings(): Surroundings;
   /** Replaces a part of the surroundings as one step that can be undone, and takes the focus. */
   replace(start: number, end: number, text: string, caret?: number): void;
+  /** Replaces the selection with Markdown of any number of lines, and takes the focus. */
+  paste(markdown: string): void;
   /** Formats the selection, or removes that format. */
   format(format: Format): void;
   /** Takes the focus, with the caret after the text. */

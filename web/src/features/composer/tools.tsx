@@ -36,6 +36,7 @@ export interface Typing {
   onKeyDown(event: KeyboardEvent): boolean;
   /** The editor passes an event only for typed text. */
   onInput(event: InputEvent | undefined): void;
+  attach(files: readonly File[]): Promise<void> | undefined;
   /** While files are being read that the user has pasted or chosen. */
   adding(): Promise<void> | undefined;
   /** The user has clicked into the text. */
@@ -114,6 +115,7 @@ export function Tools({ room, field, value, typing, place, isEdit }: ToolsProps)
         if (event?.inputType === "insertText" && event.data === ":") void replaceEmojiName(field.current);
         onMove();
       },
+      attach: (files) => add(files),
       adding: () => adding.current,
       onMove,
       onSelect: () => {
@@ -136,11 +138,12 @@ export function Tools({ room, field, value, typing, place, isEdit }: ToolsProps)
 
   const picker = useRef<HTMLInputElement>(null);
   const add = (files: readonly File[]) => {
-    if (place === undefined) return;
+    if (place === undefined) return undefined;
     const added = Promise.allSettled([adding.current, addFiles(workspace, place, files)]).then(() => {
       if (adding.current === added) adding.current = undefined;
     });
     adding.current = added;
+    return added;
   };
   useFiles(field, add);
   const selection = useSelectionOnPhone(field, value);

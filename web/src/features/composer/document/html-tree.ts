@@ -11,8 +11,10 @@ export interface HtmlElement {
 
 export type HtmlNode = HtmlElement | string;
 
-/** Far more than the longest message needs. */
-const ELEMENTS_MAX = 50_000;
+/** More than the longest message needs. Of larger HTML, only the text is pasted. */
+const ELEMENTS_MAX = 10_000;
+/** With the elements that are ignored, which cost only their parsing. */
+const TAGS_MAX = 50_000;
 /** Deeper elements are ignored, and their text goes to the deepest one. */
 const DEPTH_MAX = 100;
 /** Elements whose content readers never see. */
@@ -29,15 +31,19 @@ export function parseHtml(html: string): { root: HtmlElement; css: string } | un
   /** For each open tag, the element that takes its content. */
   const open: HtmlElement[] = [];
   let css = "";
-  let count = 0;
+  let [tags, elements] = [0, 0];
+  const isTooLarge = () => tags > TAGS_MAX || elements > ELEMENTS_MAX;
   const parser = new Parser({
     onopentag(tag, attributes) {
-      count += 1;
-      if (count > ELEMENTS_MAX) return parser.pause();
+      tags += 1;
+      if (isTooLarge()) return parser.pause();
       const parent = open.at(-1) ?? root;
       const element = newElement(tag, attributes);
       const isTooDeep = open.length >= DEPTH_MAX;
-      if (!HIDDEN.test(tag) && !isTooDeep) parent.children.push(element);
+      if (!HIDDEN.test(tag) && !isTooDeep) {
+        parent.children.push(element);
+        elements += 1;
+      }
       open.push(isTooDeep && !HIDDEN.test(tag) ? parent : element);
     },
     ontext(text) {
@@ -53,7 +59,7 @@ export function parseHtml(html: string): { root: HtmlElement; css: string } | un
   // LibreOffice ends its HTML with a NUL.
   const cleaned = html.replace(/\r\n?/g, "\n").replaceAll("\0", "");
   parser.end(isInTable ? cleaned.replace(/<tr\b/i, "<table>$&") : cleaned);
-  return count > ELEMENTS_MAX ? undefined : { root, css };
+  return isTooLarge() ? undefined : { root, css };
 }
 
 export function isElement(node: HtmlNode | undefined): node is HtmlElement {

@@ -9,13 +9,17 @@ import { fromHtml } from "../document/from-html.ts";
 import { schema } from "../document/schema.ts";
 import { toMarkdown } from "../document/to-markdown.ts";
 import { type Clipboard, linkFor, urlIn } from "../pasted-text.ts";
+import { exceedsEditor } from "../text-size.ts";
 import { isInCodeBlock, openCodeBlock } from "./block-rules.ts";
 import { withLink } from "./formats.ts";
 import { CONVERT, endsInOpenCode, sourceOf } from "./inline-rules.ts";
-import { documentOf, isCommand, plainLines } from "./source.ts";
-import { SOURCE } from "./spelling.ts";
+import { CARET, documentOf, isCommand, plainLines } from "./source.ts";
+import { markdownIn, SOURCE } from "./spelling.ts";
 
 const { doc: root, paragraph, code_block } = schema.nodes;
+
+/** Transaction meta: the whole new draft, which is too large to become a document. */
+export const OVERFLOW = "overflow";
 
 export function isPlain(doc: Node): boolean {
   return doc.content.content.every(
@@ -50,6 +54,12 @@ export function insertMarkdown(state: EditorState, text: string): Transaction {
   const { tr, selection } = state;
   const { $from } = selection;
   if (text === "") return tr;
+  if (exceedsEditor(markdownIn(state) + text)) {
+    const around =
+      selectsAll(state) && !selection.empty ? CARET : markdownIn(state.apply(state.tr.insertText(CARET)));
+    const draft = around.replace(CARET, () => text);
+    if (exceedsEditor(draft)) return tr.setMeta(OVERFLOW, draft);
+  }
   if (selectsAll(state) && (!selection.empty || (state.doc.childCount === 1 && isPlain(state.doc)))) {
     tr.replaceWith(0, state.doc.content.size, documentOf(text).content);
     return tr

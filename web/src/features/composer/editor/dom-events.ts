@@ -6,6 +6,7 @@ import type { EditorProps, EditorView } from "prosemirror-view";
 
 import { filesIn } from "../add-files.ts";
 import { clipboardOf } from "../pasted-text.ts";
+import { exceedsEditor } from "../text-size.ts";
 import { insertMarkdown, isPlain, paste, selectsAll } from "./clipboard.ts";
 import { afterComposition } from "./inline-rules.ts";
 import { documentOf } from "./source.ts";
@@ -66,7 +67,7 @@ export function domEvents(
       const { doc, selection } = view.state;
       const replacesFormats =
         !selection.empty && selectsAll(view.state) && (doc.childCount > 1 || !isPlain(doc));
-      const hasFormats = text.includes("\n") || !isPlain(documentOf(text));
+      const hasFormats = text.includes("\n") || exceedsEditor(text) || !isPlain(documentOf(text));
       if (!replacesFormats && !hasFormats) return inheritsStyle && type(view, event, text);
       return insert(view, event, insertMarkdown(view.state, text.replace(/\r\n?/g, "\n")));
     },

@@ -6,6 +6,7 @@ import type { EditorView } from "prosemirror-view";
 
 import type { TextInput } from "../text-input.ts";
 import { isInCodeBlock } from "./block-rules.ts";
+import { insertMarkdown } from "./clipboard.ts";
 import { hasFormat, linkAt, toggleFormat, withLink } from "./formats.ts";
 
 export function editorInput(view: EditorView): TextInput {
@@ -36,6 +37,7 @@ export function editorInput(view: EditorView): TextInput {
       const tr = view.state.tr.insertText(text, start + from, start + to);
       commit(tr.setSelection(TextSelection.near(tr.doc.resolve(start + caret), -1)));
     },
+    paste: (markdown) => commit(insertMarkdown(view.state, markdown)),
     format: (format) => toggleFormat(format)(view.state, commit),
     focusEnd: () => commit(view.state.tr.setSelection(Selection.atEnd(view.state.doc)).setStoredMarks([])),
     rich: {

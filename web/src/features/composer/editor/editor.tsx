@@ -10,8 +10,9 @@ import { EditorView } from "prosemirror-view";
 import { names } from "../../../core/store/names.ts";
 import { hand } from "../../../ui/typing-hand.ts";
 import { editors } from "../text-input.ts";
+import { exceedsEditor } from "../text-size.ts";
 import { isInCodeBlock } from "./block-rules.ts";
-import { copiedMarkdown, isPlain } from "./clipboard.ts";
+import { copiedMarkdown, isPlain, OVERFLOW } from "./clipboard.ts";
 import { decorationsOf } from "./decorations.ts";
 import { domEvents } from "./dom-events.ts";
 import { editorInput } from "./editor-input.ts";
@@ -82,6 +83,8 @@ function mount(props: () => EditorProps): () => void {
         return false;
       },
       dispatchTransaction(tr) {
+        const overflow: string | undefined = tr.getMeta(OVERFLOW);
+        if (overflow !== undefined) return props().onInput(overflow);
         const before = view.state.doc;
         view.updateState(view.state.apply(tr));
         const { doc } = view.state;
@@ -107,7 +110,8 @@ function mount(props: () => EditorProps): () => void {
 
   // Not by rendering, which is deferred: the first key after sending must find an empty field.
   const stopText = text.subscribe((next) => {
-    if (next === markdown) return;
+    // The text area is about to replace the editor for a large text.
+    if (next === markdown || exceedsEditor(next)) return;
     markdown = next;
     view.updateState(stateOf(next));
     selectionChanged();

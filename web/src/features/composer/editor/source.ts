@@ -13,7 +13,7 @@ import { toMarkdown } from "../document/to-markdown.ts";
 
 const { doc: root, paragraph, code_block, ordered_list, list_item } = schema.nodes;
 /** A noncharacter that stands for the caret while a text is parsed. */
-const CARET = "\ufdd0";
+export const CARET = "\ufdd0";
 
 /** A command's arguments go to an integration as they are typed, so nothing in them is formatted. */
 export function isCommand({ firstChild }: Node): boolean {

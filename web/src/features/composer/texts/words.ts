@@ -1,4 +1,4 @@
-// The texts of the message field's link form and setting. Loaded on demand.
+// The texts of the message field's link form, setting and notes about long text. Loaded on demand.
 
 import { catalogue } from "../../../core/i18n/language.ts";
 

@@ -168,7 +168,8 @@ test("drops scripts, embedded content and unsafe links", () => {
 test("bounds deep and huge input", () => {
   assert.equal(pasted(`${"<blockquote>".repeat(20_000)}a`), `${"> ".repeat(10)}a`);
   assert.match(pasted(`${"<ul><li>a".repeat(5_000)}b`), /ab$/);
-  assert.equal(pasted("<p>a</p>".repeat(100_000)), "");
+  assert.equal(pasted("<p>a</p>".repeat(10_001)), "");
+  assert.equal(pasted(`${"<b>".repeat(50_001)}a`), "");
   assert.equal(pasted(`a<img src="data:image/png;base64,${"A".repeat(10_000_000)}">b`), "ab");
   assert.ok(pasted(`<table>${"<tr><td colspan=9999 rowspan=9999>a<td>b".repeat(100)}`).length < 30_000);
 });
