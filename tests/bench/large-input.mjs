@@ -19,6 +19,7 @@ const ROOMS = {
   "one word as ini": [code("ini", filled("a"))],
   "short words as C#": [code("csharp", filled("a a a a a a a a a a a a a a a a a a a a\n"))],
   "2,000 columns": [["|a", "|-", "|1"].map((cell) => cell.repeat(2_000)).join("\n")],
+  "1,400 cells": [`${"|a".repeat(14)}\n${"|-".repeat(14)}\n${`${"|1".repeat(14)}\n`.repeat(98)}`],
   "4,000 list items": [filled("- a\n")],
   "3,000 mentions": [filled("@Ann ")],
   "1,200 code blocks": [filled(`${code("js", "1")}\n`)],
@@ -27,7 +28,7 @@ const PASTES = {
   "one line": { "text/plain": "- **a** and `b` in a line" },
   "1 MB": { "text/plain": filled("- **a** and `b` in a line\n", 1_000_000) },
   "16 kB of marks": { "text/plain": filled("- **a** `b`\n") },
-  "3 kB of marks": { "text/plain": filled("- **a** `b` and a few words\n", 3_200) },
+  "100 lines of marks": { "text/plain": filled("- **a** `b` and a few words\n", 2_800) },
   "16 kB of prose": { "text/plain": filled(`${filled("some words ", 80)}\n`) },
   "20,000 cells": {
     "text/plain": "cells",
