@@ -47,6 +47,8 @@ pub const EXEMPT_MEMBERS_MAX: usize = 50;
 pub const MANAGERS_MAX: usize = 50;
 /// Users that one command adds to a room. Each costs two events.
 pub const ADDED_MEMBERS_MAX: usize = 25;
+/// Rooms that one command marks as read. Each emits an event.
+pub const MARKED_ROOMS_MAX: usize = 50;
 /// Room names that one request looks up.
 pub const ROOM_NAMES_MAX: usize = 50;
 /// One line of the list of groups.

@@ -76,6 +76,7 @@ pub fn batch_version_needed(command: &Command) -> u32 {
             command::Body::ReportProblem(_)
             | command::Body::SetManager(_)
             | command::Body::AddMembers(_)
+            | command::Body::MarkRoomsRead(_)
             | command::Body::SetGuestEnd(_)
             | command::Body::RecordBackup(RecordBackup {
                 kind: Some(record_backup::Kind::ServerSettings(_) | record_backup::Kind::OffSite(_)),

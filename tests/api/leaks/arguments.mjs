@@ -187,6 +187,8 @@ const SPECIAL = {
     { id: scene.scheduledFile },
   ],
   "GET /rooms/{room}/messages/{seq}/images/{id}": ({ blocks }) => [{ seq: blocks.seq }],
+  "GET /rooms/{room}/messages/{seq}/replies": () => [{}, { before: Number.MAX_SAFE_INTEGER }],
+  "POST /unread/read": ({ room, root }) => [{ rooms: { [room]: root } }],
   "POST /rooms/{room}/options": ({ blocks }) => [{ seq: blocks.seq, id: blocks.field, query: "probe" }],
   "POST /rooms/{room}/actions": ({ blocks }) => [{ seq: blocks.seq, id: blocks.button }],
   "POST /rooms/{room}/commands": () => [{ text: "/probe" }],

@@ -56,7 +56,7 @@ pub struct RoomsAnswer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct EventsAnswer {
-    /// Sorted by ascending `seq`, without gaps.
+    /// Sorted by ascending `seq`, without gaps unless the request has `skip_replies`.
     pub events: Vec<Event>,
     /// The highest `seq` of the room.
     pub head: Seq,

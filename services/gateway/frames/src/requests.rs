@@ -3,8 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::NotificationLevel;
 use crate::ids::{Cid, RoomId, Seq, Slot, UserId, number};
+use crate::{NotificationLevel, RoomSeqs};
 
 #[cfg(feature = "openapi")]
 use crate::limits;
@@ -59,6 +59,19 @@ pub struct OpenDirectRoom {
 pub struct AddMember {
     pub cid: Cid,
     pub user: UserId,
+}
+
+/// Request body for `POST /api/v1/unread/read`. It has no `cid`, because a repeated request has no further effect.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct MarkRoomsRead {
+    /// Up to 1,000 rooms, each with the last event to mark as read. Rooms that you are not in are skipped.
+    pub rooms: RoomSeqs,
+}
+
+impl MarkRoomsRead {
+    pub const MAX: usize = 1000;
 }
 
 /// Request body for `POST /api/v1/rooms/{room}/add-people`.

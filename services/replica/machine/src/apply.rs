@@ -436,6 +436,7 @@ impl Context<'_> {
             command::Body::PinMessage(command) => self.pin_message(author, command),
             command::Body::UnpinMessage(command) => self.unpin_message(author, command),
             command::Body::MarkRead(command) => self.mark_read(author, &command),
+            command::Body::MarkRoomsRead(command) => self.mark_rooms_read(author, &command),
             command::Body::MarkThreadRead(command) => self.mark_thread_read(author, command),
             command::Body::FollowThread(command) => self.follow_thread(author, command),
             command::Body::CreateSession(command) => self.sign_in(author, &command),

@@ -104,6 +104,7 @@ pub const UNREAD_THREADS_MAX: usize = 50;
 /// command emits two more.
 pub const HIDDEN_THREADS_MAX: usize = 40;
 const _: () = assert!(HIDDEN_THREADS_MAX + 2 <= COMMAND_EFFECTS_MAX);
+const _: () = assert!(MARKED_ROOMS_MAX <= COMMAND_EFFECTS_MAX);
 /// Rooms, lists and messages that the search for due emails examines for one user.
 pub const MAIL_USER_ROWS_MAX: usize = 2_000;
 /// Rows after which that search ends a page of results.
@@ -278,6 +279,8 @@ pub const EXPORT_SEARCHED_MAX: usize = 50_000;
 
 /// Events in one page of history: more than any client requests at once.
 pub const HISTORY_EVENTS_MAX: usize = 500;
+/// Replies that one page of history skips. Only their index is read: about a millisecond.
+pub const SKIPPED_REPLIES_MAX: usize = 5_000;
 /// Bytes of events after which a response ends early: half of gRPC's default limit of 4 MiB, so
 /// that one more event of the largest kind and the framing fit.
 pub const PAGE_BYTES_MAX: usize = 2 * 1024 * 1024;

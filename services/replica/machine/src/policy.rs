@@ -189,6 +189,7 @@ fn current(body: &Body) -> Policy {
         Body::MarkThreadRead(command) if !command.unread => {
             allow_in(AnyAccount, AS_MEMBER).retain(Retention::None)
         }
+        Body::MarkRoomsRead(_) => allow(AnyAccount).retain(Retention::None),
         Body::MarkRead(_) | Body::MarkThreadRead(_) | Body::FollowThread(_) => {
             allow_in(AnyAccount, AS_MEMBER).retain(Recent)
         }

@@ -116,6 +116,16 @@ test("counts every route, Slack method and MCP tool that writes, and none that r
   assert.ok(!isCounted(await owner.send("GET", "/rooms")));
 });
 
+test("counts marking many rooms as read as one write", async () => {
+  const ann = await team.signUp();
+  const mark = (count) =>
+    ann.http("POST", "/api/v1/unread/read", {
+      rooms: Object.fromEntries(upTo(count).map((n) => [n + 1, 1])),
+    });
+  await assertCosts(ann, 1, async () => assert.equal((await mark(1_000)).status, 204));
+  for (const count of [0, 1_001]) assert.equal((await mark(count)).status, 400);
+});
+
 test("counts each write once, against one limit for all APIs", async () => {
   const ann = await (await team.signUp()).stayConnected();
   const script = await team.withToken(await ann.newToken("write"));

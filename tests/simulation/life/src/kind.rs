@@ -81,6 +81,7 @@ kinds! {
     UnpinMessage = 2 since 7,
     MarkRead = 2 since 7,
     MarkThreadRead = 2 since 12,
+    MarkRoomsRead = 2 since 15,
     FollowThread = 2 since 12,
     SetRoomWishes = 2 since 7,
     HideRoom = 3 since 14,

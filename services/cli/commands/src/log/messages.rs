@@ -28,6 +28,13 @@ pub(super) fn describe(body: &Body) -> Option<(&'static str, Value)> {
             "mark_read",
             json!({"room": c.room, "seq": c.seq, "unread": c.unread}),
         ),
+        Body::MarkRoomsRead(c) => {
+            let rooms = c
+                .rooms
+                .iter()
+                .map(|one| json!({"room": one.room, "seq": one.seq}));
+            ("mark_rooms_read", json!({"rooms": Vec::from_iter(rooms)}))
+        }
         Body::MarkThreadRead(c) => (
             "mark_thread_read",
             json!({"room": c.room, "thread": c.thread, "seq": c.seq, "unread": c.unread}),

@@ -51,6 +51,8 @@ pub enum Exemption {
     LinkPreview,
     /// The gateway writes the chunks of a streamed message with a delay. Each chunk was counted on arrival.
     StreamUpdate,
+    /// Many rooms are marked as read in several commands. Their request was counted once.
+    ReadMarkers,
 }
 
 /// Commands that do not count, although they have a user as their author.

@@ -343,6 +343,7 @@ impl Reads {
             room: room.0,
             range: Some(range),
             limit,
+            skip_replies: false,
         };
         Ok(convert::events(self.query_at(min_slot, request).await?))
     }

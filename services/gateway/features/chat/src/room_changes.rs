@@ -3,18 +3,19 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
-use proto::limits::ADDED_MEMBERS_MAX;
-use proto::v1::AddMembers;
+use proto::limits::{ADDED_MEMBERS_MAX, MARKED_ROOMS_MAX};
 use proto::v1::command::Body;
+use proto::v1::{self, AddMembers, mark_rooms_read, outcome};
 
 use crate::Chat;
 use crate::requester::Requester;
 use frames::ids::UserId;
 use frames::{
-    AddMember, AddPeople, ArchiveRoom, ClientFrame, Done, MarkRoomRead, NewRoom,
+    AddMember, AddPeople, ArchiveRoom, ClientFrame, Done, MarkRoomRead, MarkRoomsRead, NewRoom,
     NotificationSettings, OnlyCid, OpenDirectRoom, RenameRoom, SetRoomNotifications, SetTopic,
 };
 use gateway_core::errors::Error;
+use gateway_core::limits::writes::{Exemption, exempt};
 use gateway_core::replicas::Replicas;
 use gateway_shared::api::extract::{Caller, JsonBody, TrustedOrigin, WRITE, path_id};
 use gateway_shared::api::routes::{Created, Routes, api_routes};
@@ -52,6 +53,8 @@ pub(crate) fn routes() -> Routes<Chat> {
         post "/api/v1/rooms/{room}/read" => mark_read, "markRoomRead",
             "Move your read marker in a room",
             |op| op.frame("read").fails(&[NotMember]);
+        post "/api/v1/unread/read" => mark_rooms_read, "markRoomsRead",
+            "Mark several rooms and their threads as read";
     }
 }
 
@@ -206,4 +209,39 @@ async fn mark_read(
             unread,
         })
         .await
+}
+
+async fn mark_rooms_read(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    JsonBody(MarkRoomsRead { rooms }): JsonBody<MarkRoomsRead>,
+) -> Result<NoContent, Error> {
+    if !(1..=MarkRoomsRead::MAX).contains(&rooms.0.len()) {
+        let message = format!("rooms: must list 1 to {} rooms", MarkRoomsRead::MAX);
+        return Err(Error::bad_request(message));
+    }
+    let mut rooms = Vec::from_iter(rooms.0.iter().map(|(room, seq)| mark_rooms_read::Room {
+        room: room.0,
+        seq: seq.0,
+    }));
+    let mark = async move {
+        while !rooms.is_empty() {
+            let step = rooms[..rooms.len().min(MARKED_ROOMS_MAX)].to_vec();
+            let count = step.len();
+            let body = Body::MarkRoomsRead(v1::MarkRoomsRead { rooms: step });
+            let done = match replicas.submit_once(caller.user.id, body).await? {
+                outcome::Result::RoomChanged(next) => {
+                    rooms.partition_point(|one| one.room < next.room)
+                }
+                _ => count,
+            };
+            rooms.drain(..done);
+        }
+        Ok(NoContent)
+    };
+    // hyper drops this handler with its connection, but closing the tab must not stop the work halfway.
+    tokio::spawn(exempt(Exemption::ReadMarkers, mark))
+        .await
+        .map_err(|_| Error::internal("cannot mark the rooms as read"))?
 }

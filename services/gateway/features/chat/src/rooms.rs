@@ -21,7 +21,6 @@ use gateway_core::auth::Identity;
 use gateway_core::convert;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
-use gateway_core::replicas::reads::Page;
 use gateway_shared::api::answers;
 use gateway_shared::api::extract::{Caller, Limit, Params, READ, path_id};
 use gateway_shared::api::routes::{Routes, api_routes};
@@ -42,19 +41,19 @@ pub(crate) fn routes() -> Routes<Chat> {
         get "/api/v1/rooms/{room}/members" => members, "getRoomMembers", "List a room's members",
             |op| op.fails(&[NotMember]);
         get "/api/v1/rooms/{room}/pins" => pins, "getRoomPins", "List a room's pinned messages",
-            |op| op.without(&["before", "after"]).fails(&[NotMember]);
+            |op| op.without(&["before", "after", "skip_replies"]).fails(&[NotMember]);
         get "/api/v1/rooms/{room}/files" => files,
             "getRoomFiles", "List a room's messages with attachments, newest first",
-            |op| op.without(&["after"]).fails(&[NotMember]);
+            |op| op.without(&["after", "skip_replies"]).fails(&[NotMember]);
         get "/api/v1/rooms/{room}/messages/{seq}/replies" => replies,
             "getRoomMessageReplies", "List the replies to a message",
-            |op| op.without(&["before"]).fails(&[NotMember]);
+            |op| op.without(&["skip_replies"]).fails(&[NotMember]);
         get "/api/v1/rooms/{room}/messages/{seq}/versions" => versions,
             "getRoomMessageVersions", "Get a message's edit history",
-            |op| op.without(&["before"]).fails(&[NotMember]);
+            |op| op.without(&["before", "skip_replies"]).fails(&[NotMember]);
         get "/api/v1/unread" => unread,
             "getUnread", "List your rooms with their unread counts",
-            |op| op.without(&["before", "after", "limit"]);
+            |op| op.without(&["before", "after", "limit", "skip_replies"]);
     }
 }
 
@@ -71,6 +70,9 @@ struct PageQuery {
     /// The highest slot that the client has seen from any gateway. The response is at least this
     /// recent.
     min_slot: Slot,
+    /// Leaves out replies that appear only in their threads, except as the first or last event of the page.
+    /// Every `seq` that is missing between two events is then such a reply.
+    skip_replies: bool,
 }
 
 async fn list(
@@ -160,27 +162,34 @@ async fn events(
     Params(query): Params<PageQuery>,
 ) -> Result<Json<EventsAnswer>, Error> {
     let room = room_id(&room)?;
-    let page = match (query.before, query.after) {
+    let range = match (query.before, query.after) {
         (Some(_), Some(_)) => {
             return Err(Error::bad_request("use either before or after, not both"));
         }
-        (None, Some(after)) => Page::After(after),
-        (Some(before), None) => Page::Before(before),
-        (None, None) => Page::Before(Seq::END),
+        (None, Some(after)) => Range::After(after.0),
+        (Some(before), None) => Range::Before(before.0),
+        (None, None) => Range::Before(Seq::END.0),
     };
-    let limit = query.limit.get()?;
+    let request = GetHistoryRequest {
+        user: caller.user.id.0,
+        room: room.0,
+        range: Some(range),
+        limit: query.limit.get()?,
+        skip_replies: query.skip_replies,
+    };
     let reads = &replicas.reads;
-    let found = reads
-        .history(caller.user.id, room, page, limit, query.min_slot)
-        .await?;
+    let found = reads.query_at(query.min_slot, request).await?;
+    let found = EventsAnswer {
+        events: found.events.into_iter().map(convert::event).collect(),
+        head: Seq(found.head),
+        slot: Slot(found.applied),
+    };
     if let Some(after) = query.after.filter(|after| *after > found.head) {
         // The replica may only be lagging. If the leader lacks the event too, the client has seen a
         // history that a restore has undone, and would skip new events until the room catches up.
         let request = GetHistoryRequest {
-            user: caller.user.id.0,
-            room: room.0,
-            range: Some(Range::After(after.0)),
             limit: 1,
+            ..request
         };
         if let Ok(Some(latest)) = reads.query_leader(request).await
             && after.0 > latest.head
@@ -251,7 +260,11 @@ async fn replies(
     Params(query): Params<PageQuery>,
 ) -> Result<Json<MessagesAnswer>, Error> {
     let room = room_id(&room)?;
-    let which = Which::RepliesTo(path_id(&seq, "message")?);
+    let seq = path_id(&seq, "message")?;
+    let which = match (query.before, query.after) {
+        (Some(_), None) => Which::NewestRepliesTo(seq),
+        _ => Which::RepliesTo(seq),
+    };
     replicas.router.markers.settle(caller.user.id).await;
     related(&replicas, &caller, room, which, &query).await
 }
@@ -289,6 +302,8 @@ async fn related(
 ) -> Result<Json<MessagesAnswer>, Error> {
     let before = match (&which, query.before) {
         (Which::WithFiles(_), before) => before.unwrap_or(Seq::END).0,
+        // To a replica, 0 means no bound.
+        (Which::NewestRepliesTo(_), Some(before)) => before.0.max(1),
         (_, None) => 0,
         (_, Some(_)) => return Err(Error::bad_request("before: not supported here")),
     };

@@ -378,6 +378,15 @@ impl Draw<'_> {
                     body!(MarkRead { room, seq, unread }),
                 )
             }
+            Kind::MarkRoomsRead => {
+                let rooms = [(); 3].map(|()| {
+                    let Message { room, seq, .. } = self.message();
+                    let seq = seq.saturating_add(self.random.between(0, 20));
+                    v1::mark_rooms_read::Room { room, seq }
+                });
+                let (author, rooms) = (self.member(rooms[0].room, anyone), rooms.to_vec());
+                (author, body!(MarkRoomsRead { rooms }))
+            }
             Kind::MarkThreadRead => {
                 let (Message { room, seq, .. }, unread) = (self.message(), self.chance(400));
                 let (thread, seq) = (seq, seq.saturating_add(self.random.between(0, 20)));

@@ -28,6 +28,7 @@ pub(crate) const fn is_activity(body: &Body) -> bool {
             | Body::JoinHuddle(_)
             | Body::AddReaction(_)
             | Body::MarkRead(_)
+            | Body::MarkRoomsRead(_)
             | Body::MarkThreadRead(_)
     )
 }

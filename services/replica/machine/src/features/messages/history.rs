@@ -1,7 +1,8 @@
 //! Pages of a room's history.
 //!
-//! Must hold: a page has no gap (claim C3 in docs/consensus.md), and no event that differs from
-//! what was written. A file that contradicts this is reported as damaged. Tests:
+//! Must hold: a page has no gap (claim C3 in docs/consensus.md) except for replies that the caller
+//! skips, and no event that differs from what was written.
+//! A file that contradicts this is reported as damaged. Tests:
 //! tests/suite/apply/properties.rs, tests/suite/storage/damage.rs.
 
 use prost::Message as _;
@@ -46,12 +47,37 @@ impl Reader {
         range: HistoryRange,
         limit: usize,
     ) -> Result<View<Result<History, ReadRefusal>>, Error> {
+        self.history_from(caller, room, |connection, head| {
+            page(connection, room, head, range, limit)
+        })
+    }
+
+    /// As [`Self::history`], but leaves out the replies that appear only in their threads. The first and the last
+    /// event are never left out, so the page shows which range it covers.
+    pub fn history_without_replies(
+        &mut self,
+        caller: Caller,
+        room: RoomId,
+        range: HistoryRange,
+        limit: usize,
+    ) -> Result<View<Result<History, ReadRefusal>>, Error> {
+        self.history_from(caller, room, |connection, head| {
+            page_without_replies(connection, room, head, range, limit)
+        })
+    }
+
+    fn history_from(
+        &mut self,
+        caller: Caller,
+        room: RoomId,
+        page: impl Fn(&Connection, Seq) -> Result<History, StorageError>,
+    ) -> Result<View<Result<History, ReadRefusal>>, Error> {
         self.read(|connection| {
             let head = match readable_head(connection, caller, room)? {
                 Ok(head) => head,
                 Err(refusal) => return Ok(Err(refusal)),
             };
-            let mut page = page(connection, room, head, range, limit)?;
+            let mut page = page(connection, head)?;
             thread_states::add_following(connection, caller, &mut page.events)?;
             message_states::add_large_mentions(connection, caller, &mut page.events)?;
             Ok(Ok(page))
@@ -107,6 +133,76 @@ pub(crate) fn page(
         events.reverse();
     }
     keep_live_threads_reachable(connection, room, &mut events)?;
+    Ok(History { events, head })
+}
+
+/// Joins the pages between the runs of replies.
+fn page_without_replies(
+    connection: &Connection,
+    room: RoomId,
+    head: Seq,
+    range: HistoryRange,
+    limit: usize,
+) -> Result<History, StorageError> {
+    let limit = limit.min(limits::HISTORY_EVENTS_MAX);
+    let reach = (limit + limits::SKIPPED_REPLIES_MAX) as u64;
+    let is_descending = !matches!(range, HistoryRange::After(_));
+    let below = |last: u64| (last.saturating_sub(reach) + 1, last);
+    let (first, last) = match range {
+        HistoryRange::Newest => below(head.0),
+        HistoryRange::Before(Seq(seq)) => below(seq.saturating_sub(1).min(head.0)),
+        HistoryRange::After(Seq(seq)) => {
+            (seq.min(head.0) + 1, seq.saturating_add(reach).min(head.0))
+        }
+    };
+    let replies = connection.rows(
+        "SELECT seq FROM thread_replies WHERE room = ?1 AND seq > ?2 AND seq < ?3 ORDER BY seq",
+        params![room, Seq(first), Seq(last)],
+        |row| row.get(0).map(from_sql),
+    )?;
+    // Each run of wanted events lies between two of these.
+    let bounds = [&[first - 1], &replies[..], &[last + 1]].concat();
+    let mut runs: Vec<_> = bounds
+        .windows(2)
+        .filter(|run| run[1] > run[0] + 1)
+        .collect();
+    if is_descending {
+        runs.reverse();
+    }
+    let (mut events, mut bytes_count) = (Vec::new(), 0);
+    for run in runs {
+        let count = (run[1] - run[0] - 1) as usize;
+        let range = if is_descending {
+            HistoryRange::Before(Seq(run[1]))
+        } else {
+            HistoryRange::After(Seq(run[0]))
+        };
+        let mut found = page(
+            connection,
+            room,
+            head,
+            range,
+            count.min(limit - events.len()),
+        )?
+        .events;
+        if is_descending {
+            found.reverse();
+        }
+        let before = events.len();
+        for event in found {
+            if bytes_count < limits::PAGE_BYTES_MAX {
+                bytes_count += event.encoded_len();
+                events.push(event);
+            }
+        }
+        // After a run that was cut short, the next one would leave a gap.
+        if events.len() < before + count {
+            break;
+        }
+    }
+    if is_descending {
+        events.reverse();
+    }
     Ok(History { events, head })
 }
 

@@ -31,6 +31,8 @@ use crate::storage::{event_rows, losses};
 pub enum Related {
     /// The replies to the message with the first `seq`, starting after the second `seq`.
     Replies(Seq, Seq),
+    /// The newest replies to the message with the first `seq`, below the second `seq`. Ascending, like `Replies`.
+    NewestReplies(Seq, Seq),
     /// The original and the edits of the message with the first `seq`, starting after the second `seq`.
     Versions(Seq, Seq),
     /// Pinned messages, the latest pin first.
@@ -295,7 +297,9 @@ pub(crate) fn related(
     which: Related,
     limit: usize,
 ) -> Result<Option<ListMessagesResponse>, StorageError> {
-    if let Related::Replies(of, _) | Related::Versions(of, _) = which {
+    if let Related::Replies(of, _) | Related::NewestReplies(of, _) | Related::Versions(of, _) =
+        which
+    {
         let message = event_at(connection, room, of)?;
         if !matches!(
             message.as_ref().and_then(|message| message.kind.as_ref()),
@@ -322,6 +326,15 @@ pub(crate) fn related(
             ),
             of,
             after,
+        ),
+        Related::NewestReplies(of, before) => (
+            format!(
+                "{} WHERE e.room = ?1 AND e.reply_to = ?2 AND e.kind = 1 AND e.seq < ?3
+                 ORDER BY e.seq DESC",
+                event_rows::ROOM_EVENT_COLUMNS
+            ),
+            of,
+            before,
         ),
         // Two queries, each with its own index: with an OR, SQLite would read the whole room. The
         // third column is the `seq`.
@@ -363,14 +376,11 @@ pub(crate) fn related(
     let mut statement = connection.prepare_cached(&query)?;
     let after = i64::try_from(after.0).unwrap_or(i64::MAX);
     let mut found = statement.query(params![room, of, after])?;
-    let (mut events, mut bytes_count) = (Vec::new(), 0);
+    let (mut events, mut bytes_count, mut more) = (Vec::new(), 0, false);
     while let Some(row) = found.next()? {
         if events.len() >= limit || bytes_count >= limits::PAGE_BYTES_MAX {
-            return Ok(Some(ListMessagesResponse {
-                events,
-                more: true,
-                thread: None,
-            }));
+            more = true;
+            break;
         }
         let (_, mut event) = event_rows::room_event(row)?;
         if !matches!(which, Related::Versions(..)) {
@@ -379,9 +389,12 @@ pub(crate) fn related(
         bytes_count += prost::Message::encoded_len(&event);
         events.push(event);
     }
+    if matches!(which, Related::NewestReplies(..)) {
+        events.reverse();
+    }
     Ok(Some(ListMessagesResponse {
         events,
-        more: false,
+        more,
         thread: None,
     }))
 }
@@ -399,7 +412,11 @@ pub(crate) fn add_to_replies(
     which: Related,
     page: Option<&mut ListMessagesResponse>,
 ) -> Result<(), StorageError> {
-    if let (Caller::User(user), Related::Replies(thread, _), Some(page)) = (caller, which, page)
+    if let (
+        Caller::User(user),
+        Related::Replies(thread, _) | Related::NewestReplies(thread, _),
+        Some(page),
+    ) = (caller, which, page)
         && lookup::is_message(connection, room, thread)?
     {
         page.thread = ThreadId { room, thread }.state(connection, user)?;

@@ -38,7 +38,12 @@ pub(crate) fn history(
         Some(Range::After(seq)) => HistoryRange::After(Seq(seq)),
         None => HistoryRange::Newest,
     };
-    let view = reader.history(caller, RoomId(request.room), range, limit)?;
+    let room = RoomId(request.room);
+    let view = if request.skip_replies {
+        reader.history_without_replies(caller, room, range, limit)?
+    } else {
+        reader.history(caller, room, range, limit)?
+    };
     let history = view.value?;
     Ok(pb::GetHistoryResponse {
         events: history.events,
@@ -57,6 +62,7 @@ pub(crate) fn related(
     let before = Seq(optional(request.before).unwrap_or(i64::MAX.cast_unsigned()));
     let which = match request.which {
         Some(Which::RepliesTo(seq)) => Related::Replies(Seq(seq), after),
+        Some(Which::NewestRepliesTo(seq)) => Related::NewestReplies(Seq(seq), before),
         Some(Which::VersionsOf(seq)) => Related::Versions(Seq(seq), after),
         Some(Which::Pinned(true)) => Related::Pinned,
         Some(Which::WithFiles(true)) => Related::WithFiles(before),

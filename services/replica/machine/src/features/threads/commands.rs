@@ -14,7 +14,7 @@
 
 use std::collections::BTreeSet;
 
-use proto::v1::{FollowThread, MarkThreadRead, user_event};
+use proto::v1::{FollowThread, MarkRead, MarkRoomsRead, MarkThreadRead, user_event};
 use rusqlite::{Connection, params};
 
 use crate::features::threads::thread_states::{Marker, ThreadId, add_followers, with_news};
@@ -152,6 +152,42 @@ impl Context<'_> {
         Ok(())
     }
 
+    /// Stops at the limit of events per command, and then answers with the room at which to continue.
+    pub(crate) fn mark_rooms_read(
+        &mut self,
+        author: UserId,
+        command: &MarkRoomsRead,
+    ) -> Result<Answer, CommandError> {
+        let effects_max = self.effects.len() + limits::COMMAND_EFFECTS_MAX;
+        for (index, wanted) in command.rooms.iter().enumerate() {
+            let room = RoomId(wanted.room);
+            if index == limits::MARKED_ROOMS_MAX || self.effects.len() == effects_max {
+                return Ok(Answer::room_changed(room));
+            }
+            // The user may have left the room since the client made its list.
+            if !self.cache.is_member(self.connection, room, author)? {
+                continue;
+            }
+            let seq = Seq(wanted
+                .seq
+                .min(self.cache.known_room(self.connection, room)?.head));
+            let marker = MarkRead {
+                room: room.0,
+                seq: seq.0,
+                unread: false,
+            };
+            self.mark_read(author, &marker)?;
+            while let Some((id, stored)) = first_unread_before(self.connection, author, room, seq)?
+            {
+                if self.effects.len() == effects_max {
+                    return Ok(Answer::room_changed(room));
+                }
+                self.change_thread_marker(author, id, Some(stored), Marker { seq, ..stored })?;
+            }
+        }
+        Ok(Answer::done())
+    }
+
     pub(crate) fn follow_thread(
         &mut self,
         author: UserId,
@@ -212,6 +248,25 @@ impl Context<'_> {
         self.emit_user_event(user, user_event::Kind::Thread(state))?;
         Ok(Answer::room_changed(id.room))
     }
+}
+
+/// A followed thread with unread replies whose marker is below `seq`.
+fn first_unread_before(
+    connection: &Connection,
+    user: UserId,
+    room: RoomId,
+    seq: Seq,
+) -> rusqlite::Result<Option<(ThreadId, Marker)>> {
+    connection.find_row(
+        "SELECT thread, seq FROM thread_markers INDEXED BY threads_with_news
+         WHERE user = ?1 AND room = ?2 AND has_news = 1 AND seq < ?3 ORDER BY thread LIMIT 1",
+        params![user, room, seq],
+        |row| {
+            let (thread, seq) = (Seq(from_sql(row.get(0)?)), Seq(from_sql(row.get(1)?)));
+            let following = true;
+            Ok((ThreadId { room, thread }, Marker { seq, following }))
+        },
+    )
 }
 
 fn store_participants(connection: &Connection, id: ThreadId, read: Seq) -> rusqlite::Result<()> {

@@ -98,6 +98,7 @@ delete_emoji            all
 enable_link_previews    OA
 store_link_previews     -
 set_sections            all
+mark_rooms_read         all
 block_person            all
 change_notifications    all
 set_language            all

@@ -345,6 +345,14 @@ fn reads_replies_in_pages() {
         }
     }
     assert_eq!(found, answers);
+    for (before, expected, has_more) in [
+        (u64::MAX, &answers[3..], true),
+        (answers[2], &answers[..2], false),
+    ] {
+        let (events, more) = related(&fixture, Related::NewestReplies(Seq(root), Seq(before)), 2);
+        let found = Vec::from_iter(events.iter().map(|event| event.seq));
+        assert_eq!((&found[..], more), (expected, has_more));
+    }
     let mut reader = fixture.machine.reader().unwrap();
     let none = reader.related(
         Caller::Gateway,

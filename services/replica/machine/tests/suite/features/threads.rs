@@ -2,10 +2,11 @@
 
 mod recount;
 
-use machine::{Caller, HistoryRange, RoomId, UserId, limits};
+use machine::{Caller, HistoryRange, RoomId, Seq, UserId, limits};
 use proto::v1::{
-    Effect, FollowThread, JoinedRoom, MarkThreadRead, MessageEvent, OpenDirectRoom, PostMessage,
-    RefusalCode, RoomEvent, UnreadCounts, command::Body, outcome, room_event, user_event,
+    Effect, FollowThread, JoinedRoom, MarkRoomsRead, MarkThreadRead, MessageEvent, OpenDirectRoom,
+    PostMessage, RefusalCode, RoomEvent, UnreadCounts, command::Body, mark_rooms_read, outcome,
+    room_event, user_event,
 };
 
 use crate::support::{
@@ -291,4 +292,89 @@ fn removes_the_text_only_of_an_own_message_with_files() {
     f.one(delete(6, ANN, GENERAL, seq));
     let refused = f.refused(edit(7, ANN, GENERAL, seq, ""));
     assert_eq!(refused.code(), RefusalCode::BadRequest);
+}
+
+/// Returns the room at which to continue.
+fn read_rooms(f: &mut Fixture, user: u64, rooms: &[(u64, u64)]) -> Option<u64> {
+    let rooms = rooms
+        .iter()
+        .map(|&(room, seq)| mark_rooms_read::Room { room, seq });
+    let body = Body::MarkRoomsRead(MarkRoomsRead {
+        rooms: rooms.collect(),
+    });
+    let cid = f.fresh_cid();
+    match f.one_applied(command(cid, user, body)).0.result {
+        Some(outcome::Result::RoomChanged(next)) => Some(next.room),
+        Some(outcome::Result::Done(_)) => None,
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn marks_a_room_with_more_threads_than_fit_one_command_as_read_but_no_later_reply() {
+    let (mut f, root) = fixture();
+    let mut seen = replied(&mut f, BEN, root, "seen");
+    for _ in 0..limits::COMMAND_EFFECTS_MAX {
+        let thread = replied(&mut f, ANN, 0, "another plan");
+        seen = replied(&mut f, BEN, thread, "seen");
+    }
+    replied(&mut f, BEN, root, "later");
+    let rooms = [(RoomId::CLUSTER.0, 1), (u64::MAX, 1), (GENERAL, seen)];
+    assert_eq!(read_rooms(&mut f, ANN, &rooms), Some(GENERAL));
+    assert_eq!(read_rooms(&mut f, ANN, &rooms), None);
+    let after = room(&f, ANN, GENERAL);
+    assert_eq!((after.read_seq, news(&after)), (seen, vec![(root, 1, 0)]));
+}
+
+#[test]
+fn marks_no_room_that_the_user_is_not_in_and_bounds_the_rooms_of_a_command() {
+    let (mut f, _) = fixture();
+    f.fresh(|cid| crate::support::create_room(cid, ANN, "lab"));
+    let rooms = vec![mark_rooms_read::Room { room: 2, seq: 2 }];
+    assert_eq!(
+        apply(&mut f, BEN, Body::MarkRoomsRead(MarkRoomsRead { rooms })),
+        []
+    );
+    let mut rooms = vec![(2, 2); limits::MARKED_ROOMS_MAX];
+    rooms.push((GENERAL, u64::MAX));
+    assert_eq!(read_rooms(&mut f, BEN, &rooms), Some(GENERAL));
+}
+
+/// Property: a page without replies has every other event between its ends, and begins where it was asked to.
+#[test]
+fn pages_a_room_without_the_replies_of_its_threads() {
+    let (mut f, root) = fixture();
+    let mut replies = Vec::new();
+    for run in [5, 1, 0, 3] {
+        apply(&mut f, ANN, message(root, "also in the room", true));
+        replies.extend((0..run).map(|_| replied(&mut f, BEN, root, "re")));
+    }
+    let head = replies[replies.len() - 1];
+    let mut reader = f.machine.reader().unwrap();
+    let mut page = |range, limit| {
+        let page = reader.history_without_replies(Caller::Gateway, RoomId(GENERAL), range, limit);
+        Vec::from_iter(
+            page.unwrap()
+                .value
+                .unwrap()
+                .events
+                .iter()
+                .map(|event| event.seq),
+        )
+    };
+    for limit in [1, 2, 5, 100] {
+        for at in (0..=head + 2).chain([u64::MAX]) {
+            let kept = |first: u64, last: u64| {
+                let replies = &replies;
+                (first..=last)
+                    .filter(move |seq| [first, last].contains(seq) || !replies.contains(seq))
+            };
+            let after = Vec::from_iter(kept(at.saturating_add(1), head).take(limit));
+            assert_eq!(page(HistoryRange::After(Seq(at)), limit), after);
+            let mut before =
+                Vec::from_iter(kept(1, at.saturating_sub(1).min(head)).rev().take(limit));
+            before.reverse();
+            assert_eq!(page(HistoryRange::Before(Seq(at)), limit), before);
+        }
+    }
 }

@@ -72,6 +72,7 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::EndHuddle(_) => "end_huddle",
         Body::UnpinMessage(_) => "unpin_message",
         Body::MarkRead(_) => "mark_read",
+        Body::MarkRoomsRead(_) => "mark_rooms_read",
         Body::MarkThreadRead(_) => "mark_thread_read",
         Body::FollowThread(_) => "follow_thread",
         Body::CreateSession(_) => "create_session",
@@ -546,6 +547,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         Body::EnableLinkPreviews(EnableLinkPreviews::default()),
         Body::StoreLinkPreviews(StoreLinkPreviews::default()),
         Body::SetSections(SetSections::default()),
+        Body::MarkRoomsRead(proto::v1::MarkRoomsRead::default()),
         Body::BlockPerson(proto::v1::BlockPerson::default()),
         Body::ChangeNotifications(ChangeNotifications::default()),
         Body::SetLanguage(proto::v1::SetLanguage {
