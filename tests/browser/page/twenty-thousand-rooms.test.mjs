@@ -6,7 +6,6 @@ import { before, test } from "node:test";
 import { Client } from "../../support/client.mjs";
 import { gatewayEnv } from "../../support/cluster.mjs";
 import { expect } from "../../support/expect.mjs";
-import { until } from "../../support/waiting.mjs";
 import { api } from "../src/http.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -145,11 +144,5 @@ test("lists thousands of unread conversations, and marks them all as read", asyn
     await alice.id("mark-all-read").click();
     await expect(alice.id("unread-room")).toHaveCount(0, SLOW);
   });
-  await timed(t, "until the server has all markers", async () => {
-    const markers = () => sent.filter((text) => text.startsWith('{"t":"read"')).length;
-    await expect.poll(markers, SLOW).toBeGreaterThan(GROUPS);
-    await until("no unread room", async () =>
-      (await api(alice, "GET", "/unread")).rooms.every(({ unread }) => !unread),
-    );
-  });
+  assert.ok((await api(alice, "GET", "/unread")).rooms.every(({ unread }) => !unread));
 });

@@ -1,7 +1,7 @@
 // The command palette (Ctrl+K): finds rooms, people and commands by a part of their name, and messages
 // by their text.
 
-import { batch, useComputed, useSignal } from "@preact/signals";
+import { useComputed, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useId, useLayoutEffect } from "preact/hooks";
 
@@ -25,6 +25,7 @@ import { blockingWords } from "../features/blocking/texts/words.ts";
 import { publicRoomWords } from "../features/public-rooms/texts/words.ts";
 import { attempt } from "../ui/attempt.ts";
 import { jumpWords } from "../features/jump-to-date/texts/words.ts";
+import { markAllRead } from "../features/lists/mark-all-read.ts";
 import { LiveHit, useLiveHits } from "../features/search/live-hits.tsx";
 import { rememberSearch } from "../features/search/search-memory.ts";
 import { roomSymbol } from "../features/rooms/room-item.tsx";
@@ -242,12 +243,10 @@ function openDirect(workspace: Workspace, user: number): void {
   void attempt(workspace.untilJoined(workspace.engine.openDirect([user])).then((room) => showRoom(room)));
 }
 
-/** Includes muted rooms. Each marker is a request, so rooms without unread messages are skipped. */
-function markAllRead(workspace: Workspace): void {
-  batch(() => {
-    for (const room of workspace.rooms.value) if (isUnread(workspace.engine.reads.unread(room))) workspace.markRead(room);
-    workspace.threads.value?.markAllRead();
-  });
+/** Includes muted rooms. */
+function markEverythingRead(workspace: Workspace): void {
+  const rooms = workspace.rooms.value.filter((room) => isUnread(workspace.engine.reads.unread(room)));
+  void attempt(markAllRead(workspace, rooms));
 }
 
 function commands(workspace: Workspace): Entry[] {
@@ -271,7 +270,7 @@ function commands(workspace: Workspace): Entry[] {
       panel.value = { kind: "search" };
     }),
     ...(hasMessages ? [command("jump-to-date", jumpWords.value.title, () => openDialog("jump-to-date"))] : []),
-    command("mark-all-read", text.palette.markAllRead, () => markAllRead(workspace)),
+    command("mark-all-read", text.palette.markAllRead, () => markEverythingRead(workspace)),
     command("cluster", text.cluster.open, openClusterDetails, text.help.keys.cluster),
     command("notes", text.organise.notes, () => openDirect(workspace, workspace.user.id)),
     command("status", settingsWords.value.status.open, () => openDialog("status")),

@@ -24,7 +24,7 @@ export const ROOM_EVENTS_KEPT = 1_500;
 /** The minimum time between two `read` requests of a room: docs/protocol.md 2.2. */
 export const READ_INTERVAL_MS = 1_000;
 
-/** Unanswered `read` requests. Half of a socket's limit, so that "Mark all as read" leaves room for messages. */
+/** Unanswered `read` requests. Half of a socket's limit, so that markers from offline reading leave room for messages. */
 export const READS_IN_FLIGHT_MAX = 8;
 
 /** Unanswered requests of threads, above which further markers wait for the next interval. */

@@ -1,7 +1,7 @@
 // The threads of the signed-in user for the view: a component that reads them is rendered again when
 // they change. Loaded after the first screen.
 
-import { batch, computed, signal, untracked } from "@preact/signals";
+import { computed, signal, untracked } from "@preact/signals";
 
 import { browserClock } from "../clock/clock.ts";
 import { unread } from "../http/api.ts";
@@ -60,13 +60,6 @@ export class Threads {
   of(room: RoomId, root: Seq): ThreadUnread {
     this.subscribe();
     return this.markers.in(room).get(root) ?? UNKNOWN_THREAD;
-  }
-
-  markAllRead(): void {
-    batch(() => {
-      for (const room of new Set(this.unread.peek().map(({ room }) => room)))
-        this.markers.markAllRead(room.id, room.head);
-    });
   }
 
   private subscribe(): void {

@@ -28,8 +28,6 @@ interface RoomThreads {
   hasMore: boolean;
   states: Map<Seq, ThreadState>;
   readHere: Map<Seq, ReadHere>;
-  /** The user has marked all threads as read up to here, and some of them are still to be listed. */
-  readAllTo?: Seq | undefined;
   /** The last result, with the part of the log that it was computed from. */
   cached?: (ThreadCounts & { changes: unknown }) | undefined;
 }
@@ -108,18 +106,8 @@ export class ThreadMarkers {
     if (this.cancelInterval === undefined) this.flush();
   }
 
-  /** Marks the replies up to `seq` as read, also in the threads that the gateway has left out. */
-  markAllRead(room: RoomId, seq: Seq): void {
-    const known = this.rooms.get(room);
-    if (known === undefined) return;
-    known.readAllTo = known.hasMore ? seq : undefined;
-    for (const [thread, { unread }] of this.in(room)) if (unread > 0) this.markRead(room, thread, seq);
-  }
-
   /** Makes the replies after `seq` unread, and follows the thread. */
   markUnread(room: RoomId, thread: Seq, seq: Seq): Promise<unknown> {
-    const known = this.rooms.get(room);
-    if (known !== undefined) known.readAllTo = undefined;
     this.sendMarker(`${room}/${thread}`);
     return this.request({ t: "read_thread", room, thread, seq, unread: true });
   }
@@ -231,7 +219,6 @@ export class ThreadMarkers {
     if (known === undefined || head < known.countedHead) return;
     Object.assign(known, { countedHead: head, hasMore, cached: undefined });
     for (const state of threads) this.accept(state);
-    if (known.readAllTo !== undefined) this.markAllRead(id, known.readAllTo);
   }
 
   private changed(known: RoomThreads): void {

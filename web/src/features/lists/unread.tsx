@@ -1,7 +1,7 @@
 // The list "Unread": a card with the new messages of each room and followed thread. Showing a card reads
 // nothing, because it may leave messages out. Tests: tests/browser/messages/threads.test.mjs
 
-import { batch, untracked, useSignal } from "@preact/signals";
+import { untracked, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
 import { words } from "../../core/i18n/language.ts";
@@ -11,10 +11,12 @@ import { unreadRooms } from "../../core/store/overview.ts";
 import type { UnreadThread } from "../../core/store/threads.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { attempt } from "../../ui/attempt.ts";
 import { CheckIcon } from "../../ui/icons.tsx";
 import "./unread.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { List } from "./list.tsx";
+import { markAllRead } from "./mark-all-read.ts";
 import { UnreadRoomCard } from "./unread-room.tsx";
 import { UnreadThreadCard } from "./unread-thread.tsx";
 
@@ -40,11 +42,18 @@ export function Unread() {
   const shown = shownKeys.current.flatMap((key) => all.get(key) ?? []);
   // Until a gateway has confirmed the rooms of the last visit, their unread counts are unknown.
   const noUnread = workspace.rooms.value[0]?.isStale ? words.value.connection.notStored : text.lists.noUnread;
-  const markAllRead = () =>
-    batch(() => {
-      for (const { room, thread } of all.values()) if (thread === undefined) workspace.markRead(room);
-      workspace.threads.value?.markAllRead();
-    });
+  const isMarking = useSignal(false);
+  const markAll = async () => {
+    if (isMarking.value) return;
+    isMarking.value = true;
+    await attempt(
+      markAllRead(
+        workspace,
+        [...all.values()].map(({ room }) => room),
+      ),
+    );
+    isMarking.value = false;
+  };
   return (
     <List
       title={text.sidebar.unread}
@@ -56,7 +65,8 @@ export function Unread() {
             data-testid="mark-all-read"
             aria-label={text.lists.markAllRead}
             title={text.lists.markAllRead}
-            onClick={markAllRead}
+            aria-disabled={isMarking.value}
+            onClick={markAll}
           >
             <CheckIcon />
             {text.lists.markAllRead}

@@ -255,20 +255,6 @@ test("finds the threads that the gateway left out once others are read", async (
   assert.deepEqual(roots(), [2, 1]);
 });
 
-test("marks all threads as read, also those that the gateway left out, but no later reply", async () => {
-  const page = new Page();
-  page.model.listedMax = 1;
-  const [, , last = 0] = ROOTS.map((root) => page.reply(root, { mentions: [ME.id] }));
-  await page.load(100);
-  page.markers.markAllRead(ROOM, last);
-  page.reply(1);
-  await page.watch(10);
-  assert.deepEqual(
-    page.model.unread(ROOM).map(({ thread, unread }) => [thread, unread]),
-    [[1, 1]],
-  );
-});
-
 test("marks hundreds of threads as read with a bounded number of requests at a time", async () => {
   const page = new Page();
   page.model.listedMax = Infinity;
@@ -276,7 +262,7 @@ test("marks hundreds of threads as read with a bounded number of requests at a t
   const roots = page.device.cluster.events(ROOM).map(({ seq }) => seq);
   const last = Math.max(...roots.map((root) => page.reply(root, { mentions: [ME.id] })));
   await page.load(100);
-  page.markers.markAllRead(ROOM, last);
+  for (const root of roots) page.markers.markRead(ROOM, root, last);
   await page.clock.advance(1_900);
   assert.equal(page.model.unread(ROOM).length, roots.length - 1 - THREAD_REQUESTS_MAX);
   await page.watch(5);
