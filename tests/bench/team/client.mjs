@@ -82,7 +82,7 @@ export class Client {
   /**
    * Returns the response if it succeeds. With `persists`, it is repeated until then, or until `room` is closed.
    * Otherwise it is repeated once if the gateway is overloaded.
-   * @type {(path: string, options?: {persists?: boolean, room?: Room, parses?: boolean}) => Promise<import("./http.mjs").Response | undefined>}
+   * @type {(path: string, options?: {persists?: boolean, room?: Room, parses?: boolean, fallback?: string}) => Promise<import("./http.mjs").Response | undefined>}
    */
   async get(path, options) {
     this.loading += 1;
@@ -92,6 +92,9 @@ export class Client {
         if (this.isClosed) return undefined;
         this.ledger.period.bytes += response.bytes;
         if (response.status === 200) return response;
+        // COMPAT(1.1): delete `fallback`. A baseline of that release cannot list the newest replies.
+        if (response.status === 400 && options?.fallback)
+          return await this.get(options.fallback, { ...options, fallback: undefined });
         this.ledger.period.error(`${path.replace(/\?.*|\/\d+/g, "")} ${response.status}`);
         if (!options?.persists && (response.status !== 503 || attempt > 0)) break;
         await sleep(this.retryPause(attempt, response.retryMs));

@@ -165,11 +165,13 @@ export class User extends Client {
   }
 
   openThread() {
-    if (this.thread)
-      this.get(
-        `/rooms/${this.open.id}/messages/${this.thread}/replies?after=0&limit=200&min_slot=${this.slot}`,
-        { persists: true, room: this.open },
-      );
+    if (!this.thread) return;
+    const path = `/rooms/${this.open.id}/messages/${this.thread}/replies?limit=200&min_slot=${this.slot}`;
+    this.get(`${path}&before=${Number.MAX_SAFE_INTEGER}`, {
+      persists: true,
+      room: this.open,
+      fallback: `${path}&after=0`,
+    });
   }
 
   markThreadRead() {

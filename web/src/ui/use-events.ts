@@ -4,11 +4,11 @@ import { useEffect } from "preact/hooks";
 import type { RoomEvent } from "../core/protocol/event.ts";
 
 /** Loads events, and loads them again whenever `version` changes. */
-export function useEvents(
-  load: () => Promise<readonly RoomEvent[]>,
+export function useEvents<Events = readonly RoomEvent[]>(
+  load: () => Promise<Events>,
   version: unknown,
-): { events: readonly RoomEvent[] | undefined; has_failed: boolean } {
-  const events = useSignal<readonly RoomEvent[] | undefined>(undefined);
+): { events: Events | undefined; has_failed: boolean } {
+  const events = useSignal<Events | undefined>(undefined);
   const has_failed = useSignal(false);
   useEffect(() => {
     let is_current = true;

@@ -146,8 +146,11 @@ export const history: History = {
   page(room: RoomId, position, limit, min_slot) {
     const [side, seq] =
       "after" in position ? ["after", position.after] : ["before", position.before];
-    return get<Page>(
-      `api/v1/rooms/${room}/events?${side}=${seq}&limit=${limit}&min_slot=${min_slot}`,
+    const path = `api/v1/rooms/${room}/events?${side}=${seq}&limit=${limit}&min_slot=${min_slot}`;
+    if (!position.skipReplies) return get<Page>(path);
+    // COMPAT(1.1): delete the `catch`. Its gateways reject `skip_replies`.
+    return get<Page>(`${path}&skip_replies=true`).catch((error: RequestFailed) =>
+      error.code === "bad_request" ? get<Page>(path) : Promise.reject(error),
     );
   },
 };
@@ -157,14 +160,15 @@ export async function unread(min_slot: number): Promise<Joined[]> {
   return (await get<UnreadAnswer>(`api/v1/unread?min_slot=${min_slot}`)).rooms;
 }
 
-/** The replies to the message `of` that follow `after`, ascending. */
+/** The replies to the message `of` that are nearest to `seq` on that side, ascending. */
 export function replies(
   room: RoomId,
   of: Seq,
-  after: Seq,
+  side: "before" | "after",
+  seq: Seq,
   min_slot: number,
 ): Promise<MessagesAnswer> {
-  const query = `after=${after}&limit=200&min_slot=${min_slot}`;
+  const query = `${side}=${seq}&limit=200&min_slot=${min_slot}`;
   return get(`api/v1/rooms/${room}/messages/${of}/replies?${query}`);
 }
 

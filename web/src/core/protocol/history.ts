@@ -3,7 +3,8 @@
 import type { ErrorCode, ErrorReason, EventsAnswer } from "../../generated/api.ts";
 import type { RoomId, Seq } from "./event.ts";
 
-export type PagePosition = { after: Seq } | { before: Seq };
+/** With `skipReplies`, the page leaves out replies that appear only in their threads, except at its ends. */
+export type PagePosition = ({ after: Seq } | { before: Seq }) & { skipReplies?: boolean };
 
 export type Page = EventsAnswer;
 

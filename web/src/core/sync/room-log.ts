@@ -8,7 +8,8 @@ import type { RoomEvent, Seq } from "../protocol/event.ts";
 
 export type Piece =
   | { kind: "loaded"; from: Seq; to: Seq; events: readonly RoomEvent[] }
-  | { kind: "gap"; from: Seq; to: Seq };
+  /** `onlyReplies`: all its events are replies that appear only in their threads, so the room lacks nothing. */
+  | { kind: "gap"; from: Seq; to: Seq; onlyReplies?: true };
 
 /** `ahead`: earlier events are missing. */
 export type AppendResult = "appended" | "known" | "ahead";
@@ -49,13 +50,13 @@ export class RoomLog {
     const from = this.last + 1;
     if (to < from) return;
     const end = this.list.at(-1);
-    if (end?.kind === "gap") this.list[this.list.length - 1] = { ...end, to };
+    if (end?.kind === "gap") this.list[this.list.length - 1] = { kind: "gap", from: end.from, to };
     else this.list.push({ kind: "gap", from, to });
   }
 
   /**
-   * Fills gaps with consecutive events and returns the new ones. Ignores events that are loaded
-   * already, and those after `last`, which must be appended.
+   * Fills gaps with the events of a page and returns the new ones. Ignores events that are loaded
+   * already, and those after `last`, which must be appended. Skipped replies stay a gap.
    */
   fill(run: readonly RoomEvent[]): RoomEvent[] {
     const added: RoomEvent[] = [];
@@ -64,7 +65,7 @@ export class RoomLog {
         if (piece.kind === "loaded") return [piece];
         const inside = run.filter((event) => event.seq >= piece.from && event.seq <= piece.to);
         added.push(...inside);
-        return split(piece, inside);
+        return split(piece, inside, run);
       }),
     );
     this.loaded += added.length;
@@ -115,14 +116,33 @@ export function isRun(
   return events.every((event, index) => event.seq === first.seq + index);
 }
 
-function split(gap: Piece, events: readonly RoomEvent[]): Piece[] {
-  const first = events[0];
-  const last = events.at(-1);
-  if (first === undefined || last === undefined) return [gap];
+/** Whether the events ascend, as in a page without replies. */
+export function isAscending(events: readonly RoomEvent[]): boolean {
+  return events.every((event, index) => event.seq > (events[index - 1]?.seq ?? 0));
+}
+
+/** Whether the piece may hide something that the room shows or counts as unread. */
+export function isMissing(piece: Piece): boolean {
+  return piece.kind === "gap" && !piece.onlyReplies;
+}
+
+function split(gap: Piece, inside: readonly RoomEvent[], page: readonly RoomEvent[]): Piece[] {
   const pieces: Piece[] = [];
-  if (first.seq > gap.from) pieces.push({ kind: "gap", from: gap.from, to: first.seq - 1 });
-  pieces.push({ kind: "loaded", from: first.seq, to: last.seq, events });
-  if (last.seq < gap.to) pieces.push({ kind: "gap", from: last.seq + 1, to: gap.to });
+  let from = gap.from;
+  const addGap = (to: Seq) => {
+    const isSkipped = from > (page[0]?.seq ?? from) && to < (page.at(-1)?.seq ?? to);
+    if (from <= to) pieces.push({ ...gap, from, to, ...(isSkipped && { onlyReplies: true }) });
+  };
+  let run: RoomEvent[] = [];
+  for (const [index, event] of inside.entries()) {
+    run.push(event);
+    if (inside[index + 1]?.seq === event.seq + 1) continue;
+    addGap(event.seq - run.length);
+    pieces.push({ kind: "loaded", from: event.seq - run.length + 1, to: event.seq, events: run });
+    from = event.seq + 1;
+    run = [];
+  }
+  addGap(gap.to);
   return pieces;
 }
 
@@ -138,7 +158,7 @@ function merged(pieces: readonly Piece[]): Piece[] {
         events: [...before.events, ...piece.events],
       };
     } else if (before?.kind === "gap" && piece.kind === "gap") {
-      result[result.length - 1] = { ...before, to: piece.to };
+      result[result.length - 1] = { kind: "gap", from: before.from, to: piece.to };
     } else {
       result.push(piece);
     }

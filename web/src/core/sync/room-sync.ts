@@ -20,7 +20,7 @@ import {
   SCROLL_PAGE_EVENTS,
 } from "../protocol/limits.ts";
 import type { PollTally, RoomCopy, ThreadCopy } from "./device-history.ts";
-import { isRun, RoomLog } from "./room-log.ts";
+import { isAscending, isRun, RoomLog } from "./room-log.ts";
 
 export interface RoomSyncOptions {
   clock: Clock;
@@ -203,8 +203,8 @@ export class RoomSync {
     try {
       const position = side === "before" ? { before: gap.to + 1 } : { after: gap.from - 1 };
       const limit = Math.min(SCROLL_PAGE_EVENTS, gap.to - gap.from + 1);
-      const page = await this.options.page(position, limit);
-      this.fill(page);
+      const skipReplies = limit === SCROLL_PAGE_EVENTS && this.isInLongThread(position);
+      this.fill(await this.options.page({ ...position, ...(skipReplies && { skipReplies }) }, limit), skipReplies);
     } finally {
       this.filling.delete(key);
       this.options.changed(this);
@@ -243,8 +243,20 @@ export class RoomSync {
     }
   }
 
-  private fill({ events }: Page): void {
-    if (isRun(events)) for (const event of this.log.fill(events)) this.added(event, true);
+  /**
+   * Whether nearly all loaded events next to a page are replies. Elsewhere a page includes its replies, because the
+   * room shows who wrote them and when.
+   */
+  private isInLongThread(position: PagePosition): boolean {
+    const near = Array.from({ length: REPLAY_EVENTS_AFTER_GAP }, (_, distance) =>
+      this.log.find("after" in position ? position.after - distance : position.before + distance),
+    ).filter((event) => event !== undefined);
+    return near.filter((event) => event.kind === "message" && event.thread_only).length > 0.8 * near.length;
+  }
+
+  private fill({ events }: Page, skipsReplies = false): void {
+    if (!(skipsReplies ? isAscending : isRun)(events)) return;
+    for (const event of this.log.fill(events)) this.added(event, true);
   }
 
   private added(event: RoomEvent, isHistory = false): void {

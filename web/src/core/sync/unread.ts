@@ -7,7 +7,7 @@ import type { NotificationLevel } from "../../generated/api.ts";
 import { type Changes, changesOf, currentMessage, EXPIRIES } from "./current-message.ts";
 import { type MessageEvent, type RoomEvent, type Seq, threadOf } from "../protocol/event.ts";
 import { READ_INTERVAL_MS } from "../protocol/limits.ts";
-import type { Piece, RoomLog } from "./room-log.ts";
+import { isMissing, type Piece, type RoomLog } from "./room-log.ts";
 
 /** Counts stop here, as in the gateway; the page shows "99+". */
 export const UNREAD_MAX = 100;
@@ -59,7 +59,12 @@ export function firstUnreadAfter(
   const changes = changesOf(log.pieces);
   for (let seq = read + 1; ; seq += 1) {
     const event = log.find(seq);
-    if (event === undefined) return seq;
+    if (event === undefined) {
+      const gap = log.pieces.find(({ to }) => to >= seq);
+      if (gap === undefined || isMissing(gap)) return seq;
+      seq = gap.to;
+      continue;
+    }
     if (event.kind !== "message" || !countsAsUnread(event, ownId) || wasSeen?.(event)) continue;
     if (!currentMessage(event, changes).deleted) return seq;
   }

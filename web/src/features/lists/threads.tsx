@@ -85,7 +85,7 @@ function NewReplies({ room, root, read }: { room: RoomSync; root: Seq; read: Seq
   // Loaded once, so that the replies do not blink while the marker moves through the open thread.
   const after = useRef(read);
   after.current = Math.min(after.current, read);
-  const { replies, isLoaded } = useReplies(room, root, after.current);
+  const { replies, isLoaded } = useReplies(room, root, { after: after.current });
   const { first, mentions } = excerptOf({
     messages: replies.filter((reply) => reply.thread_only && reply.seq > read),
     changes: changesOf(room.log.pieces),

@@ -3,7 +3,7 @@
 import type { UserId } from "../../generated/api.ts";
 import { type Changes, changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
-import type { Piece } from "../../core/sync/room-log.ts";
+import { isMissing, type Piece } from "../../core/sync/room-log.ts";
 import { isAnswered, ROOM_MENTION } from "../../core/sync/unread.ts";
 
 export interface Excerpt {
@@ -52,7 +52,7 @@ export function afterMarker(
   read: Seq,
 ): Pick<ExcerptQuery, "messages" | "changes" | "missing"> {
   const later = pieces.filter(({ to }) => to > read);
-  const gap = later.find(({ kind }) => kind === "gap");
+  const gap = later.find(isMissing);
   const messages = later
     .flatMap((piece) => (piece.kind === "loaded" ? piece.events : []))
     .filter(

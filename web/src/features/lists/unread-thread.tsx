@@ -22,7 +22,7 @@ export function UnreadThreadCard({ thread }: { thread: UnreadThread }) {
   const { room, root, read, unread, mentions } = thread;
   const workspace = useWorkspace();
   const limit = useSignal(MESSAGES_FIRST);
-  const { replies, isLoaded, hasFailed, retry } = useReplies(room, root, read);
+  const { replies, isLoaded, hasFailed, retry } = useReplies(room, root, { after: read });
   // The room's card has the replies that are read by the room's marker.
   const messages = isLoaded ? replies.filter((reply) => reply.thread_only && reply.seq > read) : [];
   const changes = changesOf(room.log.pieces);

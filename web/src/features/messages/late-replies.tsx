@@ -29,15 +29,20 @@ export function LateReplies({ room, row, read }: LateRepliesProps) {
     .map((reply) => currentMessage(reply, changesOf(room.log.pieces)))
     .filter(({ deleted }) => !deleted);
   const mentions = unread.filter((reply) => reply.mentions.includes(ownId)).length;
+  // If replies were skipped, the row has only some of them, so it gives the numbers of the whole thread.
+  const last = events.at(-1)?.seq ?? 0;
+  const hasSkipped = room.log.pieces.some((piece) => piece.kind === "gap" && piece.onlyReplies && piece.from > of && piece.to < last);
+  const original = hasSkipped ? room.log.find(of) : undefined;
+  const total = original?.kind === "message" ? currentMessage(original, changesOf(room.log.pieces)).replies : undefined;
   return (
     <div class="late-replies" data-anchor data-testid="late-replies" data-seq={events[0]?.seq}>
       <ThreadStrip
         room={room.id}
         seq={of}
-        count={events.length}
+        count={total ?? events.length}
         replies={events}
         read={read}
-        news={{ unread: unread.length, mentions }}
+        {...(total === undefined && { news: { unread: unread.length, mentions } })}
       >
         <Quote room={room} of={of} />
       </ThreadStrip>

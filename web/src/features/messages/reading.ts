@@ -5,6 +5,7 @@ import { useRef } from "preact/hooks";
 
 import { hasOnlyMovements } from "../../core/store/room-members.ts";
 import type { Seq } from "../../core/protocol/event.ts";
+import { isMissing } from "../../core/sync/room-log.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { firstUnreadAfter } from "../../core/sync/unread.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -81,7 +82,7 @@ export function useReading({ room, scroller, arrival, isAtEnd, returned }: Readi
       const first = firstUnread();
       if (isHeld() || first === undefined || first > rows.last) return;
       // The rows on the screen may surround messages that could not be loaded.
-      const gap = room.log.pieces.find(({ kind, to }) => kind === "gap" && to >= Math.max(first, rows.first));
+      const gap = room.log.pieces.find((piece) => isMissing(piece) && piece.to >= Math.max(first, rows.first));
       workspace.engine.reads.markRead(room.id, Math.min(rows.last, (gap?.from ?? Infinity) - 1));
     },
   });

@@ -47,7 +47,7 @@ export const items = perLog((pieces): readonly Item[] => {
   const changes = changesOf(pieces);
   for (const piece of pieces) {
     if (piece.kind === "gap") {
-      result.push(piece);
+      if (!piece.onlyReplies) result.push(piece);
       continue;
     }
     for (const event of piece.events) {

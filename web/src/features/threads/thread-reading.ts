@@ -17,7 +17,7 @@ import { type SeenRows, useRowsSeen } from "../messages/rows-seen.ts";
 interface ThreadReadingOptions {
   room: RoomSync;
   root: Seq;
-  /** Undefined until all are loaded. */
+  /** The newest replies, with all unread ones. Undefined until they are loaded. */
   replies: readonly MessageEvent[] | undefined;
   scroller: RefObject<HTMLElement | null>;
   /** Changes with each jump of the list. Undefined until it has arrived. */

@@ -1,7 +1,7 @@
 // The thread of a message in the side panel: the same messages as in the room, with the same actions.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 
 import { mayPost } from "../../core/store/room-controls.ts";
 import { words } from "../../core/i18n/language.ts";
@@ -9,14 +9,16 @@ import { panelWords } from "../../core/i18n/panels/words.ts";
 import { reused, type Row, timeline } from "../messages/timeline.ts";
 import { type Panel, panel } from "../../ui/navigation/view-state.ts";
 import { changesOf, currentMessage, isBulk } from "../../core/sync/current-message.ts";
-import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
+import type { RoomEvent, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { Composer } from "../composer/composer.tsx";
 import { dayOf } from "../../ui/dates.ts";
 import { DownIcon } from "../../ui/icons.tsx";
+import { useViewport } from "../messages/history/use-viewport.ts";
 import { MessageDialogs, openMenu } from "../messages/message-dialogs.tsx";
 import { useRowFocus } from "../messages/row-focus.ts";
 import { RowView } from "../messages/row-view.tsx";
+import { hasEarlier, type Item, within } from "../messages/row-window.ts";
 import { markUnread } from "../messages/mark-unread.ts";
 import { SkippedUnread } from "../messages/skipped-unread.tsx";
 import { JoinBar } from "../public-rooms/join-bar.tsx";
@@ -35,20 +37,38 @@ interface ThreadProps {
 export function Thread({ room, shown }: ThreadProps) {
   const workspace = useWorkspace();
   const root = shown.seq;
-  const { first, replies, isLoaded, hasFailed } = useReplies(room, root);
+  const state = workspace.threads.value?.of(room.id, root);
+  const needed = Math.min(shown.reply ?? Infinity, state?.unread ? state.read + 1 : Infinity);
+  const scrolledTo = useSignal(Infinity);
+  const { first, replies, isLoaded, unloadedTo, hasFailed } = useReplies(room, root, {
+    from: Math.min(needed, scrolledTo.value),
+  });
+  const all = useMemo(() => {
+    const rows = replies.map((event): Item => ({ kind: "event", event }));
+    // A window that includes the gap grows into the replies that fill it.
+    const to = isLoaded ? unloadedTo : (replies[0]?.seq ?? root + 2) - 1;
+    return to === undefined ? rows : [{ kind: "gap", from: root, to } as const, ...rows];
+  }, [replies, isLoaded, unloadedTo, root]);
+  const viewport = useViewport(room, undefined, all);
+  const { scroller: list, toLatest } = viewport;
+  const rowWindow = viewport.window.fit(all);
+  const isAtTop = rowWindow === undefined || !hasEarlier(all, rowWindow);
+  useEffect(() => {
+    if (isAtTop && unloadedTo !== undefined) scrolledTo.value = unloadedTo;
+  }, [isAtTop, unloadedTo]);
   const changes = changesOf(room.log.pieces);
   const known = new Map(replies.map((reply) => [reply.seq, reply]));
   const unsent = workspace.outbox.value.filter(
     ({ stored, seq }) =>
       stored.room === room.id && stored.reply_to === root && !known.has(seq ?? 0),
   );
-  const rowsOf = (messages: readonly MessageEvent[], pending: typeof unsent, read?: Seq) =>
+  const rowsOf = (items: readonly Item[], pending: typeof unsent, read?: Seq) =>
     timeline({
-      items: messages.map((event) => ({ kind: "event", event })),
+      items,
       pending,
       own_id: workspace.user.id,
       read,
-      isNew: (event, ownId) => event.author.id !== ownId && !isBulk(event),
+      isNew,
       dayOf,
     });
 
@@ -59,9 +79,15 @@ export function Thread({ room, shown }: ThreadProps) {
     if (parent !== undefined) panel.value = { ...shown, seq: parent, reply: root };
   }, [parent]);
 
-  const list = useRef<HTMLDivElement>(null);
-  const scroll = useThreadScroll({ scroller: list, target: shown, isLoaded });
-  const { isAtEnd, toLatest } = scroll;
+  const hasNeeded = isLoaded && needed > (unloadedTo ?? 0);
+  const scroll = useThreadScroll({
+    viewport,
+    target: shown,
+    isLoaded: hasNeeded,
+    firstNew: (): Seq | undefined =>
+      replies.find((reply) => reply.seq > (reading.line ?? Infinity) && isNew(reply, workspace.user.id))?.seq,
+  });
+  const { isAtEnd } = scroll;
   const reading = useThreadReading({
     room,
     root,
@@ -71,7 +97,6 @@ export function Thread({ room, shown }: ThreadProps) {
     isAtEnd: scroll.isAtEndNow,
     returned: scroll.toNews,
   });
-  const state = workspace.threads.value?.of(room.id, root);
   const alsoInRoom = useSignal(false);
   /** The last reply when the thread was loaded, or when the reader was last at its end. */
   const caughtUp = useRef<Seq | undefined>(undefined);
@@ -85,9 +110,13 @@ export function Thread({ room, shown }: ThreadProps) {
 
   const { focused, active, listeners } = useRowFocus((row) => openMenu(room, row));
   const rows_before = useRef<readonly Row[]>([]);
+  const showsFirst = isAtTop && unloadedTo === undefined;
+  const inWindow = rowWindow === undefined ? [] : within(all, rowWindow).filter(({ kind }) => kind !== "gap");
+  const { hasLastRow } = viewport.window;
   // The first message has a day line of its own, which also stands for the replies of that day.
-  const reply_rows = reused(rowsOf(replies, unsent, reading.line), rows_before.current).filter(
-    (row, index) => index > 0 || row.kind !== "day" || first === undefined || dayOf(row.ts) !== dayOf(first.ts),
+  const firstDay = showsFirst && first !== undefined ? dayOf(first.ts) : undefined;
+  const reply_rows = reused(rowsOf(inWindow, hasLastRow ? unsent : [], reading.line), rows_before.current).filter(
+    (row, index) => index > 0 || row.kind !== "day" || dayOf(row.ts) !== firstDay,
   );
   rows_before.current = reply_rows;
   const last_key = reply_rows.at(-1)?.key;
@@ -111,7 +140,7 @@ export function Thread({ room, shown }: ThreadProps) {
         current={current?.replies ? { ...current, replies: 0 } : current}
         read={Infinity}
         today={today}
-        isLastOwn={row.key === lastOwn}
+        isLastOwn={hasLastRow && row.key === lastOwn}
         isTabStop={row.key === tabStop}
         isActive={row.key === active.value}
         isTarget={event !== undefined && event.seq === shown.reply}
@@ -122,7 +151,7 @@ export function Thread({ room, shown }: ThreadProps) {
   const text = panelWords.value.thread;
   const note = () => {
     if (isMissing) return words.value.panel.notThere;
-    if (isLoaded) return words.value.actions.replies(remaining.length);
+    if (isLoaded && showsFirst) return words.value.actions.replies(remaining.length);
     const { outdated, notStored } = words.value.connection;
     if (workspace.status.value.kind !== "ready" && workspace.is_loaded.value) return first ? outdated : notStored;
     return hasFailed ? words.value.errors.internal : words.value.loading;
@@ -133,8 +162,8 @@ export function Thread({ room, shown }: ThreadProps) {
         <div ref={list} class="panel-list thread" tabIndex={0} data-testid="thread" {...listeners}>
           {/* One element, whose growth scroll.ts observes. */}
           <div>
-            {first?.kind === "message" && rowsOf([first], []).map(show)}
-            <p class="panel-note">{note()}</p>
+            {showsFirst && first?.kind === "message" && rowsOf([{ kind: "event", event: first }], []).map(show)}
+            {isAtTop && <p class="panel-note">{note()}</p>}
             {reply_rows.map(show)}
           </div>
         </div>
@@ -180,4 +209,8 @@ export function Thread({ room, shown }: ThreadProps) {
       )}
     </>
   );
+}
+
+function isNew(event: RoomEvent, ownId: number): boolean {
+  return event.author.id !== ownId && !isBulk(event);
 }

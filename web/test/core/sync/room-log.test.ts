@@ -7,7 +7,7 @@ import test from "node:test";
 import fc from "fast-check";
 
 import type { RoomEvent } from "../../../src/core/protocol/event.ts";
-import { isRun, RoomLog } from "../../../src/core/sync/room-log.ts";
+import { isAscending, isMissing, isRun, RoomLog } from "../../../src/core/sync/room-log.ts";
 
 function event(seq: number, body = `m${seq}`): RoomEvent {
   const author = { id: 1, name: "Ada" };
@@ -32,6 +32,24 @@ test("appends only the event that follows the last one", () => {
   assert.equal(log.append(event(3)), "ahead");
   assert.equal(log.append(event(2)), "appended");
   assert.equal(outline(log), "1-2");
+});
+
+test("keeps skipped replies as a gap that hides no message, until it joins another gap", () => {
+  const log = new RoomLog();
+  const missing = () => log.pieces.filter(isMissing).map(({ from, to }) => `${from}-${to}`);
+  log.appendGap(100);
+  log.fill([...run(10, 11), event(50), event(90)]);
+  assert.equal(outline(log), "?1-9 10-11 ?12-49 50-50 ?51-89 90-90 ?91-100");
+  assert.deepEqual(missing(), ["1-9", "91-100"]);
+  log.fill(run(20, 30));
+  assert.equal(log.find(25)?.seq, 25);
+  assert.deepEqual(missing(), ["1-9", "91-100"]);
+  log.trimOldest(2);
+  assert.deepEqual(missing(), ["1-49", "91-100"]);
+  log.fill([event(95), event(120)]);
+  log.appendGap(200);
+  assert.deepEqual(missing(), ["1-49", "91-94", "96-200"]);
+  assert.equal(isAscending([event(2), event(2)]), false);
 });
 
 test("appends gaps without a hole or an overlap", () => {

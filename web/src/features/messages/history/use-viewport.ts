@@ -5,7 +5,7 @@ import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 
 import type { Seq } from "../../../core/protocol/event.ts";
 import type { RoomSync } from "../../../core/sync/room-sync.ts";
-import { around, hasEarlier, items, type RowWindow } from "../row-window.ts";
+import { around, hasEarlier, type Item, items, type RowWindow } from "../row-window.ts";
 import { isNearEnd, isNearStart, type Scroll, useScroll } from "../scroll.ts";
 import { MovingWindow } from "./moving-window.ts";
 
@@ -22,8 +22,16 @@ export interface Viewport extends Scroll {
   arrival(): number | undefined;
 }
 
-/** Without `start`, the list begins at the end of the room. */
-export function useViewport(room: RoomSync, start: RowWindow | undefined): Viewport {
+/** Without `start`, the list begins at its end. With `thread`, it has those rows instead of the room's. */
+export function useViewport(
+  room: RoomSync,
+  start: RowWindow | undefined,
+  thread?: readonly Item[],
+): Viewport {
+  const allRows = () => thread ?? items(room.log.pieces);
+  const setScrolledUp = (isScrolledUp: boolean) => {
+    if (thread === undefined) room.is_scrolled_up = isScrolledUp;
+  };
   const scroller = useRef<HTMLDivElement>(null);
   const window = useMemo(() => new MovingWindow(start), []);
   const jumps = useRef<{ completed: number; pending?: ScrollTo | undefined }>({ completed: 0 }).current;
@@ -34,10 +42,10 @@ export function useViewport(room: RoomSync, start: RowWindow | undefined): Viewp
     isFollowing: window.isFollowing,
     scrolled: (list) => {
       if (window.current === undefined) return;
-      const all = items(room.log.pieces);
+      const all = allRows();
       if (isNearStart(list) && hasEarlier(all, window.current)) window.extend(all, "up");
       else if (isNearEnd(list) && !window.hasLastRow) window.extend(all, "down");
-      room.is_scrolled_up = !window.isAtEnd;
+      setScrolledUp(!window.isAtEnd);
     },
   });
 
@@ -49,12 +57,7 @@ export function useViewport(room: RoomSync, start: RowWindow | undefined): Viewp
     scrollTo(scroller.current);
     scroll.keepPosition();
   });
-  useLayoutEffect(
-    () => () => {
-      room.is_scrolled_up = false;
-    },
-    [],
-  );
+  useLayoutEffect(() => () => setScrolledUp(false), []);
 
   return {
     ...scroll,
@@ -62,12 +65,12 @@ export function useViewport(room: RoomSync, start: RowWindow | undefined): Viewp
     scroller,
     window,
     jump: (seq, scrollTo) => {
-      room.is_scrolled_up = true;
+      setScrolledUp(true);
       jumps.pending = scrollTo;
-      window.moveTo(around(items(room.log.pieces), seq));
+      window.moveTo(around(allRows(), seq));
     },
     toLatest: () => {
-      room.is_scrolled_up = false;
+      setScrolledUp(false);
       window.moveToEnd();
     },
     arrival: () => (jumps.pending === undefined ? jumps.completed : undefined),
