@@ -20,7 +20,7 @@ try {
   const { page } = ann;
   page.setDefaultTimeout(PATIENCE_MS);
   const writer = await writerFor(cluster, ann);
-  const leave = () => page.goto(`${cluster.url}/api/v1/me`);
+  const leave = () => page.goto(`${cluster.url}/licences.txt`);
   await leave();
   const { room, root } = await writer.longThread();
   await api(ann, "POST", `/rooms/${room}/read`, { seq: root + REPLIES });

@@ -37,7 +37,7 @@ async function visit(hash) {
 
 before(async () => {
   writer = await writerFor(cluster, ann);
-  await ann.page.goto(`${cluster.url}/api/v1/me`);
+  await ann.page.goto(`${cluster.url}/licences.txt`);
   ann.page.on("request", (request) => requests.push(request.url()));
   ({ room, root } = await writer.longThread());
 });
@@ -100,7 +100,7 @@ test("opens a long thread at its first unread reply, and reads only what is on t
 });
 
 test("marks hundreds of rooms and their threads as read with one request, and says so only afterwards", async () => {
-  await ann.page.goto(`${cluster.url}/api/v1/me`);
+  await ann.page.goto(`${cluster.url}/licences.txt`);
   await writer.unreadRooms();
   const laptop = await Person.signIn(browser, cluster, "ann", PASSWORD);
   users.push(laptop);

@@ -209,7 +209,7 @@ fn cluster_event(event: v1::Notice) -> Option<ClusterEvent> {
     })
 }
 
-pub(crate) fn events(page: v1::GetHistoryResponse) -> EventsAnswer {
+pub fn events(page: v1::GetHistoryResponse) -> EventsAnswer {
     let head = Seq(page.head);
     let events = page.events.into_iter().map(event).collect();
     let slot = Slot(page.applied);

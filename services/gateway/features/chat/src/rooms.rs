@@ -178,12 +178,7 @@ async fn events(
         skip_replies: query.skip_replies,
     };
     let reads = &replicas.reads;
-    let found = reads.query_at(query.min_slot, request).await?;
-    let found = EventsAnswer {
-        events: found.events.into_iter().map(convert::event).collect(),
-        head: Seq(found.head),
-        slot: Slot(found.applied),
-    };
+    let found = convert::events(reads.query_at(query.min_slot, request).await?);
     if let Some(after) = query.after.filter(|after| *after > found.head) {
         // The replica may only be lagging. If the leader lacks the event too, the client has seen a
         // history that a restore has undone, and would skip new events until the room catches up.
