@@ -1269,7 +1269,7 @@ export interface components {
         Event: components["schemas"]["MessageEvent"] | components["schemas"]["EditedEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["ReactionAddedEvent"] | components["schemas"]["ReactionRemovedEvent"] | components["schemas"]["PinnedEvent"] | components["schemas"]["UnpinnedEvent"] | components["schemas"]["CreatedEvent"] | components["schemas"]["JoinedEvent"] | components["schemas"]["LeftEvent"] | components["schemas"]["AddedEvent"] | components["schemas"]["RemovedEvent"] | components["schemas"]["RenamedEvent"] | components["schemas"]["TopicEvent"] | components["schemas"]["ControlsEvent"] | components["schemas"]["ManagersEvent"] | components["schemas"]["MadePrivateEvent"] | components["schemas"]["ArchivedEvent"] | components["schemas"]["RestoredEvent"] | components["schemas"]["NoticeEvent"];
         /** @description Response to `GET /api/v1/rooms/{room}/events`. */
         EventsAnswer: {
-            /** @description Sorted by ascending `seq`, without gaps. */
+            /** @description Sorted by ascending `seq`, without gaps unless the request has `skip_replies`. */
             events: components["schemas"]["Event"][];
             /** @description The highest `seq` of the room. */
             head: components["schemas"]["Seq"];
@@ -2184,6 +2184,13 @@ export interface components {
             seq: number;
             /** @description Marks everything after `seq` as unread: the marker moves back. */
             unread?: boolean;
+        };
+        /** @description Request body for `POST /api/v1/unread/read`. It has no `cid`, because a repeated request has no further effect. */
+        MarkRoomsRead: {
+            /** @description Up to 1,000 rooms, each with the last event to mark as read. Rooms that you are not in are skipped. */
+            rooms: {
+                [key: string]: number;
+            };
         };
         /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/read`. */
         MarkThreadRead: {
@@ -4657,6 +4664,7 @@ export type MakeRoomPrivate = components["schemas"]["MakeRoomPrivate"];
 export type ManagersEvent = components["schemas"]["ManagersEvent"];
 export type ManifestReport = components["schemas"]["ManifestReport"];
 export type MarkRoomRead = components["schemas"]["MarkRoomRead"];
+export type MarkRoomsRead = components["schemas"]["MarkRoomsRead"];
 export type MarkThreadRead = components["schemas"]["MarkThreadRead"];
 export type Me = components["schemas"]["Me"];
 export type MeAnswer = components["schemas"]["MeAnswer"];

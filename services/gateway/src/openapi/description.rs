@@ -316,7 +316,7 @@ fn limits_access_tokens_to_their_scope() {
                 false if begins("/rooms /direct-rooms /files/ /uploads /reminders /later/") => {
                     "write"
                 }
-                false if begins("/apps/ /views/") => "write",
+                false if begins("/apps/ /views/ /unread/") => "write",
                 _ => "all",
             };
             match operation.get(TOKEN_SCOPE) {
