@@ -74,12 +74,7 @@ export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
             {id === FIRST_ROOM ? (
               <span class="chip">#{name}</span>
             ) : (
-              <button
-                type="button"
-                class="chip"
-                aria-label={text.remove(name)}
-                onClick={() => save(id)}
-              >
+              <button type="button" class="chip" aria-label={text.remove(name)} onClick={() => save(id)}>
                 #{name} ×
               </button>
             )}

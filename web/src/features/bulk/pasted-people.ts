@@ -64,28 +64,19 @@ export class Directory<Person extends Named> {
       .split(/[\r\n\u2028]/)
       .filter((line) => line.trim() !== "")
       .map((line) => ({ line, cells: cellsOf(line) }));
-    // Titles and headings may surround the records of a CSV file, so two lines of one shape are enough.
-    const shapes = new Map<string, number>();
-    for (const { cells } of lines) shapes.set(shapeOf(cells), (shapes.get(shapeOf(cells)) ?? 0) + 1);
-    const rows = lines.map(({ line, cells }) => {
-      const shape = shapeOf(cells);
-      const isCsv = shape.includes("@") && shape.includes("-") && (shapes.get(shape) ?? 0) > 1;
-      const isTabbed = line.includes("\t");
-      const isRecord = isCsv || (isTabbed && (lines.length > 1 || addressesIn(cells).length === 1));
-      return { line, isTabbed, columns: this.readLine(line, cells, isRecord) };
-    });
-    const peopleColumn = rows
-      .map(({ isTabbed, columns }) => (isTabbed ? columns.findIndex((column) => column.some(isKnown)) : -1))
-      .reduce((first, index) => (index < 0 ? first : Math.min(first, index)), Infinity);
+    // Titles may surround the rows of a CSV file, so two lines of one width are enough.
+    const widths = new Map<number, number>();
+    for (const { line, cells } of lines)
+      if (!line.includes("\t") && !this.byName.has(foldName(line)))
+        widths.set(cells.length, (widths.get(cells.length) ?? 0) + 1);
 
     const found = new Map<number | string, Entry<Person>>();
-    for (const { line, isTabbed, columns } of rows) {
-      let entries = columns.flat();
-      // A row of a spreadsheet is about one person. Its other columns may name a manager or a department.
-      if (isTabbed && rows.length > 1 && columns.length > 1)
-        entries = entries.some(isKnown)
-          ? columns.flatMap((column, index) => (index === peopleColumn ? column : asQuestions(column)))
-          : [{ text: tidy(line), candidates: [] }];
+    for (const { line, cells } of lines) {
+      const isRow = line.includes("\t")
+        ? lines.length > 1 || addressesIn(cells).length === 1
+        : (widths.get(cells.length) ?? 0) > 1;
+      const columns = this.readLine(line, cells);
+      const entries = isRow ? this.readRow(columns, addressesIn(cells)[0]) : columns.flat();
       for (const entry of entries) {
         const key = entry.person?.id ?? foldName(entry.text);
         if (!found.has(key)) found.set(key, entry);
@@ -94,16 +85,28 @@ export class Directory<Person extends Named> {
     return [...found.values()];
   }
 
-  /** The entries in each column. `isRecord`: a line is about the person with its first email address. */
-  private readLine(line: string, cells: readonly Cell[], isRecord: boolean): Entry<Person>[][] {
-    if (this.byName.has(foldName(line))) return [[this.readName(tidy(line))]];
-    const [address, ...others] = addressesIn(cells);
-    if (isRecord && address !== undefined) {
-      const [first = "", second = ""] = cells.map(({ text }) => nameIn(text)).filter((name) => name !== "");
-      const both = `${first} ${second}`;
-      const person = this.readAddress(address, this.named(both).length > 0 ? both : first);
-      return [[person, ...asQuestions(others.map((other) => this.readAddress(other, "")))]];
+  /** A row of a spreadsheet is about the person in its first column. Others may name a manager or a department. */
+  private readRow(columns: readonly Entry<Person>[][], address: string | undefined): Entry<Person>[] {
+    const [first = [], ...others] = columns.filter((column) =>
+      column.some(({ text }) => /\p{L}/u.test(text)),
+    );
+    const [subject] = first;
+    if (subject === undefined || others.length === 0) return columns.flat();
+    if (address !== undefined && !subject.text.includes(address)) {
+      const entry = this.readAddress(address, subject.text);
+      // The address may be a manager's, so it decides only if the name could be its owner's.
+      const owner = wordsOf(entry.person?.name ?? "");
+      if (!this.byEmail.has(foldName(address)) || wordsOf(subject.text).every((word) => owner.includes(word)))
+        return [entry];
     }
+    const isOther = ({ person }: Entry<Person>): boolean => person !== undefined && person !== subject.person;
+    const questions = others.flat().filter(isOther);
+    return [...first, ...questions.map(({ text, person }) => ({ text, candidates: person ? [person] : [] }))];
+  }
+
+  /** The entries in each column. */
+  private readLine(line: string, cells: readonly Cell[]): Entry<Person>[][] {
+    if (this.byName.has(foldName(line))) return [[this.readName(tidy(line))]];
     const columns: Entry<Person>[][] = [];
     for (let index = 0; index < cells.length; index++) {
       const [cell, next] = cells.slice(index, index + 2) as [Cell, Cell?];
@@ -168,16 +171,6 @@ function entryOf<Person>(text: string, people: readonly Person[]): Entry<Person>
     : { text, candidates: people };
 }
 
-const isKnown = ({ person, candidates }: Entry<unknown>): boolean =>
-  person !== undefined || candidates.length > 0;
-/** Keeps the known people, but lets the user decide on each. */
-const asQuestions = <Person>(entries: readonly Entry<Person>[]): Entry<Person>[] =>
-  entries
-    .filter(isKnown)
-    .map(({ text, person, candidates }) => ({ text, candidates: person ? [person] : candidates }));
-/** Which cells are an email address (`@`), and which are other text (`-`). */
-const shapeOf = (cells: readonly Cell[]): string =>
-  cells.map(({ text, addresses }) => (addresses.length > 0 ? "@" : text && "-")).join("");
 const addressesIn = (cells: readonly Cell[]): string[] => cells.flatMap(({ addresses }) => addresses);
 const tidy = (text: string): string => text.replace(/\s+/g, " ").trim();
 

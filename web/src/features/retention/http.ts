@@ -2,7 +2,13 @@
 
 import { get, request, withBody } from "../../core/http/api.ts";
 import type { RoomId } from "../../core/protocol/event.ts";
-import type { HeldPeopleAnswer, HeldPerson, HoldRoomsAnswer, RetentionAnswer, UserId } from "../../generated/api.ts";
+import type {
+  HeldPeopleAnswer,
+  HeldPerson,
+  HoldRoomsAnswer,
+  RetentionAnswer,
+  UserId,
+} from "../../generated/api.ts";
 
 export interface RetentionRule {
   /** Undefined: the rule of the team. */

@@ -107,7 +107,12 @@ export function PersonButton({ label, hint, testid, withHeld, choose }: PersonBu
   };
   const heldRow = (person: HeldPerson): VNode => (
     <li key={person.id}>
-      <button type="button" class="button button-small" data-testid="choose-held" onClick={() => chosen(person)}>
+      <button
+        type="button"
+        class="button button-small"
+        data-testid="choose-held"
+        onClick={() => chosen(person)}
+      >
         <bdi>{person.name}</bdi>
       </button>
     </li>
@@ -120,13 +125,13 @@ export function PersonButton({ label, hint, testid, withHeld, choose }: PersonBu
       {isOpen && (
         <Dialog title={label} close={() => setOpen(false)}>
           <p class="hint">{hint}</p>
-          <ChoosePerson without={[]} everyone choose={chosen} />
           {withHeld && (
-            <section class="dialog-part browse-list">
-              <h4>{text.people}</h4>
+            <details class="held-choices browse-list">
+              <summary>{text.people}</summary>
               <Pages<HeldPerson> load={loadHeldPeople} version="" empty={text.noPeople} row={heldRow} />
-            </section>
+            </details>
           )}
+          <ChoosePerson without={[]} everyone choose={chosen} />
         </Dialog>
       )}
     </>

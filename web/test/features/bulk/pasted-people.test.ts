@@ -71,16 +71,20 @@ test("reports what it cannot find, but not a spreadsheet's other columns", () =>
   assert.deepEqual(read("Ben, Zed, zed, zed@x.org"), ["Ben", "Zed?", "zed@x.org?"]);
   assert.deepEqual(read("Ben\tZed"), ["Ben", "Zed?"]);
   assert.deepEqual(read("Zed, Ann Lee <ann@x.org>"), ["Zed?", "Ann Lee"]);
-  assert.deepEqual(read("Ben\tSales\nZed\tLegal"), ["Ben", "Zed Legal?"]);
+  assert.deepEqual(read("Ben\tSales\nZed\tLegal"), ["Ben", "Zed?"]);
 });
 
 test("adds nobody from a spreadsheet's other columns without asking", () => {
-  assert.deepEqual(read("Ben\tAnn Lee\nCleo Díaz\tZed"), ["Ben", "Ann Lee?Ann Lee", "Cleo Díaz"]);
-  for (const separator of ["\t", ","]) {
-    const rows = ["Staff", "Ben|ben@x.org|roe@x.org|René", "---", "Cleo|cleo@x.org|roe@x.org|René"];
-    const found = read(rows.join("\n").replaceAll("|", separator));
-    assert.deepEqual(found, ["Staff?", "Ben", "roe@x.org?Ann Roe", "---?", "Cleo Díaz"]);
-  }
+  for (const separator of ["\t", ",", ";"])
+    for (const [rows, expected] of [
+      ["Staff/Name|Manager/Ben|Ann Roe/Cleo Díaz|Ann Roe", "Staff?/Name?/Ben/Ann Roe?Ann Roe/Cleo Díaz"],
+      ["Zed|Ann Roe/Yan|Ann Roe", "Zed?/Ann Roe?Ann Roe/Yan?"],
+      ["Ann Lee||roe@x.org/Cleo|cleo@x.org|roe@x.org", "Ann Lee/roe@x.org?Ann Roe/Cleo Díaz"],
+      ["Ben|roe@x.org/Zed|roe@x.org", "Ben/roe@x.org?Ann Roe/Zed?"],
+      ["Name|Email|Manager/Ben|ben@x.org|Ann Roe", "Name?/Ben"],
+      ["17|Ben|Ann Roe/18|cleo@x.org|Cleo Díaz", "Ben/Ann Roe?Ann Roe/Cleo Díaz"],
+    ] as const)
+      assert.equal(read(rows.replaceAll("/", "\n").replaceAll("|", separator)).join("/"), expected);
 });
 
 test("asks about a namesake", () => {

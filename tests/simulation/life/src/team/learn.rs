@@ -450,7 +450,7 @@ impl Team {
                 let left = self.rooms.entry(*room).or_default();
                 left.members.remove(&event.user);
                 if self.version >= 15 {
-                    let managers = left.managers.get_or_insert(vec![left.creator]);
+                    let managers = left.managers.get_or_insert_with(|| vec![left.creator]);
                     managers.retain(|user| *user != event.user);
                 }
                 // Earlier rules did not extend a hold to a deleted room.
