@@ -19,7 +19,7 @@ use gateway_core::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
 use gateway_core::port::Port;
 use gateway_core::telemetry::metrics;
 use gateway_core::telemetry::metrics::Snapshot;
-use gateway_images::process as preview_process;
+use images::process as preview_process;
 
 /// Why the gateway could not start or continue.
 #[derive(Debug, thiserror::Error)]

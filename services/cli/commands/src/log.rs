@@ -379,8 +379,9 @@ mod tests {
             }
         }
         printed.sort();
-        let expected = "add_emoji.1 add_reaction.3 add_reminder.2 apply_identity.5 change_group.2 \
-                        change_group.4 change_group.5 change_profile.1 change_scheduled.3 \
+        let expected = "add_emoji.1 add_members.2 add_reaction.3 add_reminder.2 \
+                        apply_identity.5 change_group.2 change_group.4 change_group.5 \
+                        change_profile.1 change_scheduled.3 \
                         create_account.1 create_bot.1 create_file.1 create_group.1 create_group.3 \
                         create_hook.1 create_outgoing_hook.1 create_outgoing_hook.4 create_room.1 \
                         create_session.3 create_token.2 delete_emoji.1 edit_message.3 \

@@ -10,7 +10,7 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::limits::{LINK_REDIRECTS_MAX, LINK_TIMEOUT};
 use crate::outgoing::Outgoing;
-use gateway_images::limits::LINK_RESPONSE_BYTES_MAX;
+use images::limits::LINK_RESPONSE_BYTES_MAX;
 
 /// Only formats that the process of previews decodes, because some servers choose by this.
 const ACCEPTED: &str = "text/html, application/xhtml+xml, image/png, image/jpeg, */*;q=0.1";

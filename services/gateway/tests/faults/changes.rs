@@ -179,7 +179,7 @@ async fn pages_through_replies() {
     for (path, expected) in [
         (format!("/api/v1/rooms/{GENERAL}/messages/x/replies"), 404),
         (format!("/api/v1/rooms/{GENERAL}/messages/1/versions"), 404),
-        (format!("{path}?before=1"), 400),
+        (format!("{path}?before=9&after=1"), 400),
         (format!("{path}?limit=0"), 400),
         ("/api/v1/unread".to_owned(), 200),
     ] {

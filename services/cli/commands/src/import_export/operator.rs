@@ -11,8 +11,8 @@ use cluster_client::remote;
 use cluster_client::status::{Services, collect};
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
-use gateway_images::conversion::Purpose;
-use gateway_images::process;
+use images::conversion::Purpose;
+use images::process;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::files_client::FilesClient;
 use proto::v1::{

@@ -22,12 +22,12 @@ use frames::{AccountRole, EmojiAnswer, EmojiEntry, Me, TokenScope};
 use gateway_core::auth::Auth;
 use gateway_core::errors::Error;
 use gateway_core::replicas::Replicas;
-use gateway_images::conversion::Purpose;
 use gateway_shared::api::extract::{
     Admin, Caller, Freshness, Params, READ, TrustedOrigin, WRITE, path_id,
 };
 use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::files::Files;
+use images::conversion::Purpose;
 
 #[cfg(feature = "openapi")]
 use {

@@ -21,12 +21,12 @@ use gateway_config::Options;
 use gateway_core::errors::Error;
 use gateway_core::limits::writes::{Exemption, exempt};
 use gateway_core::replicas::Replicas;
-use gateway_images::conversion::{Picture, Purpose};
 use gateway_shared::fetch::{Content, Failure, fetch};
 use gateway_shared::files::Files;
 use gateway_shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
 use gateway_shared::limits::LINK_TIMEOUT;
 use gateway_shared::outgoing::Outgoing;
+use images::conversion::{Picture, Purpose};
 
 pub struct LinkPreviewJob {
     replicas: Replicas,

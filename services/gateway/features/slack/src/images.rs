@@ -23,13 +23,13 @@ use frames::ids::{Seq, UserId};
 use gateway_blocks::Layout;
 use gateway_core::errors::Error;
 use gateway_core::limits::shares::Shares;
-use gateway_images::conversion::Purpose;
 use gateway_shared::api::extract::{Caller, READ, path_id};
 use gateway_shared::api::routes::{Routes, api_routes};
 use gateway_shared::fetch::{Content, fetch};
 use gateway_shared::files::download;
 use gateway_shared::limits::LINK_TIMEOUT;
 use gateway_shared::rooms::room_id;
+use images::conversion::Purpose;
 
 /// How many pictures the cache is laid out for. It can have more.
 const IMAGES_EXPECTED: usize = 200;

@@ -25,7 +25,7 @@ use gateway_core::proxies::ClientAddress;
 use gateway_core::replicas::reads::Page;
 use gateway_core::replicas::router::for_client;
 use gateway_core::replicas::with_retries;
-use gateway_images::conversion::Purpose;
+use images::conversion::Purpose;
 
 /// Whether a role is enough for the work.
 pub(super) type Right = fn(AccountRole) -> bool;

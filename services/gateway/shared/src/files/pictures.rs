@@ -17,8 +17,8 @@ use crate::limits::PICTURE_BODY_TIMEOUT;
 use frames::ErrorCode;
 use frames::ids::{FileId, UserId};
 use gateway_core::errors::Error;
-use gateway_images::conversion;
-use gateway_images::conversion::{Picture, Purpose};
+use images::conversion;
+use images::conversion::{Picture, Purpose};
 
 impl Files {
     /// Stores the picture in the body of a request as an upload of the user.

@@ -24,9 +24,9 @@ use frames::ids::{FileId, UserId};
 use gateway_core::convert;
 use gateway_core::errors::Error;
 use gateway_core::limits::shares::Shares;
-use gateway_images::conversion::Purpose;
-use gateway_images::limits::PREVIEW_SOURCE_MAX;
-use gateway_images::process;
+use images::conversion::Purpose;
+use images::limits::PREVIEW_SOURCE_MAX;
+use images::process;
 
 /// How many previews the cache is laid out for. It can have more.
 const PREVIEWS_EXPECTED: usize = 500;

@@ -138,6 +138,7 @@ fn dependencies_point_one_way() -> Result<()> {
         ("tls", &[]),
         ("bucket", &[]),
         ("content", &["proto"]),
+        ("images", &["content"]),
         ("outgoing", &[]),
         (
             "transfer",
@@ -184,6 +185,7 @@ fn dependencies_point_one_way() -> Result<()> {
                 "bucket",
                 "archive",
                 "content",
+                "images",
                 "outgoing",
                 "transfer",
             ],

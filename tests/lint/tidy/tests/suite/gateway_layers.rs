@@ -20,9 +20,11 @@ fn layer(name: &str) -> Option<u8> {
     match name {
         "gateway" => Some(5),
         "gateway-shared" => Some(3),
-        "gateway-core" | "gateway-images" => Some(2),
+        "gateway-core" => Some(2),
         "gateway-blocks" | "gateway-config" => Some(1),
-        "frames" | "proto" | "ops" | "tls" | "content" | "outgoing" | "transfer" => Some(0),
+        "frames" | "proto" | "ops" | "tls" | "content" | "images" | "outgoing" | "transfer" => {
+            Some(0)
+        }
         feature => feature.starts_with("gateway-").then_some(4),
     }
 }
