@@ -24,11 +24,13 @@ export class CurrentApp extends User {
   watched = new Set();
   outdated = new Set();
   wanted = new Set();
+  /** The rooms whose guests are loaded. @type {Set<number>} */
+  guestLists = new Set();
   isLargeTeam = this.organisation.people.at(-1).id > PEOPLE_PAGE;
   pageSize = this.isLargeTeam ? LARGE_TEAM_PAGE : PEOPLE_PAGE;
 
   async start() {
-    Object.assign(this, { changesSlot: 0, known: undefined });
+    Object.assign(this, { changesSlot: 0, known: undefined, guestLists: new Set() });
     const user = this.get("/me", PERSIST);
     // After a reload, the web app falls back on the user in its storage.
     await (this.connects > 0 ? Promise.race([user, sleep(3_000)]) : user);
@@ -42,7 +44,10 @@ export class CurrentApp extends User {
     this.skipsReload = true;
     for (const room of this.rooms.values()) {
       if (room !== this.open && (room.id + this.person.id) % 2) room.unloaded = room.last;
-      else for (const id of this.organisation.rooms[room.id].authors) this.known.add(id);
+      else {
+        for (const id of this.organisation.rooms[room.id].authors) this.known.add(id);
+        this.guestLists.add(room.id);
+      }
     }
   }
 
@@ -104,6 +109,18 @@ export class CurrentApp extends User {
     if (list !== "people") return;
     this.known = new Set();
     this.loadPeople([this.person.id, ...this.shownPeople]);
+    this.guestLists.clear();
+    this.loadGuests();
+  }
+
+  /** A small team knows from its list of people that it has no guests. */
+  loadGuests() {
+    const { id, people } = this.open;
+    if (!this.isLargeTeam || !this.known || people?.length > 0 || this.guestLists.has(id)) return;
+    this.guestLists.add(id);
+    const path = `/rooms/${id}/members?page_size=${PEOPLE_PAGE}&min_slot=${this.slot}`;
+    // COMPAT(1.1): delete `fallback`. A baseline of that release cannot list a room's guests.
+    this.get(`${path}&guests=true`, { ...PERSIST, fallback: path });
   }
 
   /** @param {number} id */
@@ -137,6 +154,7 @@ export class CurrentApp extends User {
   async switchTo(id) {
     super.switchTo(id);
     this.sendFocus();
+    this.loadGuests();
     const room = this.open;
     if (room.unloaded > 0 && room.last - room.unloaded < LATEST_EVENTS)
       await this.loadPage(LATEST_EVENTS, { ...PERSIST, room });
