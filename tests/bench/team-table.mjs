@@ -24,6 +24,8 @@ const ROWS = [
   ["first visit: time until the room shows, ms", "first-visit", "room shown with 0 ms of latency, ms"],
   ["overload at three times the capacity: multiple of the working day", "overload", "load, in working days"],
   ["overload: p99 delivery latency, ms", "overload", P99],
+  ["overload: a quiet user's message, p99, ms", "overload", "witness: message p99, ms"],
+  ["overload: a quiet user's page of history, p99, ms", "overload", "witness: page p99, ms"],
   ["overload: failed requests", "overload", FAILED],
   ["overload: caused an election", "overload", "election"],
   ["overload: time to recover, s", "overload", "normal again, s"],

@@ -212,7 +212,8 @@ export const STEPS = {
 
   async channel(team) {
     await team.connect();
-    const absent = team.organisation.people.slice(team.users.length);
+    const { organisation, users, witnesses } = team;
+    const absent = organisation.people.slice(users.length).filter((person) => !witnesses.includes(person));
     const notified = new Set();
     const service = createServer((request, response) => {
       notified.add(request.url);

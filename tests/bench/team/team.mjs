@@ -11,6 +11,7 @@ import { Ledger, Period } from "./ledger.mjs";
 import { routeOf } from "./organisation.mjs";
 import { inParallel, picker, secondsSince, within } from "./pacing.mjs";
 import { startStopwatch, untilIdle } from "./processes.mjs";
+import { startWitness } from "./witness.mjs";
 import { work } from "./workload.mjs";
 
 /** @typedef {Record<string, number | string | object | undefined>} Figures */
@@ -71,6 +72,12 @@ export class Team {
     rmSync(cluster.data, { recursive: true });
   }
 
+  /** Two of the last people to connect. They have a direct room already. */
+  get witnesses() {
+    const { people } = this.organisation;
+    return [people.at(-1), people.at(-1 - Math.floor(people.length / 7))];
+  }
+
   disconnect(keep = 0) {
     for (const user of this.users.splice(keep)) user.close();
   }
@@ -122,6 +129,7 @@ export class Team {
   /** Runs `act` during the working day, and then waits for the messages. @type {(act: () => Promise<Figures | void>, pace?: number) => Promise<Figures>} */
   async measure(act, pace = 1) {
     const { ledger, users } = this;
+    const stopWitness = await startWitness(this.cluster.ports[0], this.witnesses);
     const period = new Period();
     ledger.period = period;
     files.shortages = 0;
@@ -129,6 +137,7 @@ export class Team {
     this.setPace(pace);
     const figures = await act().finally(() => this.setPace(0));
     const [seconds, cpu] = [secondsSince(start), stopwatch()];
+    const witness = await stopWitness();
     const isDrained = () =>
       period.messages.every((message) => message.isAcknowledged) &&
       users.every((user) => user.isLive) &&
@@ -142,6 +151,7 @@ export class Team {
       ...figures,
       "delivery: median, ms": period.quantile(0.5),
       "delivery: p99, ms": period.quantile(0.99),
+      ...witness,
       "messages posted": period.messages.length,
       "deliveries still pending": audit.pending,
       "lost, duplicated or reordered": this.wrongMax,
