@@ -70,12 +70,20 @@ export class Directory<Person extends Named> {
       if (!line.includes("\t") && !this.byName.has(foldName(line)))
         widths.set(cells.length, (widths.get(cells.length) ?? 0) + 1);
 
+    const hasSurnameColumn = lines.some(
+      ({ cells: [first, next] }) => first && next?.addresses.length === 0 && this.isOneName(first, next),
+    );
+
     const found = new Map<number | string, Entry<Person>>();
     for (const { line, cells } of lines) {
-      const isRow = line.includes("\t")
-        ? lines.length > 1 || addressesIn(cells).length === 1
-        : (widths.get(cells.length) ?? 0) > 1;
       const columns = this.readLine(line, cells);
+      const isMixed = columns.flat().some(({ text, person }) => person === undefined && !text.includes("@"));
+      const isRow =
+        line.includes("\t") || (widths.get(cells.length) ?? 0) > 1 || (lines.length > 1 && isMixed);
+      const [first, next] = cells;
+      // Otherwise `Ben`, `Stranger` would mean a user who is called just `Ben`.
+      if (isRow && hasSurnameColumn && columns[1]?.length && next?.addresses.length === 0)
+        columns.splice(0, 2, [this.readName(`${first?.text} ${next.text}`.trim())]);
       const entries = isRow ? this.readRow(columns, addressesIn(cells)[0]) : columns.flat();
       for (const entry of entries) {
         const key = entry.person?.id ?? foldName(entry.text);
@@ -87,11 +95,12 @@ export class Directory<Person extends Named> {
 
   /** A row of a spreadsheet is about the person in its first column. Others may name a manager or a department. */
   private readRow(columns: readonly Entry<Person>[][], address: string | undefined): Entry<Person>[] {
-    const [first = [], ...others] = columns.filter((column) =>
-      column.some(({ text }) => /\p{L}/u.test(text)),
+    const [first = [], ...others] = columns.filter(
+      (column) => column.length === 0 || column.some(({ text }) => /\p{L}/u.test(text)),
     );
     const [subject] = first;
-    if (subject === undefined || others.length === 0) return columns.flat();
+    if (subject === undefined) return asQuestions(others.flat());
+    if (others.flat().length === 0) return first;
     if (address !== undefined && !subject.text.includes(address)) {
       const entry = this.readAddress(address, subject.text);
       // The address may be a manager's, so it decides only if the name could be its owner's.
@@ -99,14 +108,14 @@ export class Directory<Person extends Named> {
       if (!this.byEmail.has(foldName(address)) || wordsOf(subject.text).every((word) => owner.includes(word)))
         return [entry];
     }
-    const isOther = ({ person }: Entry<Person>): boolean => person !== undefined && person !== subject.person;
-    const questions = others.flat().filter(isOther);
-    return [...first, ...questions.map(({ text, person }) => ({ text, candidates: person ? [person] : [] }))];
+    const isOther = ({ text, person }: Entry<Person>): boolean =>
+      person === undefined ? text.includes("@") && subject.text.includes("@") : person !== subject.person;
+    return [...first, ...asQuestions(others.flat().filter(isOther))];
   }
 
   /** The entries in each column. */
   private readLine(line: string, cells: readonly Cell[]): Entry<Person>[][] {
-    if (this.byName.has(foldName(line))) return [[this.readName(tidy(line))]];
+    if (cells[0]?.text && this.byName.has(foldName(line))) return [[this.readName(tidy(line))]];
     const columns: Entry<Person>[][] = [];
     for (let index = 0; index < cells.length; index++) {
       const [cell, next] = cells.slice(index, index + 2) as [Cell, Cell?];
@@ -169,6 +178,13 @@ function entryOf<Person>(text: string, people: readonly Person[]): Entry<Person>
   return person !== undefined && people.length === 1
     ? { text, person, candidates: [] }
     : { text, candidates: people };
+}
+
+function asQuestions<Person>(entries: readonly Entry<Person>[]): Entry<Person>[] {
+  return entries.map(({ text, person, candidates }) => ({
+    text,
+    candidates: person ? [person] : candidates,
+  }));
 }
 
 const addressesIn = (cells: readonly Cell[]): string[] => cells.flatMap(({ addresses }) => addresses);

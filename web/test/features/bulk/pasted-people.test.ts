@@ -32,7 +32,6 @@ test("finds the same people in every common form of a list", () => {
     "\r\nAnn Lee\r\n\r\nBen\r\nCleo Díaz\r\n",
     "Ann Lee, Ben,Cleo Díaz,",
     "Ann Lee; Ben；Cleo Díaz",
-    "Ann Lee\tBen\tCleo Díaz",
     "ANN\u00a0LEE, \u200bben\u200e, cleo  diaz",
     "@Ann Lee @Ben @Cleo Díaz",
     "- Ann Lee\n• @ben\n3. Cleo Di\u0301az",
@@ -69,7 +68,7 @@ test("asks instead of guessing", () => {
 
 test("reports what it cannot find, but not a spreadsheet's other columns", () => {
   assert.deepEqual(read("Ben, Zed, zed, zed@x.org"), ["Ben", "Zed?", "zed@x.org?"]);
-  assert.deepEqual(read("Ben\tZed"), ["Ben", "Zed?"]);
+  assert.equal(read("ann@x.org, ben@x.org\nroe@x.org, cleo@x.org", forMember).length, 4);
   assert.deepEqual(read("Zed, Ann Lee <ann@x.org>"), ["Zed?", "Ann Lee"]);
   assert.deepEqual(read("Ben\tSales\nZed\tLegal"), ["Ben", "Zed?"]);
 });
@@ -82,9 +81,14 @@ test("adds nobody from a spreadsheet's other columns without asking", () => {
       ["Ann Lee||roe@x.org/Cleo|cleo@x.org|roe@x.org", "Ann Lee/roe@x.org?Ann Roe/Cleo Díaz"],
       ["Ben|roe@x.org/Zed|roe@x.org", "Ben/roe@x.org?Ann Roe/Zed?"],
       ["Name|Email|Manager/Ben|ben@x.org|Ann Roe", "Name?/Ben"],
+      ["Staff/Ben|Sales|Ann Roe", "Staff?/Ben/Ann Roe?Ann Roe"],
+      ["Ben|Sales, EMEA|Ann Roe/Cleo Díaz|Legal", "Ben/Ann Roe?Ann Roe/Cleo Díaz"],
+      ["Ben|Sales/|Ann Roe/||cleo@x.org", "Ben/Ann Roe?Ann Roe/cleo@x.org?Cleo Díaz"],
+      ["Ben|Stranger/Ann|Lee", "Ben Stranger?/Ann Lee"],
       ["17|Ben|Ann Roe/18|cleo@x.org|Cleo Díaz", "Ben/Ann Roe?Ann Roe/Cleo Díaz"],
     ] as const)
       assert.equal(read(rows.replaceAll("/", "\n").replaceAll("|", separator)).join("/"), expected);
+  assert.deepEqual(read("Ben\tSales\tAnn Roe\r\n"), ["Ben", "Ann Roe?Ann Roe"]);
 });
 
 test("asks about a namesake", () => {
