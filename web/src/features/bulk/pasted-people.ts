@@ -77,7 +77,9 @@ export class Directory<Person extends Named> {
     const found = new Map<number | string, Entry<Person>>();
     for (const { line, cells } of lines) {
       const columns = this.readLine(line, cells);
-      const isMixed = columns.flat().some(({ text, person }) => person === undefined && !text.includes("@"));
+      const isMixed =
+        cells[0]?.text === "" ||
+        columns.flat().some(({ text, person }) => person === undefined && !text.includes("@"));
       const isRow =
         line.includes("\t") || (widths.get(cells.length) ?? 0) > 1 || (lines.length > 1 && isMixed);
       const [first, next] = cells;
