@@ -152,7 +152,8 @@ impl Error {
 
     /// The leader has a quorum, but is too slow. A write may still take effect.
     pub fn leader_timeout() -> Self {
-        Self::new(ErrorCode::Overloaded, "the leader did not respond in time")
+        let retry_ms = rand::random_range(OVERLOAD_RETRY_MS);
+        Self::overloaded("the leader did not respond in time", retry_ms)
             .because(Reason::LEADER_TIMEOUT)
     }
 

@@ -5,6 +5,7 @@
 //! *outbox*. A *replay* sends a client the events that it missed. The *router* sends commands to
 //! the leader. The *view* is what the gateway knows about the replicas' status.
 
+pub(crate) mod backlog;
 pub(crate) mod user_limiter;
 
 pub mod overload;

@@ -51,6 +51,22 @@ pub(crate) const OVERLOAD_RETRY_MS: Range<u32> = 1000..4000;
 pub const RETRY_SPACING: Duration = Duration::from_millis(3);
 /// The longest retry delay that `RETRY_SPACING` may produce.
 pub const RETRY_DELAY_MAX: Duration = Duration::from_secs(15);
+/// The time in which a command should be answered. See `Backlog`.
+pub(crate) const TARGET_DELAY: Duration = Duration::from_millis(200);
+/// How long commands must keep finishing late before any is rejected.
+pub(crate) const LATE_FOR: Duration = Duration::from_millis(300);
+/// After this time without a late command, everything is admitted again.
+pub(crate) const LIMIT_KEPT_FOR: Duration = Duration::from_secs(2);
+/// This many pending commands are always admitted, so that a slow disk rejects nobody in a small team.
+pub(crate) const LIMIT_MIN: f64 = 128.0;
+/// A quiet account is admitted up to this multiple of the limit.
+pub(crate) const QUIET_SHARE_MAX: f64 = 4.0;
+/// Committing a command costs about as much as delivering its event to this many sockets.
+pub(crate) const COMMAND_COST: f64 = 10.0;
+/// Under overload, an account's earlier commands count half as much against it after this time.
+pub(crate) const USAGE_HALF_LIFE: Duration = Duration::from_secs(2);
+/// The number of recent commands with whose authors an account is compared.
+pub(crate) const TYPICAL_SAMPLES: f64 = 64.0;
 /// Read markers are held back while this many submitted ones have no outcome, so that messages do
 /// not queue behind them. `Priority` in `replicas/markers.rs` lists the exceptions.
 pub(crate) const MARKERS_IN_FLIGHT_MAX: usize = 256;

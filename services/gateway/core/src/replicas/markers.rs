@@ -22,7 +22,7 @@ use crate::errors::Error;
 use crate::limits::overload::{MARKERS_IN_FLIGHT_MAX, SUBMIT_QUEUE_RESERVE};
 use crate::limits::{MARKER_DELAY, MARKER_SETTLE_TIMEOUT, MARKERS_WAITING_MAX, SUBMIT_TIMEOUT};
 use crate::replicas::cluster::Cluster;
-use crate::replicas::router::{Reply, Submission, command, overloaded};
+use crate::replicas::router::{Reply, Submission, command};
 use crate::telemetry::overload::Queue;
 use frames::ids::{Cid, RoomId, Seq, UserId};
 
@@ -189,7 +189,9 @@ impl Markers {
         let submit = || self.submissions.try_send(submission).is_ok();
         let is_submitted =
             self.submit_waiting(&mut self.lock(), Priority::Of(author), comes_first, submit);
-        is_submitted.then_some(()).ok_or_else(overloaded)
+        is_submitted
+            .then_some(())
+            .ok_or_else(|| Error::queue_full(Queue::Commands))
     }
 
     /// Submits the user's waiting markers, and waits until reads show them. It gives up after

@@ -24,6 +24,7 @@ use tokio::sync::{Notify, mpsc};
 use tokio::time::Instant;
 
 use crate::errors::Error;
+use crate::limits::backlog::Backlog;
 use crate::limits::writes::WriteLimiter;
 use crate::limits::{COMMAND_RETRY_PAUSE, IN_FLIGHT_MAX, SUBMIT_QUEUE_MAX};
 use crate::replicas::channels::Channels;
@@ -32,7 +33,6 @@ use crate::replicas::markers::{Marker, Markers};
 use crate::replicas::online::Online;
 use crate::replicas::seen::SeenSlot;
 use crate::replicas::with_retries;
-use crate::telemetry::overload;
 use crate::telemetry::overload::Queue;
 use frames::SendState;
 use frames::ids::{Cid, Slot, UserId};
@@ -72,12 +72,6 @@ pub enum Reply {
     },
 }
 
-/// The error for a command that the router has no space for.
-pub fn overloaded() -> Error {
-    overload::queue_full(Queue::Commands);
-    Error::overloaded("this gateway has too many commands in flight", 200)
-}
-
 /// A handle on the router. Clones share it.
 #[derive(Clone, Debug)]
 pub struct Router {
@@ -85,6 +79,7 @@ pub struct Router {
     /// submitted with the command.
     pub markers: Arc<Markers>,
     pub online: Online,
+    pub(crate) backlog: Backlog,
     pub writes: Arc<WriteLimiter>,
     hourly_limits: HourlyLimits,
 }
@@ -104,12 +99,26 @@ impl Router {
         tokio::spawn(actor.run(inbox));
         let router = Self {
             markers,
+            backlog: Backlog::default(),
             online: Online::default(),
             writes: Arc::new(WriteLimiter::new(options)),
             hourly_limits: hourly_limits::configured(options),
         };
         tokio::spawn(test_command::run(router.clone(), cluster, timed_out));
         router
+    }
+
+    /// Rejects a request that could not be committed in time. Call it once, before the request's first command,
+    /// so that it never fails between two of them. `recipients` is as in `Backlog::admits`.
+    pub fn admit(
+        &self,
+        user: UserId,
+        recipients: impl FnOnce() -> Option<usize>,
+    ) -> Result<(), Error> {
+        let is_admitted = self.backlog.admits(user, recipients);
+        is_admitted
+            .then_some(())
+            .ok_or_else(|| Error::queue_full(Queue::Commands))
     }
 
     /// Submits a command. If this returns an error, the submission gets no replies.
@@ -159,9 +168,10 @@ impl Router {
             replies,
             trace: None,
         })?;
+        let ticket = self.backlog.enter();
         while let Some(reply) = inbox.recv().await {
             if let Reply::Final { result, .. } = reply {
-                return result;
+                return result.inspect(|_| ticket.served());
             }
         }
         Err(Error::shutting_down())

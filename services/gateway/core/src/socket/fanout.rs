@@ -158,6 +158,10 @@ pub(super) struct Room {
 }
 
 impl Room {
+    pub(super) const fn subscribers(&self) -> usize {
+        self.subscribers.len()
+    }
+
     pub(super) fn new(since: Slot) -> Self {
         Self {
             since,

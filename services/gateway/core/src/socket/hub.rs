@@ -280,6 +280,10 @@ impl Hub {
         self.lock().rooms.get(&room).map(Room::head)
     }
 
+    pub(crate) fn subscribers(&self, room: RoomId) -> usize {
+        self.lock().rooms.get(&room).map_or(0, Room::subscribers)
+    }
+
     // --- Broadcasts ---
 
     /// Sends the state of the cluster to the connections whose `wants_slots` equals `has_slots`.

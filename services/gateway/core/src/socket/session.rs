@@ -15,6 +15,7 @@ use std::time::Duration;
 use axum::extract::ws::{Message, WebSocket};
 use futures_util::StreamExt as _;
 use futures_util::stream::{Peekable, SplitStream};
+use proto::v1::command::Body;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
 use tokio_tungstenite::tungstenite;
@@ -22,6 +23,7 @@ use tokio_tungstenite::tungstenite;
 use crate::app::App;
 use crate::auth::Identity;
 use crate::errors::Error;
+use crate::limits::backlog::Ticket;
 use crate::limits::token_bucket::{Rate, TokenBucket};
 use crate::limits::{
     CLOSE_TIMEOUT, DRAIN_SPREAD_MS, DRAIN_TIMEOUT, FRAME_BYTES_MAX, HEARTBEAT, IDLE_TIMEOUT,
@@ -82,8 +84,8 @@ pub(super) struct Session {
     /// Resolves when the team's session policy changes, with this session's new `SessionTerms`,
     /// such as its expiry.
     new_terms: NewTerms,
-    /// The number of unanswered requests, not counting `markers`.
-    in_flight: usize,
+    /// The unanswered requests, except for `markers`. Their delay includes the wait for this task's turn.
+    in_flight: Vec<(Cid, Ticket)>,
     /// The unanswered read markers that were allowed to wait.
     pub(super) markers: Vec<Cid>,
     /// Whether read markers may be delayed: see [`Parameters`].
@@ -151,7 +153,7 @@ pub(super) async fn run(
             identity.token_hash,
             app.auth.sessions.watch_terms(),
         ),
-        in_flight: 0,
+        in_flight: Vec::new(),
         markers: Vec::new(),
         markers_may_wait: parameters.markers_may_wait,
         arrived,
@@ -227,7 +229,7 @@ impl Session {
         let idle = sleep(PING_AFTER);
         tokio::pin!(idle);
         loop {
-            if self.draining.is_some() && self.in_flight == 0 && self.markers.is_empty() {
+            if self.draining.is_some() && self.in_flight.is_empty() && self.markers.is_empty() {
                 return Some(CloseReason::Drain);
             }
             if let Err(close) = self.handle_next(stream, idle.as_mut()).await {
@@ -445,19 +447,23 @@ impl Session {
             self.markers.push(request.cid);
             return Ok(());
         }
-        if self.in_flight >= IN_FLIGHT_MAX {
+        if self.in_flight.len() >= IN_FLIGHT_MAX {
             let message = format!("too many requests in flight (limit {IN_FLIGHT_MAX})");
             return Err(Error::rate_limited(message, 100));
         }
-        let author = self.user.id;
-        self.app.replicas.router.submit(Submission {
+        let (author, router) = (self.user.id, &self.app.replicas.router);
+        router.admit(author, || match &request.body {
+            Body::PostMessage(post) => Some(self.app.hub.subscribers(RoomId(post.room))),
+            _ => None,
+        })?;
+        router.submit(Submission {
             key: (author, request.cid),
             command: command(author, request.cid, request.body),
             progress: request.progress,
             replies: self.reply_sender.clone(),
             trace: traces::submitted(request.traceparent.as_deref(), request.progress),
         })?;
-        self.in_flight += 1;
+        self.in_flight.push((request.cid, router.backlog.enter()));
         Ok(())
     }
 
@@ -467,9 +473,13 @@ impl Session {
                 self.send(&ServerFrame::State { cid, state, slot });
             }
             Reply::Final { cid, result } => {
-                match self.markers.iter().position(|marker| *marker == cid) {
-                    Some(at) => _ = self.markers.swap_remove(at),
-                    None => self.in_flight = self.in_flight.saturating_sub(1),
+                if let Some(at) = self.markers.iter().position(|marker| *marker == cid) {
+                    self.markers.swap_remove(at);
+                } else if let Some(at) = self.in_flight.iter().position(|(one, _)| *one == cid) {
+                    let (_, ticket) = self.in_flight.swap_remove(at);
+                    if result.is_ok() {
+                        ticket.served();
+                    }
                 }
                 self.send(&requests::reply(cid, result));
             }

@@ -67,7 +67,9 @@ impl<S: SharedState, const NEEDED: usize, const MAY_ENROL: bool> FromRequestPart
             .because(Reason::INSUFFICIENT_SCOPE));
         }
         if !parts.method.is_safe() && parts.extensions.get::<Uncounted<()>>().is_none() {
-            state.auth().replicas.router.writes.admit(caller.user.id)?;
+            let router = &state.auth().replicas.router;
+            router.writes.admit(caller.user.id)?;
+            router.admit(caller.user.id, || None)?;
         }
         Ok(Self(caller))
     }

@@ -21,6 +21,7 @@ use crate::replicas::channels::{Channels, Purpose};
 use crate::replicas::cluster::{Cluster, Node};
 use crate::replicas::seen::SeenSlot;
 use crate::telemetry::metrics::METRICS;
+use crate::telemetry::overload::Queue;
 use frames::SendState;
 use frames::ids::{Cid, NodeId, Slot, UserId};
 
@@ -144,7 +145,7 @@ impl Actor {
         if self.pending.len() >= PENDING_MAX {
             let _ = submit.replies.try_send(Reply::Final {
                 cid: submit.key.1,
-                result: Err(super::overloaded()),
+                result: Err(Error::queue_full(Queue::Commands)),
             });
             return;
         }
