@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 
+import { PASSWORD } from "../../support/credentials.mjs";
 import { readZip } from "../../support/exports/archive.mjs";
 import { png } from "../../support/exports/contents.mjs";
 import { argumentsFor } from "./arguments.mjs";
@@ -44,6 +45,17 @@ export function call(client, { name, parameters, prefix, mediaType }, values) {
   return client.http(method, path, body, { headers });
 }
 
+/**
+ * A confirmation lasts ten minutes. A session that can renew it does, or late probes would prove nothing.
+ * @type {typeof call}
+ */
+async function callConfirmed(client, operation, values) {
+  const reply = await call(client, operation, values);
+  if (reply.body?.error?.code !== "confirmation_needed") return reply;
+  await client.send("POST", "/me/confirm", { password: PASSWORD });
+  return call(client, operation, values);
+}
+
 /** The headers and the unpacked body. @type {(reply: Reply, scene: Scene) => Promise<string>} */
 export async function textOf({ headers, bytes }, { markers }) {
   const files = headers["content-type"] === "application/zip" ? [...(await readZip(bytes))].flat() : [bytes];
@@ -78,7 +90,7 @@ export async function probe(scene, reader, operations) {
         const reply = await socket.ask(values);
         results.push(reply?.t === "err" && JSON.stringify(reply));
       } else {
-        const reply = await call(client, operation, values);
+        const reply = await callConfirmed(client, operation, values);
         assert.notEqual(reply.status, 500, `${operation.name}: ${reply.bytes}`);
         scene.markers.scan(reader, operation.name, await textOf(reply, scene));
         results.push(errorOf(reply));

@@ -65,7 +65,16 @@ export class SlowBot {
    * @param {string} text
    */
   async readUntil(text) {
-    const arrives = () => this.socket.find((frame) => frame.payload?.event.text === text);
+    // A new socket gets the whole backlog again, one event at a time, so the deadline applies to each frame.
+    const arrives = async () => {
+      const { socket } = this;
+      for (let count = 0; !socket.texts.includes(text) && !socket.isClosed; count = socket.frames.length)
+        await until(
+          `frame ${count + 1} on the way to "${text}"`,
+          () => socket.frames[count] || socket.isClosed,
+        );
+      return socket.texts.includes(text);
+    };
     for (const nextUrl of [() => this.spareUrl, () => socketUrl(this.account)]) {
       const url = !(await arrives()) && (await nextUrl());
       if (url) this.socket = new SlackSocket(url, { onText: this.onText });
