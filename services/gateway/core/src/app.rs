@@ -70,6 +70,7 @@ impl App {
         let connections = Arc::new(AtomicU32::new(0));
         let seen = Arc::new(SeenSlot::default());
         let cluster = Cluster::start(&options, Arc::clone(&channels), Arc::clone(&connections));
+        let scheduler = Scheduler::new(options.connections);
         let replicas = Replicas {
             reads: Reads::new(cluster.clone(), Arc::clone(&channels), Arc::clone(&seen)),
             router: Router::start(
@@ -77,6 +78,7 @@ impl App {
                 cluster.clone(),
                 Arc::clone(&channels),
                 Arc::clone(&seen),
+                scheduler.clone(),
             ),
             cluster,
             channels,
@@ -88,7 +90,7 @@ impl App {
         let team = TeamFeed::start(replicas.reads.clone());
         Arc::new(Self {
             admission: Admission::default(),
-            scheduler: Scheduler::default(),
+            scheduler,
             connection_limiter: Arc::new(ConnectionLimiter::new(&options)),
             options,
             replicas,

@@ -6,6 +6,7 @@
 //! the leader. The *view* is what the gateway knows about the replicas' status.
 
 pub(crate) mod backlog;
+pub(crate) mod usage;
 pub(crate) mod user_limiter;
 
 pub mod overload;

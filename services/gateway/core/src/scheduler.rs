@@ -3,32 +3,50 @@
 use std::sync::Arc;
 
 use tokio::runtime::Handle;
+use tokio::time::Duration;
 
 use super::read_queue::ReadQueue;
 use super::task_group::TaskGroup;
 use crate::limits::overload::{
-    HTTP_TASKS_PER_WORKER, SESSION_TASKS_PER_WORKER, WRITER_TASKS_PER_WORKER,
+    CONNECTIONS_PER_WAITING_REQUEST, HTTP_TASKS_PER_WORKER, SESSION_TASKS_PER_WORKER,
+    WRITER_TASKS_PER_WORKER,
 };
+use crate::limits::shares::Shares;
+use crate::port::connection_limiter::Client;
 
 /// The task groups for client work. Busy groups are polled in proportion to their share of the run queue, so
 /// none can starve another.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Scheduler {
     pub http: TaskGroup,
     pub sessions: TaskGroup,
     pub(crate) writers: TaskGroup,
     pub reads: Arc<ReadQueue>,
+    /// A permit for each request that may wait outside `reads`. It occupies a connection that a WebSocket may need.
+    pub waiting: Arc<Shares<Option<Client>>>,
 }
 
-impl Default for Scheduler {
-    fn default() -> Self {
+impl Scheduler {
+    pub(crate) fn new(connections: u32) -> Self {
+        let waiting_max = (connections as usize).div_ceil(CONNECTIONS_PER_WAITING_REQUEST);
         let workers = Handle::current().metrics().num_workers();
         let http = TaskGroup::new(workers * HTTP_TASKS_PER_WORKER);
         Self {
-            reads: ReadQueue::new(http.clone()),
+            reads: ReadQueue::new(http.clone(), workers, waiting_max),
+            waiting: Arc::new(Shares::new(waiting_max, waiting_max.div_ceil(3))),
             http,
             sessions: TaskGroup::new(workers * SESSION_TASKS_PER_WORKER),
             writers: TaskGroup::new(workers * WRITER_TASKS_PER_WORKER),
         }
+    }
+
+    /// How long a frame waits for its socket's writer, which needs two turns for a write.
+    pub(crate) fn write_delay(&self) -> Duration {
+        2 * self.writers.delay()
+    }
+
+    /// How much the queues of this gateway add to the time from a client's request until its event is written.
+    pub(crate) fn socket_delay(&self) -> Duration {
+        self.sessions.delay() + self.write_delay()
     }
 }

@@ -12,22 +12,20 @@ use std::future::poll_fn;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Wake, Waker};
 
-use tokio::sync::Semaphore;
-use tokio::task::yield_now;
+use tokio::time::{Duration, Instant};
 
 /// A set of tasks that share a fixed number of places in the run queue. Clones share the queue.
 #[derive(Clone, Debug)]
 pub struct TaskGroup {
     queue: Arc<Mutex<Queue>>,
-    /// Limits how many callers of [`Self::pace`] pass at once.
-    starts: Arc<Semaphore>,
 }
 
 #[derive(Debug)]
 struct Queue {
     /// How many more tasks may enter the run queue.
     free: usize,
-    waiting: VecDeque<Arc<Task>>,
+    /// The tasks that are woken but not in the run queue yet, and when they were woken.
+    waiting: VecDeque<(Arc<Task>, Instant)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,23 +55,13 @@ impl TaskGroup {
         };
         Self {
             queue: Arc::new(Mutex::new(queue)),
-            starts: Arc::new(Semaphore::new(2 * places)),
         }
     }
 
-    /// The tasks that are woken but not in the run queue yet.
-    pub(crate) fn waiting(&self) -> usize {
-        lock(&self.queue).waiting.len()
-    }
-
-    /// Waits until a task of the group may begin expensive work. While tasks are waiting, only a
-    /// few callers pass per round through the queue, so that work that has begun finishes before it
-    /// times out.
-    pub(crate) async fn pace(&self) {
-        let _turn = self.starts.acquire().await;
-        if self.waiting() > 0 {
-            yield_now().await;
-        }
+    /// How long the first task in the queue has waited for its turn.
+    pub(crate) fn delay(&self) -> Duration {
+        let woken = lock(&self.queue).waiting.front().map(|(_, woken)| *woken);
+        woken.map_or(Duration::ZERO, |woken| woken.elapsed())
     }
 
     /// Makes a future part of this group. The returned future must stay on one tokio task, and must be polled
@@ -103,7 +91,7 @@ impl Task {
         if std::mem::replace(&mut *lock(&self.state), new_state) != State::Scheduled {
             return;
         }
-        while let Some(next) = queue.waiting.pop_front() {
+        while let Some((next, _)) = queue.waiting.pop_front() {
             if *lock(&next.state) == State::Waiting {
                 return next.schedule(queue);
             }
@@ -126,7 +114,7 @@ impl Wake for Task {
         }
         if queue.free == 0 {
             *lock(&self.state) = State::Waiting;
-            queue.waiting.push_back(Arc::clone(&self));
+            queue.waiting.push_back((Arc::clone(&self), Instant::now()));
         } else {
             queue.free -= 1;
             self.schedule(queue);
@@ -153,7 +141,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 #[cfg(test)]
 mod tests {
     use tokio::sync::oneshot;
-    use tokio::task::JoinHandle;
+    use tokio::task::{JoinHandle, yield_now};
 
     use super::*;
 
@@ -199,29 +187,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn finishes_paced_work_before_it_starts_more() {
-        const STEPS: usize = 3;
-        let (group, running) = (TaskGroup::new(PLACES), Arc::new(()));
-        let barrier = Arc::new(tokio::sync::Barrier::new(TASKS));
-        let tasks = (0..TASKS).map(|_| {
-            let (own, barrier, running) = (
-                group.clone(),
-                Arc::clone(&barrier),
-                Arc::downgrade(&running),
-            );
-            tokio::spawn(group.run(async move {
-                barrier.wait().await;
-                own.pace().await;
-                let _running = running.upgrade();
-                for _ in 0..STEPS {
-                    yield_now().await;
-                }
-                running.strong_count()
-            }))
-        });
-        let counts = futures_util::future::try_join_all(tasks).await.unwrap();
-        let most = counts.into_iter().max().unwrap();
-        assert!(most < TASKS / 4, "{most} ran at once");
+    async fn has_a_delay_only_while_tasks_wait() {
+        let group = TaskGroup::new(PLACES);
+        let (_, tasks) = wake_many(&group).await;
+        std::thread::sleep(Duration::from_millis(2));
+        assert!(group.delay() >= Duration::from_millis(2));
+        futures_util::future::join_all(tasks).await;
+        assert_eq!(group.delay(), Duration::ZERO);
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 4)]

@@ -4,7 +4,8 @@
 //! Must hold: a client that sends slowly delays no ordinary request. So a request counts as in
 //! progress only when its body has arrived, and only large bodies share a limit before that.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::{Body, Bytes, HttpBody as _};
@@ -13,19 +14,19 @@ use axum::http::{HeaderValue, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
 use bytes::BytesMut;
-use futures_util::StreamExt as _;
-use tokio::time::{Instant, sleep_until, timeout};
+use futures_util::{FutureExt as _, StreamExt as _};
+use tokio::task::unconstrained;
+use tokio::time::{sleep_until, timeout};
 
 use crate::limits::{
     FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX,
     HTTP_LARGE_BODIES_MAX, SOCKET_UPGRADES_MAX,
 };
 use frames::ErrorCode;
+use frames::ids::RoomId;
 use gateway_core::errors::Error;
 use gateway_core::limits::NotBefore;
-use gateway_core::limits::overload::{
-    READS_PER_ACCOUNT_MAX, REQUEST_WAIT, RETRY_DELAY_MAX, RETRY_SPACING,
-};
+use gateway_core::limits::overload::{READS_PER_ACCOUNT_MAX, REQUEST_WAIT};
 use gateway_core::limits::shares::{Permit, Shares};
 use gateway_core::port::connection_limiter::Client;
 use gateway_core::read_queue::ReadQueue;
@@ -77,8 +78,8 @@ pub(super) struct RequestLimits {
     /// The API reads of known accounts. Each has a small share, because replicas answer reads in order.
     reads: Shares<Option<Client>>,
     queue_timeout: Duration,
-    /// When the request that was rejected last will return.
-    last_retry: Mutex<Instant>,
+    /// Shared by all groups.
+    waiting: Arc<Shares<Option<Client>>>,
     read_queue: Arc<ReadQueue>,
     /// Bodies above [`HTTP_BODY_BYTES_MAX`] that are in memory, whole or in part.
     large_bodies: Shares<Option<Client>>,
@@ -96,6 +97,18 @@ enum Exceeded {
     ResponseTime,
 }
 
+#[derive(Clone, Copy, Debug)]
+enum Kind {
+    /// An API read, and the room that its path names.
+    Read(Option<RoomId>),
+    Other,
+}
+
+fn room_of(path: &str) -> Option<RoomId> {
+    let id = path.strip_prefix("/api/v1/rooms/")?.split('/').next()?;
+    id.parse().ok().map(RoomId)
+}
+
 /// Enforces the limits. The layers of tower-http would answer without the bodies that clients expect.
 pub(super) async fn enforce(
     State(limits): State<Arc<RequestLimits>>,
@@ -111,7 +124,12 @@ pub(super) async fn enforce(
 }
 
 impl RequestLimits {
-    pub(super) fn new(group: Group, body_timeout: Duration, read_queue: Arc<ReadQueue>) -> Self {
+    pub(super) fn new(
+        group: Group,
+        body_timeout: Duration,
+        waiting: Arc<Shares<Option<Client>>>,
+        read_queue: Arc<ReadQueue>,
+    ) -> Self {
         let (body_bytes_max, response_timeout, in_progress_max) = match group {
             Group::Api | Group::Page => (HTTP_BODY_BYTES_MAX, HTTP_TIMEOUT, HTTP_CONCURRENT_MAX),
             Group::Hooks => (
@@ -139,7 +157,7 @@ impl RequestLimits {
             messages: Shares::new(in_progress_max, in_progress_max / 2),
             reads: Shares::new(in_progress_max / 2, READS_PER_ACCOUNT_MAX),
             queue_timeout: REQUEST_WAIT,
-            last_retry: Mutex::new(Instant::now()),
+            waiting,
             read_queue,
             large_bodies: Shares::new(HTTP_LARGE_BODIES_MAX, HTTP_LARGE_BODIES_MAX / 2),
         }
@@ -152,15 +170,18 @@ impl RequestLimits {
     ) -> Result<Response, Exceeded> {
         let client = request.extensions().get::<Client>().copied();
         let queue = self.queue(&request, client);
-        let is_read = self.group == Group::Api && request.method() == Method::GET;
+        let kind = match (self.group, request.method()) {
+            (Group::Api, &Method::GET) => Kind::Read(room_of(request.uri().path())),
+            _ => Kind::Other,
+        };
         if self.is_upload(&request) {
-            let _in_progress = self.begin(queue, client, is_read).await?;
+            let _in_progress = self.begin(queue, client, kind).await?;
             return Ok(handler(request).await);
         }
         let (parts, body) = request.into_parts();
         let read = timeout(self.body_timeout, self.read(client, body)).await;
         let (bytes, _large_body) = read.map_err(|_| Exceeded::BodyTime)??;
-        let _in_progress = self.begin(queue, client, is_read).await?;
+        let _in_progress = self.begin(queue, client, kind).await?;
         let response = handler(Request::from_parts(parts, Body::from(bytes)));
         let response = timeout(self.response_timeout, response).await;
         response.map_err(|_| Exceeded::ResponseTime)
@@ -191,21 +212,31 @@ impl RequestLimits {
         &self,
         queue: &Shares<Option<Client>>,
         client: Option<Client>,
-        is_read: bool,
+        kind: Kind,
     ) -> Result<Permit, Exceeded> {
         let turn = async {
-            if !is_read {
-                return Some(queue.acquire(client).await);
+            // A read joins the common line only after the client's earlier reads, so a flood cannot fill it.
+            let permit = queue.complete(self.wait(client, queue.acquire_own(client)).await?);
+            match kind {
+                Kind::Read(room) => self.read_queue.wait_for(client, room, permit).await,
+                Kind::Other => self.wait(client, permit).await,
             }
-            self.read_queue
-                .wait_for(client, queue.acquire(client))
-                .await
         };
-        timeout(self.queue_timeout, turn)
-            .await
-            .ok()
-            .flatten()
-            .ok_or(Exceeded::InProgress)
+        let turn = timeout(self.queue_timeout, turn).await;
+        turn.ok().flatten().ok_or(Exceeded::InProgress)
+    }
+
+    /// `None` if the request would have to wait, and too many others do.
+    async fn wait<T>(&self, client: Option<Client>, turn: impl Future<Output = T>) -> Option<T> {
+        let mut turn = pin!(unconstrained(turn));
+        if let Some(permit) = turn.as_mut().now_or_never() {
+            return Some(permit);
+        }
+        let _place = match self.group.has_rate_limit() {
+            true => Some(self.waiting.try_acquire(client)?),
+            false => None,
+        };
+        Some(turn.await)
     }
 
     /// The whole body, with its permit if it is a large one.
@@ -234,20 +265,6 @@ impl RequestLimits {
         Ok((bytes.freeze(), permit))
     }
 
-    fn overloaded(&self) -> Error {
-        let now = Instant::now();
-        let mut last_retry = self
-            .last_retry
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        *last_retry = (*last_retry + RETRY_SPACING).clamp(now, now + RETRY_DELAY_MAX);
-        let mut error = Error::queue_full(Queue::Requests);
-        error.retry_ms = error
-            .retry_ms
-            .max(u32::try_from((*last_retry - now).as_millis()).ok());
-        error
-    }
-
     fn refusal(&self, exceeded: Exceeded) -> Response {
         let error = match exceeded {
             Exceeded::BodySize => {
@@ -261,7 +278,7 @@ impl RequestLimits {
                 Error::bad_request("the request body took too long to arrive")
             }
             Exceeded::BodyBroken => Error::bad_request("the request body ended early"),
-            Exceeded::LargeBodies | Exceeded::InProgress => self.overloaded(),
+            Exceeded::LargeBodies | Exceeded::InProgress => Error::queue_full(Queue::Requests),
             Exceeded::ResponseTime => Error::replicas_unavailable("the request timed out"),
         };
         let status = match exceeded {
@@ -287,10 +304,9 @@ mod tests {
     use std::convert::Infallible;
     use std::future::{pending, ready};
 
-    use futures_util::{FutureExt as _, stream};
+    use futures_util::stream;
 
     use super::*;
-    use gateway_core::limits::overload::READS_WAITING_PER_CLIENT_MAX;
     use gateway_core::task_group::TaskGroup;
 
     const GROUPS: [Group; 6] = [
@@ -302,6 +318,17 @@ mod tests {
         Group::Page,
     ];
     const NEVER: Duration = Duration::from_secs(3600);
+    const WAITING_MAX: usize = 100;
+
+    fn limits_of(group: Group) -> RequestLimits {
+        let waiting = Arc::new(Shares::new(2 * WAITING_MAX, WAITING_MAX));
+        RequestLimits::new(
+            group,
+            NEVER,
+            waiting,
+            ReadQueue::new(TaskGroup::new(1), 1, WAITING_MAX),
+        )
+    }
 
     /// Why a request with this body fails, whose handler responds at once.
     async fn exceeded(limits: &RequestLimits, body: Body) -> Option<Exceeded> {
@@ -315,7 +342,7 @@ mod tests {
             let limits = RequestLimits {
                 in_progress: Shares::new(1, 1),
                 queue_timeout: Duration::ZERO,
-                ..RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)))
+                ..limits_of(group)
             };
             let waiting = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
             let mut waiting = Box::pin(waiting);
@@ -332,19 +359,15 @@ mod tests {
 
     #[tokio::test]
     async fn queues_the_flood_of_one_client_and_serves_the_others() {
-        let limits = RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)));
+        let limits = limits_of(Group::Api);
         let begin = |user| {
             let client = Some(Client::Account(frames::ids::UserId(user)));
             let queue = limits.queue(&Request::new(Body::empty()), client);
-            Box::pin(tokio::task::unconstrained(
-                limits.begin(queue, client, true),
-            ))
+            Box::pin(unconstrained(limits.begin(queue, client, Kind::Other)))
         };
         let running: Vec<_> = std::iter::from_fn(|| begin(1).now_or_never()).collect();
         assert_eq!(running.len(), READS_PER_ACCOUNT_MAX);
-        let mut waiting: Vec<_> = (0..READS_WAITING_PER_CLIENT_MAX)
-            .map(|_| begin(1))
-            .collect();
+        let mut waiting: Vec<_> = (0..WAITING_MAX).map(|_| begin(1)).collect();
         assert!(waiting.iter_mut().all(|read| read.now_or_never().is_none()));
         assert!(begin(1).now_or_never().unwrap().is_err());
         assert!(begin(2).now_or_never().unwrap().is_ok());
@@ -352,20 +375,12 @@ mod tests {
         assert!(waiting.swap_remove(0).await.is_ok());
     }
 
-    #[test]
-    fn asks_for_longer_pauses_the_more_requests_it_rejects() {
-        let limits = RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)));
-        let mut pauses = (0..50_000).filter_map(|_| limits.overloaded().retry_ms);
-        assert!(pauses.next().unwrap() < 4000);
-        assert_eq!(pauses.max(), Some(15_000));
-    }
-
     #[tokio::test]
     async fn lets_a_message_pass_the_other_requests() {
         let limits = RequestLimits {
             in_progress: Shares::new(0, 0),
             queue_timeout: Duration::ZERO,
-            ..RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)))
+            ..limits_of(Group::Api)
         };
         for (path, passes) in [
             ("/api/v1/rooms/1/messages", true),
@@ -382,7 +397,7 @@ mod tests {
         let limits = RequestLimits {
             in_progress: Shares::new(0, 0),
             queue_timeout: Duration::ZERO,
-            ..RequestLimits::new(Group::Files, NEVER, ReadQueue::new(TaskGroup::new(1)))
+            ..limits_of(Group::Files)
         };
         let mut upload = Request::new(Body::from(vec![0_u8; 2 * HTTP_BODY_BYTES_MAX]));
         *upload.method_mut() = Method::PUT;
@@ -395,7 +410,7 @@ mod tests {
         for group in GROUPS {
             let limits = RequestLimits {
                 response_timeout: Duration::from_millis(1),
-                ..RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)))
+                ..limits_of(group)
             };
             let handled = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
             let refused = handled.await.err();
@@ -406,7 +421,7 @@ mod tests {
     #[tokio::test]
     async fn limits_bodies_that_announce_no_length() {
         for group in GROUPS {
-            let limits = RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)));
+            let limits = limits_of(group);
             let chunks = |last: usize| {
                 let chunks = [vec![0_u8; limits.body_bytes_max - 1], vec![0_u8; last]];
                 Body::from_stream(stream::iter(chunks.map(Ok::<_, Infallible>)))

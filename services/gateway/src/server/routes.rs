@@ -92,6 +92,7 @@ fn limited(app: &Arc<App>, group: Group, routes: Router) -> Router {
     let limits = Arc::new(RequestLimits::new(
         group,
         body_timeout,
+        Arc::clone(&app.scheduler.waiting),
         Arc::clone(&app.scheduler.reads),
     ));
     let routes = routes.layer(from_fn_with_state(limits, enforce));

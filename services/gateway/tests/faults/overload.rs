@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use futures_util::StreamExt as _;
+use futures_util::stream::FuturesUnordered;
 use gateway::config::Options;
 use serde_json::json;
 
@@ -22,6 +24,42 @@ async fn does_not_repeat_a_read_that_a_busy_replica_is_working_on() {
     let ((status, _), ()) =
         tokio::join!(gateway.get("/api/v1/rooms/1/events", Some(&token)), release);
     assert_eq!((status, cluster.traffic.borrow().held_answers), (200, 1));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn rejects_excess_reads_and_leaves_connections_for_sockets() {
+    let cluster = FakeCluster::start().await;
+    let gateway = Gateway::start(Options {
+        connections: 240,
+        ..cluster.options()
+    })
+    .await;
+    let mut accounts = Vec::new();
+    for number in 0..17 {
+        let (user, token) = gateway.sign_up(&format!("user{number}")).await;
+        assert_eq!(gateway.get("/api/v1/me", Some(&token)).await.0, 200);
+        accounts.push((user, token));
+    }
+    let (user, token) = accounts.pop().unwrap();
+    cluster.held.send_replace(Held::History);
+    let tokens = accounts.iter().flat_map(|(_, token)| [token; 12]);
+    let mut reads: FuturesUnordered<_> = tokens
+        .map(|token| gateway.get("/api/v1/rooms/1/events", Some(token)))
+        .collect();
+    let (status, body) = reads.next().await.unwrap();
+    assert_eq!(
+        (status, &body["error"]["code"]),
+        (503, &json!("overloaded"))
+    );
+    assert!((1000..4000).contains(&body["error"]["retry_ms"].as_u64().unwrap()));
+
+    let mut quiet = Client::new(user, token);
+    quiet.connect(&gateway).await;
+    quiet.send(GENERAL, &cid(), "still here").await;
+    quiet.wait_for(|frame| frame["t"] == "ack").await;
+    cluster.held.send_replace(Held::Nothing);
+    let statuses: Vec<_> = reads.map(|(status, _)| status).collect().await;
+    assert!(statuses.iter().filter(|status| **status == 200).count() >= 128);
 }
 
 #[tokio::test(flavor = "multi_thread")]

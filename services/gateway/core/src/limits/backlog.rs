@@ -1,31 +1,35 @@
 //! Rejects at once the commands that could not be answered in time.
 //!
-//! The limit on pending commands follows their delay. If a command with 3,000 others ahead of it took three times
-//! [`TARGET_DELAY`], then 1,000 fit. Above the limit, the accounts that have asked for the least work go first:
-//! an average one is admitted up to 1.5 times the limit, and a quiet one up to [`QUIET_SHARE_MAX`] times.
+//! While commands take longer than [`TARGET_DELAY`], the limit on pending commands is the number that the cluster
+//! has recently served in that time. Above the limit, the accounts that have asked for the least work go first: an
+//! average one is admitted up to 1.5 times the limit, and one with a tenth of its usage up to 6 times.
 //!
 //! Must hold: a pause, such as an election, rejects nothing. Its commands are late, but they finish together, and a
 //! limit begins only after late commands have kept finishing for [`LATE_FOR`].
 
-use std::collections::HashMap;
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::time::{Duration, Instant};
 
 use crate::limits::overload::{
-    COMMAND_COST, LATE_FOR, LIMIT_KEPT_FOR, LIMIT_MIN, QUIET_SHARE_MAX, TARGET_DELAY,
-    TYPICAL_SAMPLES, USAGE_HALF_LIFE,
+    COMMAND_COST, LATE_FOR, LIMIT_KEPT_FOR, LIMIT_MIN, PAUSE_PER_REJECTION, REJECTIONS_PAUSE_MAX,
+    TARGET_DELAY, THROUGHPUT_HALF_LIFE, TYPICAL_SAMPLES,
 };
-use crate::limits::prune;
+use crate::limits::usage::{Recent, Usages};
 use frames::ids::UserId;
 
 /// Clones share the state.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(crate) struct Backlog(Arc<Mutex<State>>);
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct State {
     pending: usize,
+    /// When the served commands that still count as pending will have left the gateway's queues.
+    leaving: BinaryHeap<Reverse<Instant>>,
+    served: Recent,
     /// The first and the last of the late commands that have finished in a row.
     late: Option<(Instant, Instant)>,
     overload: Option<Overload>,
@@ -33,60 +37,79 @@ struct State {
 
 #[derive(Debug)]
 struct Overload {
-    limit: f64,
     /// When it ends, unless another command is late.
     until: Instant,
-    /// The work that each account has recently asked for, admitted or not.
-    usages: HashMap<UserId, Usage>,
+    usages: Usages<UserId>,
+    rejections: Usages<UserId>,
     /// Moving averages over the commands: of their costs, and of the usages of their accounts.
     typical_cost: f64,
     typical_usage: f64,
-}
-
-#[derive(Debug)]
-struct Usage {
-    cost: f64,
-    at: Instant,
 }
 
 /// Counts a command as pending until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Ticket {
     state: Arc<Mutex<State>>,
-    ahead: usize,
     since: Instant,
 }
 
+impl Default for Backlog {
+    fn default() -> Self {
+        Self(Arc::new(Mutex::new(State {
+            pending: 0,
+            leaving: BinaryHeap::new(),
+            served: Recent::new(THROUGHPUT_HALF_LIFE, Instant::now()),
+            late: None,
+            overload: None,
+        })))
+    }
+}
+
 impl Backlog {
-    /// Whether to admit a command. `recipients` counts the sockets that would get its event, if that is known.
-    pub(crate) fn admits(&self, user: UserId, recipients: impl FnOnce() -> Option<usize>) -> bool {
+    /// `recipients` counts the sockets that would get the command's event, if that is known. The error is how much
+    /// longer than others the client should wait, because it has more to repeat.
+    pub(crate) fn admit(
+        &self,
+        user: UserId,
+        recipients: impl FnOnce() -> Option<usize>,
+    ) -> Result<(), Duration> {
         if lock(&self.0).overload.is_none() {
-            return true;
+            return Ok(());
         }
         let cost = recipients().map(|count| COMMAND_COST + count as f64);
         let (mut state, now) = (lock(&self.0), Instant::now());
         state.overload.take_if(|overload| overload.until < now);
-        let pending = state.pending;
-        let overload = state.overload.as_mut();
-        overload.is_none_or(|overload| overload.admit(user, cost, pending, now))
+        let load = state.count(now) as f64 / state.served.per(TARGET_DELAY).max(LIMIT_MIN);
+        if let Some(overload) = &mut state.overload
+            && load >= overload.share(user, cost, now)
+        {
+            let earlier = overload.rejections.charge(user, 1.0, now) - 1.0;
+            return Err(PAUSE_PER_REJECTION
+                .mul_f64(earlier)
+                .min(REJECTIONS_PAUSE_MAX));
+        }
+        Ok(())
     }
 
     pub(crate) fn enter(&self) -> Ticket {
-        let mut state = lock(&self.0);
-        state.pending += 1;
+        lock(&self.0).pending += 1;
         Ticket {
             state: Arc::clone(&self.0),
-            ahead: state.pending,
             since: Instant::now(),
         }
     }
 }
 
 impl Ticket {
-    /// Reports the command's delay. A timeout during an outage is not reported, because it says nothing about the load.
-    pub(crate) fn served(self) {
-        let now = Instant::now();
-        lock(&self.state).learn(self.ahead, now - self.since, now);
+    /// Reports the command's delay. `queued` is its wait in the gateway's task queues before and after this ticket.
+    /// It counts as pending for that much longer, so the limit also works when those queues are the bottleneck.
+    ///
+    /// A timeout during an outage is not reported, because it says nothing about the load.
+    pub(crate) fn served(self, queued: Duration) {
+        let (mut state, now) = (lock(&self.state), Instant::now());
+        state.leaving.push(Reverse(now + queued));
+        state.count(now);
+        state.learn(now - self.since + queued, now);
     }
 }
 
@@ -97,26 +120,30 @@ impl Drop for Ticket {
 }
 
 impl State {
-    fn learn(&mut self, ahead: usize, delay: Duration, now: Instant) {
-        let fitting = ahead as f64 * TARGET_DELAY.div_duration_f64(delay);
+    fn count(&mut self, now: Instant) -> usize {
+        while self.leaving.peek().is_some_and(|at| at.0 <= now) {
+            self.leaving.pop();
+        }
+        self.pending + self.leaving.len()
+    }
+
+    fn learn(&mut self, delay: Duration, now: Instant) {
+        self.served.add(1.0, now);
         if delay <= TARGET_DELAY {
             self.late = None;
-            if let Some(overload) = &mut self.overload {
-                overload.limit = overload.limit.max(fitting);
-            }
             return;
         }
         let run = self.late.filter(|(_, last)| now - *last < LATE_FOR);
         let since = run.map_or(now, |(first, _)| first);
         self.late = Some((since, now));
-        let (limit, until) = (fitting.max(LIMIT_MIN), now + LIMIT_KEPT_FOR);
+        let until = now + LIMIT_KEPT_FOR;
         if let Some(overload) = &mut self.overload {
-            (overload.limit, overload.until) = (limit, until);
+            overload.until = until;
         } else if now - since >= LATE_FOR {
             self.overload = Some(Overload {
-                limit,
                 until,
-                usages: HashMap::new(),
+                usages: Usages::default(),
+                rejections: Usages::default(),
                 typical_cost: COMMAND_COST,
                 typical_usage: 0.0,
             });
@@ -125,27 +152,13 @@ impl State {
 }
 
 impl Overload {
-    fn admit(&mut self, user: UserId, cost: Option<f64>, pending: usize, now: Instant) -> bool {
+    /// The multiple of the limit up to which this command is admitted.
+    fn share(&mut self, user: UserId, cost: Option<f64>, now: Instant) -> f64 {
         let cost = cost.unwrap_or(self.typical_cost);
-        prune(&mut self.usages, |one| one.decayed(now) >= 1.0);
-        let usage = cost + self.usages.get(&user).map_or(0.0, |one| one.decayed(now));
+        let usage = self.usages.charge(user, cost, now);
         self.typical_cost += (cost - self.typical_cost) / TYPICAL_SAMPLES;
         self.typical_usage += (usage - self.typical_usage) / TYPICAL_SAMPLES;
-        self.usages.insert(
-            user,
-            Usage {
-                cost: usage,
-                at: now,
-            },
-        );
-        let share = 1.0 + self.typical_usage / usage / 2.0;
-        (pending as f64) < self.limit * share.min(QUIET_SHARE_MAX)
-    }
-}
-
-impl Usage {
-    fn decayed(&self, now: Instant) -> f64 {
-        self.cost * (-(now - self.at).div_duration_f64(USAGE_HALF_LIFE)).exp2()
+        1.0 + self.typical_usage / usage / 2.0
     }
 }
 
@@ -159,24 +172,22 @@ mod tests {
 
     fn admits(backlog: &Backlog, pending: usize, user: u64, recipients: usize) -> bool {
         lock(&backlog.0).pending = pending;
-        backlog.admits(UserId(user), || Some(recipients))
+        backlog.admit(UserId(user), || Some(recipients)).is_ok()
     }
 
-    /// Requests with `ahead` others before them finish during `span`, each three times as late as the target.
-    fn late(ahead: usize, span: Duration) -> Backlog {
-        let (backlog, start) = (
-            Backlog::default(),
-            Instant::now() + Duration::from_secs(3600),
-        );
-        for tenth in 0..=10 {
-            lock(&backlog.0).learn(ahead, 3 * TARGET_DELAY, start + span * tenth / 10);
+    /// Late commands finish during `span`, `fitting` of them in each `TARGET_DELAY`.
+    fn late(fitting: u32, span: Duration) -> Backlog {
+        let (backlog, step) = (Backlog::default(), TARGET_DELAY / fitting);
+        let start = Instant::now() + Duration::from_secs(3600);
+        for turn in (0..).take_while(|turn| step * *turn <= span) {
+            lock(&backlog.0).learn(3 * TARGET_DELAY, start + step * turn);
         }
         backlog
     }
 
     /// 1,000 commands fit, and a crowd has written to large rooms.
     fn overloaded() -> Backlog {
-        let backlog = late(3000, LATE_FOR);
+        let backlog = late(1000, 10 * THROUGHPUT_HALF_LIFE);
         for turn in 0..2000 {
             assert!(admits(&backlog, 900, 100 + turn % 200, 100));
         }
@@ -185,12 +196,14 @@ mod tests {
 
     #[test]
     fn rejects_nothing_after_a_pause() {
-        assert!(admits(&late(3000, LATE_FOR / 2), 10_000, 1, 100));
+        assert!(admits(&late(1000, LATE_FOR / 2), 10_000, 1, 100));
     }
 
     #[test]
     fn keeps_admitting_a_small_team_on_a_slow_disk() {
-        assert!(admits(&late(1, LATE_FOR), 100, 1, 100));
+        let backlog = late(4, 10 * LATE_FOR);
+        assert!(admits(&backlog, 100, 1, 100));
+        assert!(!admits(&backlog, 1000, 1, 100));
     }
 
     #[test]
@@ -203,16 +216,34 @@ mod tests {
             (0..10).all(|_| admits(&backlog, 1700, 2, 2)),
             "a direct conversation"
         );
-        assert!(!admits(&backlog, 4001, 3, 2));
     }
 
     #[test]
-    fn raises_the_limit_when_commands_are_quick_again() {
+    fn asks_only_a_persistent_account_to_wait_longer() {
         let backlog = overloaded();
-        lock(&backlog.0).learn(1000, TARGET_DELAY / 4, Instant::now());
-        assert!(admits(&backlog, 3000, 100, 100));
+        lock(&backlog.0).pending = 100_000;
+        let pause = |user| backlog.admit(UserId(user), || None).unwrap_err();
+        assert_eq!(
+            (0..1000).map(|_| pause(1)).max(),
+            Some(REJECTIONS_PAUSE_MAX)
+        );
+        assert_eq!(pause(2), Duration::ZERO);
+    }
+
+    #[test]
+    fn admits_everything_once_commands_are_quick_again() {
+        let backlog = overloaded();
         assert!(!admits(&backlog, 10_000, 100, 100));
         lock(&backlog.0).overload.as_mut().unwrap().until = Instant::now() - LATE_FOR;
         assert!(admits(&backlog, 10_000, 100, 100));
+    }
+
+    #[test]
+    fn counts_a_command_until_its_event_has_left_the_queues() {
+        let backlog = Backlog::default();
+        backlog.enter().served(Duration::ZERO);
+        backlog.enter().served(Duration::from_secs(3600));
+        assert_eq!(lock(&backlog.0).count(Instant::now()), 1);
+        assert!(lock(&backlog.0).late.is_some());
     }
 }

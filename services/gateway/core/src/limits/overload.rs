@@ -5,11 +5,13 @@ use std::ops::Range;
 use std::time::Duration;
 
 /// How many tasks of each `TaskGroup` may be in tokio's run queue, per worker thread. Higher values make the
-/// router wait longer. HTTP gets the fewest, because polling its tasks costs several times as much as polling
-/// the sessions and writers, which carry the messages.
-pub(crate) const HTTP_TASKS_PER_WORKER: usize = 4;
+/// router wait longer.
+pub(crate) const HTTP_TASKS_PER_WORKER: usize = 24;
 pub(crate) const SESSION_TASKS_PER_WORKER: usize = 24;
 pub(crate) const WRITER_TASKS_PER_WORKER: usize = 32;
+/// The API reads that may begin in one round through the run queue, per worker thread. A read costs many times
+/// as much as a turn of a session or a writer, which carry the messages.
+pub(crate) const READ_STARTS_PER_WORKER: usize = 4;
 /// The most sockets in each stage of `Admission` at once. This keeps the reads of new sockets from
 /// crowding out those of connected users.
 pub(crate) const STAGE_SOCKETS_MAX: usize = 32;
@@ -29,15 +31,12 @@ pub(crate) const LAZY_START_WAIT: Duration = Duration::from_secs(60);
 /// How long an HTTP request may wait in a queue. Waiting costs less than a retry. The web app gives
 /// up after 15 s.
 pub const REQUEST_WAIT: Duration = Duration::from_secs(10);
-/// API reads that may wait in the queue. Each occupies a connection, and WebSockets need connections too.
-pub const READS_WAITING_MAX: usize = 4096;
-pub const READS_WAITING_PER_CLIENT_MAX: usize = 512;
-/// A client with at most this many queued reads never has a read displaced from the full queue by
-/// another client. The web app sends about ten reads at startup.
-pub(crate) const READS_KEPT_PER_CLIENT: usize = 12;
+/// The reads in `Line` may occupy one in this many connections, and so may all other waiting requests. That leaves
+/// five sixths for WebSockets.
+pub(crate) const CONNECTIONS_PER_WAITING_REQUEST: usize = 12;
 /// Each queued read adds this much to the pause between the `start` frames of two newly opened web
 /// apps.
-pub(crate) const START_PAUSE_PER_WAITING_READ: Duration = Duration::from_micros(10);
+pub(crate) const START_PAUSE_PER_WAITING_READ: Duration = Duration::from_micros(400);
 pub(crate) const START_PAUSE_MAX: Duration = Duration::from_millis(40);
 /// The most `start` frames that wait in `ReadQueue::pace_start` or, after that, for admission. This
 /// exceeds the sockets of one user, who could otherwise block all starts.
@@ -46,27 +45,34 @@ pub(crate) const PACED_STARTS_MAX: usize = 64;
 pub const READS_PER_ACCOUNT_MAX: usize = 12;
 /// The range from which a rejected client's retry delay is picked.
 pub(crate) const OVERLOAD_RETRY_MS: Range<u32> = 1000..4000;
-/// The retries of rejected HTTP requests are spaced this far apart. Otherwise rejecting them again
-/// would use up the CPU.
-pub const RETRY_SPACING: Duration = Duration::from_millis(3);
-/// The longest retry delay that `RETRY_SPACING` may produce.
-pub const RETRY_DELAY_MAX: Duration = Duration::from_secs(15);
+/// Each recently rejected command of an account adds this much to that delay. Otherwise rejecting the retries of
+/// busy programs would use up the CPU.
+pub(crate) const PAUSE_PER_REJECTION: Duration = Duration::from_secs(1);
+pub(crate) const REJECTIONS_PAUSE_MAX: Duration = Duration::from_secs(16);
+/// How long an API read waits behind quieter ones before it is rejected. See `Line`.
+pub(crate) const READ_WAIT: Duration = Duration::from_millis(750);
+/// While no more reads than this wait, they may wait for [`REQUEST_WAIT`].
+pub(crate) const READS_KEPT: usize = 128;
 /// The time in which a command should be answered. See `Backlog`.
-pub(crate) const TARGET_DELAY: Duration = Duration::from_millis(200);
+pub(crate) const TARGET_DELAY: Duration = Duration::from_millis(400);
 /// How long commands must keep finishing late before any is rejected.
 pub(crate) const LATE_FOR: Duration = Duration::from_millis(300);
 /// After this time without a late command, everything is admitted again.
 pub(crate) const LIMIT_KEPT_FOR: Duration = Duration::from_secs(2);
 /// This many pending commands are always admitted, so that a slow disk rejects nobody in a small team.
 pub(crate) const LIMIT_MIN: f64 = 128.0;
-/// A quiet account is admitted up to this multiple of the limit.
-pub(crate) const QUIET_SHARE_MAX: f64 = 4.0;
+/// Commands finish in batches, so the limit follows an average over several of them.
+pub(crate) const THROUGHPUT_HALF_LIFE: Duration = Duration::from_millis(700);
 /// Committing a command costs about as much as delivering its event to this many sockets.
 pub(crate) const COMMAND_COST: f64 = 10.0;
-/// Under overload, an account's earlier commands count half as much against it after this time.
+/// Under overload, an account's earlier requests count half as much against it after this time.
 pub(crate) const USAGE_HALF_LIFE: Duration = Duration::from_secs(2);
 /// The number of recent commands with whose authors an account is compared.
 pub(crate) const TYPICAL_SAMPLES: f64 = 64.0;
+/// The router pauses between two batches for this share of the time that frames wait for their writers.
+pub(crate) const BATCH_PAUSE_SHARE: f64 = 0.5;
+pub(crate) const BATCH_PAUSE_MIN: Duration = Duration::from_millis(5);
+pub(crate) const BATCH_PAUSE_MAX: Duration = Duration::from_millis(100);
 /// Read markers are held back while this many submitted ones have no outcome, so that messages do
 /// not queue behind them. `Priority` in `replicas/markers.rs` lists the exceptions.
 pub(crate) const MARKERS_IN_FLIGHT_MAX: usize = 256;

@@ -38,11 +38,18 @@ impl<U: Eq + Hash> Shares<U> {
     }
 
     pub async fn acquire(&self, user: U) -> Permit {
-        let of_user = self.share_of(user).acquire_owned().await.ok();
-        let of_all = Arc::clone(&self.all).acquire_owned().await.ok();
+        self.complete(self.acquire_own(user).await).await
+    }
+
+    /// The first half of [`Self::acquire`], which waits only for the user's own requests.
+    pub async fn acquire_own(&self, user: U) -> Option<OwnedSemaphorePermit> {
+        self.share_of(user).acquire_owned().await.ok()
+    }
+
+    pub async fn complete(&self, own: Option<OwnedSemaphorePermit>) -> Permit {
         Permit {
-            _of_all: of_all,
-            _of_user: of_user,
+            _of_all: Arc::clone(&self.all).acquire_owned().await.ok(),
+            _of_user: own,
         }
     }
 

@@ -33,6 +33,7 @@ use crate::replicas::markers::{Marker, Markers};
 use crate::replicas::online::Online;
 use crate::replicas::seen::SeenSlot;
 use crate::replicas::with_retries;
+use crate::scheduler::Scheduler;
 use crate::telemetry::overload::Queue;
 use frames::SendState;
 use frames::ids::{Cid, Slot, UserId};
@@ -80,26 +81,35 @@ pub struct Router {
     pub markers: Arc<Markers>,
     pub online: Online,
     pub(crate) backlog: Backlog,
+    scheduler: Scheduler,
     pub writes: Arc<WriteLimiter>,
     hourly_limits: HourlyLimits,
 }
 
 impl Router {
     /// Starts the router's task, which runs until the runtime shuts down.
-    pub fn start(
+    pub(crate) fn start(
         options: &Options,
         cluster: Cluster,
         channels: Arc<Channels>,
         seen: Arc<SeenSlot>,
+        scheduler: Scheduler,
     ) -> Self {
         let (submissions, inbox) = mpsc::channel(SUBMIT_QUEUE_MAX);
         let markers = Markers::new(submissions, cluster.clone());
         let timed_out = Arc::new(Notify::new());
-        let actor = actor::Actor::new(cluster.clone(), channels, seen, Arc::clone(&timed_out));
+        let actor = actor::Actor::new(
+            cluster.clone(),
+            channels,
+            seen,
+            scheduler.clone(),
+            Arc::clone(&timed_out),
+        );
         tokio::spawn(actor.run(inbox));
         let router = Self {
             markers,
             backlog: Backlog::default(),
+            scheduler,
             online: Online::default(),
             writes: Arc::new(WriteLimiter::new(options)),
             hourly_limits: hourly_limits::configured(options),
@@ -109,16 +119,18 @@ impl Router {
     }
 
     /// Rejects a request that could not be committed in time. Call it once, before the request's first command,
-    /// so that it never fails between two of them. `recipients` is as in `Backlog::admits`.
+    /// so that it never fails between two of them. `recipients` is as in `Backlog::admit`.
     pub fn admit(
         &self,
         user: UserId,
         recipients: impl FnOnce() -> Option<usize>,
     ) -> Result<(), Error> {
-        let is_admitted = self.backlog.admits(user, recipients);
-        is_admitted
-            .then_some(())
-            .ok_or_else(|| Error::queue_full(Queue::Commands))
+        self.backlog.admit(user, recipients).map_err(|pause| {
+            let mut error = Error::queue_full(Queue::Commands);
+            let pause_ms = u32::try_from(pause.as_millis()).unwrap_or_default();
+            error.retry_ms = error.retry_ms.map(|ms| ms + pause_ms);
+            error
+        })
     }
 
     /// Submits a command. If this returns an error, the submission gets no replies.
@@ -171,7 +183,7 @@ impl Router {
         let ticket = self.backlog.enter();
         while let Some(reply) = inbox.recv().await {
             if let Reply::Final { result, .. } = reply {
-                return result.inspect(|_| ticket.served());
+                return result.inspect(|_| ticket.served(self.scheduler.socket_delay()));
             }
         }
         Err(Error::shutting_down())

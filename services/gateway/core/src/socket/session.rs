@@ -478,7 +478,7 @@ impl Session {
                 } else if let Some(at) = self.in_flight.iter().position(|(one, _)| *one == cid) {
                     let (_, ticket) = self.in_flight.swap_remove(at);
                     if result.is_ok() {
-                        ticket.served();
+                        ticket.served(self.app.scheduler.socket_delay());
                     }
                 }
                 self.send(&requests::reply(cid, result));

@@ -13,6 +13,7 @@ use tokio::sync::{Notify, mpsc};
 use tokio::time::{Duration, Instant, sleep};
 
 use crate::errors::Error;
+use crate::limits::overload::{BATCH_PAUSE_MAX, BATCH_PAUSE_MIN, BATCH_PAUSE_SHARE};
 use crate::limits::{
     LINK_BACKOFF, OVERLOADED_BACKOFF, PENDING_MAX, PROGRESS_PENDING_MAX, ROUTER_TICK,
     ROUTER_TURN_MAX, SUBMIT_SLOW_AFTER,
@@ -20,6 +21,7 @@ use crate::limits::{
 use crate::replicas::channels::{Channels, Purpose};
 use crate::replicas::cluster::{Cluster, Node};
 use crate::replicas::seen::SeenSlot;
+use crate::scheduler::Scheduler;
 use crate::telemetry::metrics::METRICS;
 use crate::telemetry::overload::Queue;
 use frames::SendState;
@@ -34,6 +36,7 @@ pub(super) struct Actor {
     cluster: Cluster,
     channels: Arc<Channels>,
     seen: Arc<SeenSlot>,
+    scheduler: Scheduler,
     pending: PendingCommands,
     link: Option<Link>,
     alerts: Alerts,
@@ -41,6 +44,8 @@ pub(super) struct Actor {
     cursor: u64,
     /// The queue of the stream is full.
     blocked: bool,
+    /// New commands are collected until then. See [`Self::pause`].
+    paused_until: Option<Instant>,
     /// The leader hint: the replica that a rejection named as the leader.
     hint: Option<NodeId>,
     /// Whether a hint may be followed. Only one is followed until the next outcome arrives, so that
@@ -62,17 +67,20 @@ impl Actor {
         cluster: Cluster,
         channels: Arc<Channels>,
         seen: Arc<SeenSlot>,
+        scheduler: Scheduler,
         timed_out: Arc<Notify>,
     ) -> Self {
         Self {
             cluster,
             channels,
             seen,
+            scheduler,
             pending: PendingCommands::default(),
             link: None,
             alerts: Alerts::default(),
             cursor: 0,
             blocked: false,
+            paused_until: None,
             hint: None,
             hint_allowed: true,
             retry_at: Instant::now(),
@@ -138,7 +146,8 @@ impl Actor {
         let soon = Instant::now() + ROUTER_TICK;
         let sent = oldest.sent.filter(|_| !self.has_rejected);
         let slow_at = sent.map(|sent| (sent + SUBMIT_SLOW_AFTER).min(oldest.deadline));
-        Some(slow_at.map_or(soon, |at| at.max(soon)))
+        let due = slow_at.map_or(soon, |at| at.max(soon));
+        Some(self.paused_until.map_or(due, |until| until.min(due)))
     }
 
     fn add(&mut self, mut submit: Submission) {
@@ -155,14 +164,15 @@ impl Actor {
 
     /// Sends all commands that are not on the stream yet, in order, until its queue is full.
     fn send_pending(&mut self) {
+        let now = Instant::now();
+        self.paused_until.take_if(|until| *until <= now);
         if self.link.is_none() {
             self.connect();
         }
-        let Some(link) = self.link.as_ref() else {
+        let (Some(link), None) = (self.link.as_ref(), self.paused_until) else {
             return;
         };
-        let now = Instant::now();
-        let (mut closed, mut too_new) = (false, Vec::new());
+        let (mut closed, mut too_new, cursor) = (false, Vec::new(), self.cursor);
         for (index, pending) in self.pending.starting_at(self.cursor) {
             if self.blocked {
                 break;
@@ -184,12 +194,22 @@ impl Actor {
                 }
             }
         }
+        if self.cursor > cursor && !self.blocked {
+            self.paused_until = self.pause().map(|pause| now + pause);
+        }
         for key in too_new {
             self.give_up(&key, Reason::Upgrading);
         }
         if closed {
             self.drop_link("the stream ended", LINK_BACKOFF);
         }
+    }
+
+    /// While events have to wait for the writers anyway, commands are sent in fewer and larger batches, which
+    /// cost the replicas less.
+    fn pause(&self) -> Option<Duration> {
+        let pause = self.scheduler.write_delay().mul_f64(BATCH_PAUSE_SHARE);
+        (pause >= BATCH_PAUSE_MIN).then(|| pause.min(BATCH_PAUSE_MAX))
     }
 
     /// Fails a command that an immediate retry cannot help.
