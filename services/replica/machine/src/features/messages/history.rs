@@ -103,6 +103,11 @@ pub(crate) fn page(
         event_rows::ROOM_EVENT_COLUMNS
     );
     let limit = limit.min(limits::HISTORY_EVENTS_MAX);
+    let (lowest, highest) = match is_descending {
+        true => (first.saturating_sub(limit as u64), first),
+        false => (first, first.saturating_add(limit as u64)),
+    };
+    let changed = message_states::changed_between(connection, room, lowest, highest)?;
     let mut statement = connection.prepare_cached(&query)?;
     let mut rows = statement.query(params![room, to_sql_saturating(bound), limit as i64])?;
     let (mut events, mut bytes_count) = (Vec::new(), 0);
@@ -124,7 +129,10 @@ pub(crate) fn page(
                 "the history of {room} has a gap at event {seq}; its head is {head:?}"
             ))
         })?;
-        message_states::add_current_state(connection, &mut event)?;
+        match changed.binary_search(&seq) {
+            Ok(_) => message_states::add_current_state(connection, &mut event)?,
+            Err(_) => message_states::add_unchanged_state(connection, &mut event)?,
+        }
         bytes_count += event.encoded_len();
         events.push(event);
         seq = if is_descending { seq - 1 } else { seq + 1 };

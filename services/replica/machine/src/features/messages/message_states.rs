@@ -17,7 +17,7 @@ use crate::features::{link_previews, mentions};
 use crate::limits;
 use crate::model::error::{Error, StorageError};
 use crate::model::fold::same_emoji;
-use crate::model::ids::{RoomId, Seq, from_sql, to_sql};
+use crate::model::ids::{RoomId, Seq, from_sql, to_sql, to_sql_saturating};
 use crate::model::refusal::ReadRefusal;
 use crate::shared::authorization::readable_head;
 use crate::shared::reader::{Caller, Reader, View};
@@ -214,6 +214,29 @@ pub(crate) fn add_current_state(
         message.state = Some(state);
     }
     add_mentions(connection, event)
+}
+
+/// As [`add_current_state`], for an event that [`changed_between`] has not listed.
+pub(super) fn add_unchanged_state(
+    connection: &Connection,
+    event: &mut RoomEvent,
+) -> Result<(), StorageError> {
+    add_loss(connection, event)?;
+    add_mentions(connection, event)
+}
+
+/// The messages that have a state, in ascending order. Most have none, so this saves a query for each.
+pub(super) fn changed_between(
+    connection: &Connection,
+    room: RoomId,
+    lowest: u64,
+    highest: u64,
+) -> rusqlite::Result<Vec<u64>> {
+    connection.rows(
+        "SELECT seq FROM message_states WHERE room = ?1 AND seq BETWEEN ?2 AND ?3 ORDER BY seq",
+        params![room, to_sql_saturating(lowest), to_sql_saturating(highest)],
+        |row| row.get(0).map(from_sql),
+    )
 }
 
 /// The number of deleted replies to a message, and their highest `rev`.
