@@ -15,6 +15,7 @@ use crate::limits::overload::{
 use crate::port::connection_limiter::Client;
 use frames::ids::RoomId;
 use line::Line;
+pub use line::Rejected;
 
 #[derive(Debug)]
 pub struct ReadQueue {
@@ -37,17 +38,17 @@ impl ReadQueue {
         })
     }
 
-    /// Waits for a turn and for `permit`. `None`: the read could not begin in time.
+    /// Waits for a turn and for `permit`.
     pub async fn wait_for<P>(
         &self,
         client: Option<Client>,
         room: Option<RoomId>,
         permit: impl Future<Output = P>,
-    ) -> Option<P> {
+    ) -> Result<P, Rejected> {
         let _turn = self.line.turn(client, room).await?;
         let permit = permit.await;
         yield_now().await;
-        Some(permit)
+        Ok(permit)
     }
 
     /// Delays a socket's `start` in proportion to the number of waiting reads. A newly opened web

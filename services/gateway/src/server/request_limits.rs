@@ -5,7 +5,7 @@
 //! progress only when its body has arrived, and only large bodies share a limit before that.
 
 use std::pin::pin;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use axum::body::{Body, Bytes, HttpBody as _};
@@ -16,7 +16,7 @@ use axum::response::{IntoResponse as _, Response};
 use bytes::BytesMut;
 use futures_util::{FutureExt as _, StreamExt as _};
 use tokio::task::unconstrained;
-use tokio::time::{sleep_until, timeout};
+use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::limits::{
     FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX,
@@ -26,7 +26,9 @@ use frames::ErrorCode;
 use frames::ids::RoomId;
 use gateway_core::errors::Error;
 use gateway_core::limits::NotBefore;
-use gateway_core::limits::overload::{READS_PER_ACCOUNT_MAX, REQUEST_WAIT};
+use gateway_core::limits::overload::{
+    READS_PER_ACCOUNT_MAX, REQUEST_WAIT, RETRY_DELAY_MAX, RETRY_SPACING,
+};
 use gateway_core::limits::shares::{Permit, Shares};
 use gateway_core::port::connection_limiter::Client;
 use gateway_core::read_queue::ReadQueue;
@@ -78,6 +80,8 @@ pub(super) struct RequestLimits {
     /// The API reads of known accounts. Each has a small share, because replicas answer reads in order.
     reads: Shares<Option<Client>>,
     queue_timeout: Duration,
+    /// When the request that was rejected last will return.
+    last_retry: Mutex<Instant>,
     /// Shared by all groups.
     waiting: Arc<Shares<Option<Client>>>,
     read_queue: Arc<ReadQueue>,
@@ -94,19 +98,22 @@ enum Exceeded {
     BodyBroken,
     LargeBodies,
     InProgress,
+    /// As `InProgress`, for a read that had the best chances.
+    QuietRead,
     ResponseTime,
 }
 
 #[derive(Clone, Copy, Debug)]
 enum Kind {
-    /// An API read, and the room that its path names.
+    /// An API read, and the room whose history it loads, if any.
     Read(Option<RoomId>),
     Other,
 }
 
 fn room_of(path: &str) -> Option<RoomId> {
-    let id = path.strip_prefix("/api/v1/rooms/")?.split('/').next()?;
-    id.parse().ok().map(RoomId)
+    let (id, rest) = path.strip_prefix("/api/v1/rooms/")?.split_once('/')?;
+    let is_history = rest == "events" || rest.ends_with("/replies");
+    id.parse().ok().filter(|_| is_history).map(RoomId)
 }
 
 /// Enforces the limits. The layers of tower-http would answer without the bodies that clients expect.
@@ -157,6 +164,7 @@ impl RequestLimits {
             messages: Shares::new(in_progress_max, in_progress_max / 2),
             reads: Shares::new(in_progress_max / 2, READS_PER_ACCOUNT_MAX),
             queue_timeout: REQUEST_WAIT,
+            last_retry: Mutex::new(Instant::now()),
             waiting,
             read_queue,
             large_bodies: Shares::new(HTTP_LARGE_BODIES_MAX, HTTP_LARGE_BODIES_MAX / 2),
@@ -217,26 +225,38 @@ impl RequestLimits {
         let turn = async {
             // A read joins the common line only after the client's earlier reads, so a flood cannot fill it.
             let permit = queue.complete(self.wait(client, queue.acquire_own(client)).await?);
-            match kind {
-                Kind::Read(room) => self.read_queue.wait_for(client, room, permit).await,
-                Kind::Other => self.wait(client, permit).await,
-            }
+            let Kind::Read(room) = kind else {
+                return self.wait(client, permit).await;
+            };
+            let permit = self.read_queue.wait_for(client, room, permit).await;
+            permit.map_err(|rejected| match rejected.is_quiet {
+                true => Exceeded::QuietRead,
+                false => Exceeded::InProgress,
+            })
         };
         let turn = timeout(self.queue_timeout, turn).await;
-        turn.ok().flatten().ok_or(Exceeded::InProgress)
+        turn.unwrap_or(Err(Exceeded::InProgress))
     }
 
-    /// `None` if the request would have to wait, and too many others do.
-    async fn wait<T>(&self, client: Option<Client>, turn: impl Future<Output = T>) -> Option<T> {
+    /// Fails if the request would have to wait, and too many others do.
+    async fn wait<T>(
+        &self,
+        client: Option<Client>,
+        turn: impl Future<Output = T>,
+    ) -> Result<T, Exceeded> {
         let mut turn = pin!(unconstrained(turn));
         if let Some(permit) = turn.as_mut().now_or_never() {
-            return Some(permit);
+            return Ok(permit);
         }
         let _place = match self.group.has_rate_limit() {
-            true => Some(self.waiting.try_acquire(client)?),
+            true => Some(
+                self.waiting
+                    .try_acquire(client)
+                    .ok_or(Exceeded::InProgress)?,
+            ),
             false => None,
         };
-        Some(turn.await)
+        Ok(turn.await)
     }
 
     /// The whole body, with its permit if it is a large one.
@@ -265,6 +285,20 @@ impl RequestLimits {
         Ok((bytes.freeze(), permit))
     }
 
+    fn overloaded(&self) -> Error {
+        let now = Instant::now();
+        let mut last_retry = self
+            .last_retry
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        *last_retry = (*last_retry + RETRY_SPACING).clamp(now, now + RETRY_DELAY_MAX);
+        let mut error = Error::queue_full(Queue::Requests);
+        error.retry_ms = error
+            .retry_ms
+            .max(u32::try_from((*last_retry - now).as_millis()).ok());
+        error
+    }
+
     fn refusal(&self, exceeded: Exceeded) -> Response {
         let error = match exceeded {
             Exceeded::BodySize => {
@@ -278,7 +312,8 @@ impl RequestLimits {
                 Error::bad_request("the request body took too long to arrive")
             }
             Exceeded::BodyBroken => Error::bad_request("the request body ended early"),
-            Exceeded::LargeBodies | Exceeded::InProgress => Error::queue_full(Queue::Requests),
+            Exceeded::LargeBodies | Exceeded::InProgress => self.overloaded(),
+            Exceeded::QuietRead => Error::queue_full(Queue::Requests),
             Exceeded::ResponseTime => Error::replicas_unavailable("the request timed out"),
         };
         let status = match exceeded {
@@ -291,7 +326,10 @@ impl RequestLimits {
             _ => (status, error).into_response(),
         };
         // The rest of the body is not read, so the connection cannot carry another request.
-        if !matches!(exceeded, Exceeded::InProgress | Exceeded::ResponseTime) {
+        if !matches!(
+            exceeded,
+            Exceeded::InProgress | Exceeded::QuietRead | Exceeded::ResponseTime
+        ) {
             let close = HeaderValue::from_static("close");
             response.headers_mut().insert(header::CONNECTION, close);
         }
@@ -373,6 +411,14 @@ mod tests {
         assert!(begin(2).now_or_never().unwrap().is_ok());
         drop(running);
         assert!(waiting.swap_remove(0).await.is_ok());
+    }
+
+    #[test]
+    fn asks_for_longer_pauses_the_more_requests_it_rejects() {
+        let limits = limits_of(Group::Api);
+        let mut pauses = (0..50_000).filter_map(|_| limits.overloaded().retry_ms);
+        assert!(pauses.next().unwrap() < 4000);
+        assert_eq!(pauses.max(), Some(15_000));
     }
 
     #[tokio::test]

@@ -2,7 +2,7 @@
 //!
 //! While commands take longer than [`TARGET_DELAY`], the limit on pending commands is the number that the cluster
 //! has recently served in that time. Above the limit, the accounts that have asked for the least work go first: an
-//! average one is admitted up to 1.5 times the limit, and one with a tenth of its usage up to 6 times.
+//! average one is admitted up to 1.5 times the limit, and one with a quarter of its usage up to 9 times.
 //!
 //! Must hold: a pause, such as an election, rejects nothing. Its commands are late, but they finish together, and a
 //! limit begins only after late commands have kept finishing for [`LATE_FOR`].
@@ -158,7 +158,7 @@ impl Overload {
         let usage = self.usages.charge(user, cost, now);
         self.typical_cost += (cost - self.typical_cost) / TYPICAL_SAMPLES;
         self.typical_usage += (usage - self.typical_usage) / TYPICAL_SAMPLES;
-        1.0 + self.typical_usage / usage / 2.0
+        1.0 + (self.typical_usage / usage).powi(2) / 2.0
     }
 }
 

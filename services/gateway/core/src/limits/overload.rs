@@ -51,6 +51,13 @@ pub(crate) const PAUSE_PER_REJECTION: Duration = Duration::from_secs(1);
 pub(crate) const REJECTIONS_PAUSE_MAX: Duration = Duration::from_secs(16);
 /// How long an API read waits behind quieter ones before it is rejected. See `Line`.
 pub(crate) const READ_WAIT: Duration = Duration::from_millis(750);
+/// The retries of rejected HTTP requests, except quiet reads, are spaced this far apart. Otherwise rejecting them
+/// again would use up the CPU.
+pub const RETRY_SPACING: Duration = Duration::from_millis(3);
+/// The longest retry delay that `RETRY_SPACING` may produce.
+pub const RETRY_DELAY_MAX: Duration = Duration::from_secs(15);
+/// A client or room with no more recent reads than this is quiet. The web app sends about ten reads at startup.
+pub(crate) const QUIET_READS: f64 = 12.0;
 /// While no more reads than this wait, they may wait for [`REQUEST_WAIT`].
 pub(crate) const READS_KEPT: usize = 128;
 /// The time in which a command should be answered. See `Backlog`.

@@ -1,7 +1,8 @@
-//! Gives a few API reads a turn at a time, the quietest first.
+//! Gives a few API reads a turn at a time.
 //!
-//! A read is as busy as its client or its room, whichever has recently asked for more reads. So neither one client
-//! nor a crowd in some rooms delays the others.
+//! Reads draw lots, because any fixed order would starve the most active users. The history of quiet rooms goes
+//! first. The chances of other reads fall with the recent reads of their room and their client, so neither a crowd
+//! in some rooms nor one client takes all turns.
 //!
 //! Must hold: unless the line is full, a read is rejected only while others get their turns. So a pause of the
 //! replicas rejects nothing.
@@ -12,7 +13,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout};
 
-use crate::limits::overload::{READ_WAIT, READS_KEPT};
+use crate::limits::overload::{QUIET_READS, READ_WAIT, READS_KEPT};
 use crate::limits::usage::Usages;
 use crate::port::connection_limiter::Client;
 use frames::ids::RoomId;
@@ -20,7 +21,7 @@ use frames::ids::RoomId;
 #[derive(Debug)]
 pub(super) struct Line(Mutex<State>);
 
-/// The bits of a read's usage, which sort as the positive number does, and a serial number.
+/// The bits of a read's [`position`], which sort as the positive number does, and a serial number.
 type Rank = (u64, u64);
 
 #[derive(Debug, Default)]
@@ -41,6 +42,12 @@ struct State {
 #[derive(Debug)]
 pub(super) struct Turn<'l>(&'l Line, Option<Rank>);
 
+/// A read got no turn in time.
+#[derive(Clone, Copy, Debug)]
+pub struct Rejected {
+    pub is_quiet: bool,
+}
+
 impl Line {
     pub(super) fn new(turns: usize, waiting_max: usize) -> Self {
         Self(Mutex::new(State {
@@ -58,53 +65,66 @@ impl Line {
         self.lock().waiting.len()
     }
 
-    /// `None`: the read got no turn in time.
+    /// `room` is set for a read of history.
     pub(super) async fn turn(
         &self,
         client: Option<Client>,
         room: Option<RoomId>,
-    ) -> Option<Turn<'_>> {
-        let Some((rank, mut called)) = self.lock().enter(client, room) else {
-            return Some(Turn(self, None));
+    ) -> Result<Turn<'_>, Rejected> {
+        let (rank, rejected, mut called) = {
+            let mut state = self.lock();
+            if state.free_turns > 0 {
+                state.free_turns -= 1;
+                return Ok(Turn(self, None));
+            }
+            let position = state.draw(client, room);
+            let rejected = Rejected {
+                is_quiet: position < 1.0,
+            };
+            let (rank, called) = state.enter(position);
+            (rank, rejected, called)
         };
         let turn = Turn(self, Some(rank));
         loop {
             let passed = self.lock().passed;
-            let is_called = timeout(READ_WAIT, &mut called).await.is_ok();
-            if is_called {
+            if timeout(READ_WAIT, &mut called).await.is_ok() {
                 let is_displaced = self.lock().displaced.contains(&rank);
-                return (!is_displaced).then_some(turn);
+                return (!is_displaced).then_some(turn).ok_or(rejected);
             }
             let state = self.lock();
             if state.passed > passed && state.waiting.len() > READS_KEPT {
-                return None;
+                return Err(rejected);
             }
         }
     }
 }
 
 impl State {
-    /// Takes a free turn, or else returns a place in the line.
-    fn enter(
-        &mut self,
-        client: Option<Client>,
-        room: Option<RoomId>,
-    ) -> Option<(Rank, oneshot::Receiver<()>)> {
-        if self.free_turns > 0 {
-            self.free_turns -= 1;
-            return None;
-        }
+    fn draw(&mut self, client: Option<Client>, room: Option<RoomId>) -> f64 {
         let now = Instant::now();
-        let of_room = room.map_or(0.0, |room| self.rooms.charge(room, 1.0, now));
-        let usage = self.clients.charge(client, 1.0, now).max(of_room);
+        let of_room = room.map(|room| self.rooms.charge(room, 1.0, now));
+        position(self.clients.charge(client, 1.0, now), of_room)
+    }
+
+    fn enter(&mut self, position: f64) -> (Rank, oneshot::Receiver<()>) {
         self.entered += 1;
-        let (rank, (call, called)) = ((usage.to_bits(), self.entered), oneshot::channel());
+        let (rank, (call, called)) = ((position.to_bits(), self.entered), oneshot::channel());
         self.waiting.insert(rank, call);
         if self.waiting.len() > self.waiting_max {
-            let busiest = self.waiting.pop_last();
-            self.displaced.extend(busiest.map(|(rank, _)| rank));
+            let last = self.waiting.pop_last();
+            self.displaced.extend(last.map(|(rank, _)| rank));
         }
-        Some((rank, called))
+        (rank, called)
+    }
+}
+
+/// Lower goes first, and below 1 is quiet. The arguments are usages.
+fn position(of_client: f64, of_room: Option<f64>) -> f64 {
+    let usage = of_room.unwrap_or(2.0 * QUIET_READS) + (of_client - QUIET_READS).max(0.0);
+    let lot = rand::random::<f64>();
+    match usage <= QUIET_READS {
+        true => lot,
+        false => 1.0 + lot * (usage - QUIET_READS),
     }
 }
 
@@ -129,12 +149,13 @@ mod tests {
 
     use frames::ids::UserId;
     use futures_util::FutureExt as _;
+    use futures_util::future::join_all;
     use tokio::task::unconstrained;
     use tokio::time::sleep;
 
     use super::*;
 
-    type Read<'l> = Pin<Box<dyn Future<Output = Option<Turn<'l>>> + 'l>>;
+    type Read<'l> = Pin<Box<dyn Future<Output = Result<Turn<'l>, Rejected>> + 'l>>;
 
     fn waits(line: &Line, user: u64, room: u64) -> Read<'_> {
         let turn = line.turn(Some(Client::Account(UserId(user))), Some(RoomId(room)));
@@ -149,25 +170,34 @@ mod tests {
         let first = line.turn(None, None).await;
         let crowd = (0..100).map(|user| waits(&line, 100 + user, 1));
         let flood = (0..100).map(|room| waits(&line, 1, 100 + room));
-        let mut others: Vec<_> = crowd.chain(flood).collect();
+        drop(crowd.chain(flood).collect::<Vec<_>>());
+        let mut others = vec![waits(&line, 99, 1), waits(&line, 1, 99)];
         let quiet = waits(&line, 2, 2);
-        // The first read of each is as quiet.
-        drop((others.remove(100), others.remove(0), first));
+        drop(first);
         let turn = quiet.now_or_never().unwrap();
         assert!(others.iter_mut().all(|read| read.now_or_never().is_none()));
         drop((turn, others));
         assert_eq!((line.waiting(), line.lock().free_turns), (0, 1));
     }
 
+    #[test]
+    fn starves_neither_an_active_user_nor_a_busy_room() {
+        assert!(position(QUIET_READS, Some(3.0)) < position(1.0, None));
+        assert!((0..10_000).any(|_| position(9.0, Some(9.0)) < position(1.0, Some(1.0))));
+        assert!((0..10_000).any(|_| position(1.0, Some(200.0)) < position(1.0, None)));
+        assert!((0..10_000).any(|_| position(1.0, None) < position(1.0, Some(QUIET_READS + 1.0))));
+    }
+
     #[tokio::test]
     async fn displaces_the_busiest_read_from_a_full_line() {
         let line = Line::new(1, 2);
         let first = line.turn(None, None).await;
-        let (earlier, later, quiet) = (waits(&line, 1, 1), waits(&line, 1, 1), waits(&line, 2, 2));
-        assert!(later.await.is_none());
+        (0..100).for_each(|_| drop(waits(&line, 3, 3)));
+        let (busy, quiet) = (waits(&line, 3, 3), [waits(&line, 1, 1), waits(&line, 2, 2)]);
+        assert!(busy.await.is_err());
         drop(first);
-        assert!(earlier.await.is_some());
-        assert!(quiet.await.is_some());
+        let turns = join_all(quiet.map(|read| read.map(|turn| turn.is_ok()))).await;
+        assert_eq!(turns, [true, true]);
         assert_eq!(line.lock().free_turns, 1);
     }
 
@@ -175,13 +205,18 @@ mod tests {
     async fn rejects_only_from_a_long_line_that_moves() {
         let line = Line::new(1, 1000);
         let first = line.turn(None, None).await;
-        let mut reads: Vec<_> = (0..READS_KEPT + 11).map(|_| waits(&line, 1, 1)).collect();
+        let mut reads: Vec<_> = (0..READS_KEPT as u64 + 11)
+            .map(|id| waits(&line, id, id))
+            .collect();
         sleep(READ_WAIT).await;
         assert!(reads.iter_mut().all(|read| read.now_or_never().is_none()));
         drop(first);
-        let _second = reads.remove(0).await;
         sleep(READ_WAIT).await;
-        reads.retain_mut(|read| read.now_or_never().is_none());
-        assert_eq!((reads.len(), line.waiting()), (READS_KEPT, READS_KEPT));
+        let ended: Vec<_> = reads
+            .iter_mut()
+            .filter_map(|read| read.now_or_never())
+            .collect();
+        assert_eq!(ended.iter().flatten().count(), 1);
+        assert_eq!((ended.len(), line.waiting()), (11, READS_KEPT));
     }
 }
