@@ -4,6 +4,7 @@
 //! Must hold: a client that sends slowly delays no ordinary request. So a request counts as in
 //! progress only when its body has arrived, and only large bodies share a limit before that.
 
+use std::future::ready;
 use std::pin::pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -31,7 +32,7 @@ use gateway_core::limits::overload::{
 };
 use gateway_core::limits::shares::{Permit, Shares};
 use gateway_core::port::connection_limiter::Client;
-use gateway_core::read_queue::ReadQueue;
+use gateway_core::read_queue::{ReadQueue, Rejected};
 use gateway_core::telemetry::metrics::{METRICS, Rejection};
 use gateway_core::telemetry::overload::Queue;
 use gateway_integrations::http as hooks;
@@ -101,6 +102,15 @@ enum Exceeded {
     /// As `InProgress`, for a read that had the best chances.
     QuietRead,
     ResponseTime,
+}
+
+impl From<Rejected> for Exceeded {
+    fn from(read: Rejected) -> Self {
+        match read.is_quiet {
+            true => Self::QuietRead,
+            false => Self::InProgress,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -225,14 +235,18 @@ impl RequestLimits {
         let turn = async {
             // A read joins the common line only after the client's earlier reads, so a flood cannot fill it.
             let permit = queue.complete(self.wait(client, queue.acquire_own(client)).await?);
-            let Kind::Read(room) = kind else {
-                return self.wait(client, permit).await;
-            };
-            let permit = self.read_queue.wait_for(client, room, permit).await;
-            permit.map_err(|rejected| match rejected.is_quiet {
-                true => Exceeded::QuietRead,
-                false => Exceeded::InProgress,
-            })
+            let reads = &self.read_queue;
+            match (kind, client) {
+                (Kind::Other, _) => self.wait(client, permit).await,
+                (Kind::Read(room), Some(Client::Account(_))) => {
+                    Ok(reads.wait_for(client, room, permit).await?)
+                }
+                // It shares its permits with writes, and must not keep a turn from signed-in readers meanwhile.
+                (Kind::Read(_), _) => {
+                    reads.wait_for(client, None, ready(())).await?;
+                    self.wait(client, permit).await
+                }
+            }
         };
         let turn = timeout(self.queue_timeout, turn).await;
         turn.unwrap_or(Err(Exceeded::InProgress))
@@ -340,7 +354,7 @@ impl RequestLimits {
 #[cfg(test)]
 mod tests {
     use std::convert::Infallible;
-    use std::future::{pending, ready};
+    use std::future::pending;
 
     use futures_util::stream;
 
@@ -419,6 +433,24 @@ mod tests {
         let mut pauses = (0..50_000).filter_map(|_| limits.overloaded().retry_ms);
         assert!(pauses.next().unwrap() < 4000);
         assert_eq!(pauses.max(), Some(15_000));
+    }
+
+    #[tokio::test]
+    async fn lets_an_account_read_while_anonymous_reads_wait() {
+        let limits = RequestLimits {
+            in_progress: Shares::new(0, 100),
+            ..limits_of(Group::Api)
+        };
+        let anonymous = (0..50).map(|_| limits.begin(&limits.in_progress, None, Kind::Read(None)));
+        let account = Some(Client::Account(frames::ids::UserId(1)));
+        tokio::select! {
+            biased;
+            _ = futures_util::future::join_all(anonymous) => panic!("no permit is free"),
+            read = async {
+                tokio::time::sleep(Duration::from_millis(10)).await;
+                limits.begin(&limits.reads, account, Kind::Read(None)).await
+            } => assert!(read.is_ok()),
+        }
     }
 
     #[tokio::test]
