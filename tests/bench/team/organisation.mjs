@@ -123,6 +123,10 @@ async function importChannels(cluster, people, channels, pick, history, skipsGen
   rmSync(folder, { recursive: true });
 }
 
+/** The people to whom this one writes directly. @type {<Person>(people: Person[], index: number) => Person[]} */
+export const partnersOf = (people, index) =>
+  [1, 2, 3].map((step) => people[(index + step * Math.floor(people.length / 7)) % people.length]);
+
 /**
  * `size` is at least 7. `history` is the least number of messages in a room. `skipsGeneral` imports none into #general.
  * @type {(cluster: Cluster, size: number, options?: {history?: number, skipsGeneral?: boolean, progress?: (done: string) => void}) => Promise<Organisation>}
@@ -146,10 +150,7 @@ export async function populate(
   progress("accounts");
 
   const rooms = { [GENERAL]: { head: size } };
-  await inParallel(people, 48, (person, index) => {
-    const partners = [1, 2, 3].map((step) => people[(index + step * Math.floor(size / 7)) % size]);
-    return writeTo(partners, person, port, rooms);
-  });
+  await inParallel(people, 48, (person, index) => writeTo(partnersOf(people, index), person, port, rooms));
   progress("direct rooms");
 
   const channels = roomSizes(size).map((count, rank) => {

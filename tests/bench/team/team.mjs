@@ -8,7 +8,7 @@ import { Cluster, gatewayEnv } from "../../support/cluster.mjs";
 import { CurrentApp } from "./apps.mjs";
 import { files } from "./http.mjs";
 import { Ledger, Period } from "./ledger.mjs";
-import { routeOf } from "./organisation.mjs";
+import { partnersOf, routeOf } from "./organisation.mjs";
 import { inParallel, picker, secondsSince, within } from "./pacing.mjs";
 import { startStopwatch, untilIdle } from "./processes.mjs";
 import { startWitness } from "./witness.mjs";
@@ -75,7 +75,8 @@ export class Team {
   /** Two of the last people to connect. They have a direct room already. */
   get witnesses() {
     const { people } = this.organisation;
-    return [people.at(-1), people.at(-1 - Math.floor(people.length / 7))];
+    const last = people.at(-1);
+    return [last, people.findLast((_, index) => partnersOf(people, index).includes(last))];
   }
 
   disconnect(keep = 0) {

@@ -37,6 +37,11 @@ function wordsOf(name: string): string[] {
 
 const looseName = (name: string): string => wordsOf(name).sort().join(" ");
 
+interface Line {
+  line: string;
+  cells: readonly Cell[];
+}
+
 /** Indexes the team once, so that the cost of a list depends only on its length. */
 export class Directory<Person extends Named> {
   private readonly byName = new Map<string, Person[]>();
@@ -64,12 +69,7 @@ export class Directory<Person extends Named> {
       .split(/[\r\n\u2028]/)
       .filter((line) => line.trim() !== "")
       .map((line) => ({ line, cells: cellsOf(line) }));
-    // Titles may surround the rows of a CSV file, so two lines of one width are enough.
-    const widths = new Map<number, number>();
-    for (const { line, cells } of lines)
-      if (!line.includes("\t") && !this.byName.has(foldName(line)))
-        widths.set(cells.length, (widths.get(cells.length) ?? 0) + 1);
-
+    const isRowOf = this.rowDetector(lines);
     const hasSurnameColumn = lines.some(
       ({ cells: [first, next] }) => first && next?.addresses.length === 0 && this.isOneName(first, next),
     );
@@ -77,11 +77,7 @@ export class Directory<Person extends Named> {
     const found = new Map<number | string, Entry<Person>>();
     for (const { line, cells } of lines) {
       const columns = this.readLine(line, cells);
-      const isMixed =
-        cells[0]?.text === "" ||
-        columns.flat().some(({ text, person }) => person === undefined && !text.includes("@"));
-      const isRow =
-        line.includes("\t") || (widths.get(cells.length) ?? 0) > 1 || (lines.length > 1 && isMixed);
+      const isRow = isRowOf({ line, cells }, columns);
       const [first, next] = cells;
       // Otherwise `Ben`, `Stranger` would mean a user who is called just `Ben`.
       if (isRow && hasSurnameColumn && columns[1]?.length && next?.addresses.length === 0)
@@ -93,6 +89,21 @@ export class Directory<Person extends Named> {
       }
     }
     return [...found.values()];
+  }
+
+  /** Tells the rows of a spreadsheet from lines that list people. */
+  private rowDetector(lines: readonly Line[]): (line: Line, columns: readonly Entry<Person>[][]) => boolean {
+    // Titles may surround the rows of a CSV file, so two lines of one width are enough.
+    const widths = new Map<number, number>();
+    for (const { line, cells } of lines)
+      if (!line.includes("\t") && !this.byName.has(foldName(line)))
+        widths.set(cells.length, (widths.get(cells.length) ?? 0) + 1);
+    return ({ line, cells }, columns) => {
+      const isMixed =
+        cells[0]?.text === "" ||
+        columns.flat().some(({ text, person }) => person === undefined && !text.includes("@"));
+      return line.includes("\t") || (widths.get(cells.length) ?? 0) > 1 || (lines.length > 1 && isMixed);
+    };
   }
 
   /** A row of a spreadsheet is about the person in its first column. Others may name a manager or a department. */
