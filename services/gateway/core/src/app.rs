@@ -78,7 +78,7 @@ impl App {
                 cluster.clone(),
                 Arc::clone(&channels),
                 Arc::clone(&seen),
-                scheduler.clone(),
+                Arc::new(scheduler.clone()),
             ),
             cluster,
             channels,

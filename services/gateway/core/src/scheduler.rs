@@ -13,6 +13,7 @@ use crate::limits::overload::{
 };
 use crate::limits::shares::Shares;
 use crate::port::connection_limiter::Client;
+use crate::replicas::router::SocketQueues;
 
 /// The task groups for client work. Busy groups are polled in proportion to their share of the run queue, so
 /// none can starve another.
@@ -39,14 +40,15 @@ impl Scheduler {
             writers: TaskGroup::new(workers * WRITER_TASKS_PER_WORKER),
         }
     }
+}
 
-    /// How long a frame waits for its socket's writer, which needs two turns for a write.
-    pub(crate) fn write_delay(&self) -> Duration {
+impl SocketQueues for Scheduler {
+    fn write_delay(&self) -> Duration {
+        // A writer needs two turns for a write.
         2 * self.writers.delay()
     }
 
-    /// How much the queues of this gateway add to the time from a client's request until its event is written.
-    pub(crate) fn socket_delay(&self) -> Duration {
+    fn socket_delay(&self) -> Duration {
         self.sessions.delay() + self.write_delay()
     }
 }

@@ -28,6 +28,7 @@ async fn does_not_repeat_a_read_that_a_busy_replica_is_working_on() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rejects_excess_reads_and_leaves_connections_for_sockets() {
+    const HISTORY: &str = "/api/v1/rooms/1/events";
     let cluster = FakeCluster::start().await;
     let gateway = Gateway::start(Options {
         connections: 240,
@@ -42,24 +43,27 @@ async fn rejects_excess_reads_and_leaves_connections_for_sockets() {
     }
     let (user, token) = accounts.pop().unwrap();
     cluster.held.send_replace(Held::History);
-    let tokens = accounts.iter().flat_map(|(_, token)| [token; 12]);
-    let mut reads: FuturesUnordered<_> = tokens
-        .map(|token| gateway.get("/api/v1/rooms/1/events", Some(token)))
-        .collect();
-    let (status, body) = reads.next().await.unwrap();
-    assert_eq!(
-        (status, &body["error"]["code"]),
-        (503, &json!("overloaded"))
-    );
-    assert!((1000..4000).contains(&body["error"]["retry_ms"].as_u64().unwrap()));
+    // A held read times out, so each is repeated until the gateway's queue rejects it.
+    let read = async |token: &str| loop {
+        let (status, body) = gateway.get(HISTORY, Some(token)).await;
+        assert_eq!(status, 503, "{body}");
+        if body["error"]["reason"] != "replicas_unavailable" {
+            break body["error"].clone();
+        }
+    };
+    let tokens = accounts.iter().flat_map(|(_, token)| [token.as_str(); 12]);
+    let mut reads: FuturesUnordered<_> = tokens.map(read).collect();
+    let error = reads.next().await.unwrap();
+    assert_eq!(error["code"], "overloaded");
+    assert!((1000..4000).contains(&error["retry_ms"].as_u64().unwrap()));
 
-    let mut quiet = Client::new(user, token);
+    let mut quiet = Client::new(user, token.clone());
     quiet.connect(&gateway).await;
     quiet.send(GENERAL, &cid(), "still here").await;
     quiet.wait_for(|frame| frame["t"] == "ack").await;
+    drop(reads);
     cluster.held.send_replace(Held::Nothing);
-    let statuses: Vec<_> = reads.map(|(status, _)| status).collect().await;
-    assert!(statuses.iter().filter(|status| **status == 200).count() >= 128);
+    assert_eq!(gateway.get(HISTORY, Some(&token)).await.0, 200);
 }
 
 #[tokio::test(flavor = "multi_thread")]

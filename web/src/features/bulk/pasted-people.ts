@@ -92,7 +92,7 @@ export class Directory<Person extends Named> {
   }
 
   /** Tells the rows of a spreadsheet from lines that list people. */
-  private rowDetector(lines: readonly Line[]): (line: Line, columns: readonly Entry<Person>[][]) => boolean {
+  private rowDetector(lines: readonly Line[]): (line: Line, columns: readonly Entry<Named>[][]) => boolean {
     // Titles may surround the rows of a CSV file, so two lines of one width are enough.
     const widths = new Map<number, number>();
     for (const { line, cells } of lines)

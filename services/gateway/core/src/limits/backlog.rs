@@ -2,7 +2,7 @@
 //!
 //! While commands take longer than [`TARGET_DELAY`], the limit on pending commands is the number that the cluster
 //! has recently served in that time. Above the limit, the accounts that have asked for the least work go first: an
-//! average one is admitted up to 1.5 times the limit, and one with a quarter of its usage up to 9 times.
+//! average one is admitted up to 1.5 times the limit, and a quiet one up to [`QUIET_SHARE_MAX`] times.
 //!
 //! Must hold: a pause, such as an election, rejects nothing. Its commands are late, but they finish together, and a
 //! limit begins only after late commands have kept finishing for [`LATE_FOR`].
@@ -14,8 +14,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::time::{Duration, Instant};
 
 use crate::limits::overload::{
-    COMMAND_COST, LATE_FOR, LIMIT_KEPT_FOR, LIMIT_MIN, PAUSE_PER_REJECTION, REJECTIONS_PAUSE_MAX,
-    TARGET_DELAY, THROUGHPUT_HALF_LIFE, TYPICAL_SAMPLES,
+    COMMAND_COST, LATE_FOR, LIMIT_KEPT_FOR, LIMIT_MIN, PAUSE_PER_REJECTION, QUIET_SHARE_MAX,
+    REJECTIONS_PAUSE_MAX, TARGET_DELAY, THROUGHPUT_HALF_LIFE, TYPICAL_SAMPLES,
 };
 use crate::limits::usage::{Recent, Usages};
 use frames::ids::UserId;
@@ -158,7 +158,7 @@ impl Overload {
         let usage = self.usages.charge(user, cost, now);
         self.typical_cost += (cost - self.typical_cost) / TYPICAL_SAMPLES;
         self.typical_usage += (usage - self.typical_usage) / TYPICAL_SAMPLES;
-        1.0 + (self.typical_usage / usage).powi(2) / 2.0
+        (1.0 + (self.typical_usage / usage).powi(2) / 2.0).min(QUIET_SHARE_MAX)
     }
 }
 
@@ -216,6 +216,7 @@ mod tests {
             (0..10).all(|_| admits(&backlog, 1700, 2, 2)),
             "a direct conversation"
         );
+        assert!(!admits(&backlog, 7000, 3, 2));
     }
 
     #[test]

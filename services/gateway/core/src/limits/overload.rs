@@ -68,6 +68,8 @@ pub(crate) const LATE_FOR: Duration = Duration::from_millis(300);
 pub(crate) const LIMIT_KEPT_FOR: Duration = Duration::from_secs(2);
 /// This many pending commands are always admitted, so that a slow disk rejects nobody in a small team.
 pub(crate) const LIMIT_MIN: f64 = 128.0;
+/// A quiet account is admitted up to this multiple of the limit.
+pub(crate) const QUIET_SHARE_MAX: f64 = 6.0;
 /// Commands finish in batches, so the limit follows an average over several of them.
 pub(crate) const THROUGHPUT_HALF_LIFE: Duration = Duration::from_millis(700);
 /// Committing a command costs about as much as delivering its event to this many sockets.

@@ -21,7 +21,7 @@ use std::sync::Arc;
 use ops::traces::Live;
 use proto::v1::{Command, HourlyLimits, Outcome, command, outcome};
 use tokio::sync::{Notify, mpsc};
-use tokio::time::Instant;
+use tokio::time::{Duration, Instant};
 
 use crate::errors::Error;
 use crate::limits::backlog::Backlog;
@@ -33,7 +33,6 @@ use crate::replicas::markers::{Marker, Markers};
 use crate::replicas::online::Online;
 use crate::replicas::seen::SeenSlot;
 use crate::replicas::with_retries;
-use crate::scheduler::Scheduler;
 use crate::telemetry::overload::Queue;
 use frames::SendState;
 use frames::ids::{Cid, Slot, UserId};
@@ -73,6 +72,14 @@ pub enum Reply {
     },
 }
 
+/// How long the tasks of sockets currently wait for the CPU.
+pub(crate) trait SocketQueues: std::fmt::Debug + Send + Sync {
+    /// How long a frame waits to be written.
+    fn write_delay(&self) -> Duration;
+    /// How much all queues add to the time from a client's request until its event is written.
+    fn socket_delay(&self) -> Duration;
+}
+
 /// A handle on the router. Clones share it.
 #[derive(Clone, Debug)]
 pub struct Router {
@@ -81,7 +88,7 @@ pub struct Router {
     pub markers: Arc<Markers>,
     pub online: Online,
     pub(crate) backlog: Backlog,
-    scheduler: Scheduler,
+    queues: Arc<dyn SocketQueues>,
     pub writes: Arc<WriteLimiter>,
     hourly_limits: HourlyLimits,
 }
@@ -93,7 +100,7 @@ impl Router {
         cluster: Cluster,
         channels: Arc<Channels>,
         seen: Arc<SeenSlot>,
-        scheduler: Scheduler,
+        queues: Arc<dyn SocketQueues>,
     ) -> Self {
         let (submissions, inbox) = mpsc::channel(SUBMIT_QUEUE_MAX);
         let markers = Markers::new(submissions, cluster.clone());
@@ -102,14 +109,14 @@ impl Router {
             cluster.clone(),
             channels,
             seen,
-            scheduler.clone(),
+            Arc::clone(&queues),
             Arc::clone(&timed_out),
         );
         tokio::spawn(actor.run(inbox));
         let router = Self {
             markers,
             backlog: Backlog::default(),
-            scheduler,
+            queues,
             online: Online::default(),
             writes: Arc::new(WriteLimiter::new(options)),
             hourly_limits: hourly_limits::configured(options),
@@ -183,7 +190,7 @@ impl Router {
         let ticket = self.backlog.enter();
         while let Some(reply) = inbox.recv().await {
             if let Reply::Final { result, .. } = reply {
-                return result.inspect(|_| ticket.served(self.scheduler.socket_delay()));
+                return result.inspect(|_| ticket.served(self.queues.socket_delay()));
             }
         }
         Err(Error::shutting_down())

@@ -32,7 +32,7 @@ use crate::limits::{
 };
 use crate::replicas::cluster::SlotsWanted;
 use crate::replicas::markers::Marker;
-use crate::replicas::router::{Reply, Submission, command};
+use crate::replicas::router::{Reply, SocketQueues as _, Submission, command};
 use crate::telemetry::metrics::{METRICS, Rejection};
 use crate::telemetry::{overload, traces};
 use frames::ids::{Cid, RoomId, Seq, UserSeq};

@@ -21,7 +21,6 @@ use crate::limits::{
 use crate::replicas::channels::{Channels, Purpose};
 use crate::replicas::cluster::{Cluster, Node};
 use crate::replicas::seen::SeenSlot;
-use crate::scheduler::Scheduler;
 use crate::telemetry::metrics::METRICS;
 use crate::telemetry::overload::Queue;
 use frames::SendState;
@@ -30,13 +29,13 @@ use frames::ids::{Cid, NodeId, Slot, UserId};
 use super::alerts::Alerts;
 use super::link::{Failure, Link, Received};
 use super::pending::PendingCommands;
-use super::{CommandKey, Reply, Submission};
+use super::{CommandKey, Reply, SocketQueues, Submission};
 
 pub(super) struct Actor {
     cluster: Cluster,
     channels: Arc<Channels>,
     seen: Arc<SeenSlot>,
-    scheduler: Scheduler,
+    queues: Arc<dyn SocketQueues>,
     pending: PendingCommands,
     link: Option<Link>,
     alerts: Alerts,
@@ -67,14 +66,14 @@ impl Actor {
         cluster: Cluster,
         channels: Arc<Channels>,
         seen: Arc<SeenSlot>,
-        scheduler: Scheduler,
+        queues: Arc<dyn SocketQueues>,
         timed_out: Arc<Notify>,
     ) -> Self {
         Self {
             cluster,
             channels,
             seen,
-            scheduler,
+            queues,
             pending: PendingCommands::default(),
             link: None,
             alerts: Alerts::default(),
@@ -208,7 +207,7 @@ impl Actor {
     /// While events have to wait for the writers anyway, commands are sent in fewer and larger batches, which
     /// cost the replicas less.
     fn pause(&self) -> Option<Duration> {
-        let pause = self.scheduler.write_delay().mul_f64(BATCH_PAUSE_SHARE);
+        let pause = self.queues.write_delay().mul_f64(BATCH_PAUSE_SHARE);
         (pause >= BATCH_PAUSE_MIN).then(|| pause.min(BATCH_PAUSE_MAX))
     }
 
