@@ -347,6 +347,10 @@ pub(crate) const SEARCH_RANKING_SLICE: Duration = Duration::from_millis(250);
 pub(crate) const SEARCH_DEADLINE: Duration = Duration::from_millis(1500);
 /// The pause between two batches while the index is behind. It leaves the disk to commits.
 pub(crate) const SEARCH_BATCH_PAUSE: Duration = Duration::from_millis(5);
+/// The pause grows to this multiple of the time that the batch has waited for a core. A lower priority would save
+/// as much, but searches would then wait longer for the batch.
+pub(crate) const SEARCH_BUSY_PAUSE_FACTOR: u32 = 4;
+pub(crate) const SEARCH_BUSY_PAUSE_MAX: Duration = Duration::from_secs(5);
 /// The delay before the index is opened again after a failure.
 pub(crate) const SEARCH_RETRY_DELAY: Duration = Duration::from_secs(5);
 

@@ -11,6 +11,7 @@ pub(crate) mod user_limiter;
 
 pub mod overload;
 pub mod quota;
+pub mod retries;
 pub mod shares;
 pub mod token_bucket;
 pub mod writes;
@@ -120,10 +121,6 @@ pub(crate) const SUBMIT_QUEUE_MAX: usize = 1024;
 pub(crate) const LINK_QUEUE_MAX: usize = 256;
 /// Commands or replies that the router handles in one batch before it does other work.
 pub(crate) const ROUTER_TURN_MAX: usize = 256;
-/// Final replies that can be queued for a session: one per unanswered request.
-pub(crate) const FINAL_REPLIES_MAX: usize = IN_FLIGHT_MAX + MARKERS_PER_SOCKET_MAX;
-/// The capacity of a session's reply queue: the final replies, plus room for progress reports.
-pub(crate) const REPLIES_MAX: usize = FINAL_REPLIES_MAX + 32;
 /// How long a read marker waits to share a log slot with another command. This is longer than the
 /// pauses in a lively conversation, and leaves enough of `SUBMIT_TIMEOUT` for an election.
 pub(crate) const MARKER_DELAY: Duration = Duration::from_millis(2500);
@@ -323,6 +320,8 @@ pub(crate) const LEADERLESS_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a cached session is valid. The log usually reports a revocation at once, so this bound matters
 /// only for a gateway that cannot follow the log.
 pub(crate) const SESSION_CACHED_FOR: Duration = Duration::from_secs(30);
+/// For this much longer, the session's requests have the limits of its account instead of those of its address.
+pub(crate) const SESSION_COUNTED_FOR: Duration = Duration::from_secs(3600);
 /// The fan-out spans that are recorded per batch of the followed log.
 pub(crate) const FAN_OUT_TRACES_MAX: usize = 256;
 /// How long a shutdown waits for requests in flight.

@@ -13,13 +13,12 @@ use crate::limits::overload::{
     PACED_STARTS_MAX, READ_STARTS_PER_WORKER, START_PAUSE_MAX, START_PAUSE_PER_WAITING_READ,
 };
 use crate::port::connection_limiter::Client;
-use frames::ids::RoomId;
 use line::Line;
 pub use line::Rejected;
 
 #[derive(Debug)]
 pub struct ReadQueue {
-    /// A turn lasts one round through the run queue. Reads thus wait here, and the tasks that parse and reject
+    /// A turn lasts one round through `http`. Reads thus wait here, and the tasks that parse and reject
     /// requests stay quick.
     line: Line,
     http: TaskGroup,
@@ -38,16 +37,21 @@ impl ReadQueue {
         })
     }
 
-    /// Waits for a turn and for `permit`.
+    /// Waits for a turn and for `permit`. For a read of history, `sockets` counts those in its room.
     pub async fn wait_for<P>(
         &self,
         client: Option<Client>,
-        room: Option<RoomId>,
+        sockets: Option<usize>,
         permit: impl Future<Output = P>,
     ) -> Result<P, Rejected> {
-        let _turn = self.line.turn(client, room).await?;
+        let turn = self.line.turn(client, sockets).await?;
         let permit = permit.await;
-        yield_now().await;
+        if self.line.waiting() > 0 || !self.http.delay().is_zero() {
+            tokio::spawn(self.http.run(async move {
+                yield_now().await;
+                drop(turn);
+            }));
+        }
         Ok(permit)
     }
 

@@ -36,16 +36,15 @@ impl Scheduler {
             reads: ReadQueue::new(http.clone(), workers, waiting_max),
             waiting: Arc::new(Shares::new(waiting_max, waiting_max.div_ceil(3))),
             http,
-            sessions: TaskGroup::new(workers * SESSION_TASKS_PER_WORKER),
-            writers: TaskGroup::new(workers * WRITER_TASKS_PER_WORKER),
+            sessions: TaskGroup::quiet_first(workers * SESSION_TASKS_PER_WORKER),
+            writers: TaskGroup::quiet_first(workers * WRITER_TASKS_PER_WORKER),
         }
     }
 }
 
 impl SocketQueues for Scheduler {
     fn write_delay(&self) -> Duration {
-        // A writer needs two turns for a write.
-        2 * self.writers.delay()
+        self.writers.delay()
     }
 
     fn socket_delay(&self) -> Duration {

@@ -27,6 +27,7 @@ mod replay;
 pub(crate) mod cluster_updates;
 mod team_updates;
 mod terms;
+mod unanswered;
 
 /// Why a socket is closed: docs/protocol.md, section 3.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
+use tokio::time::Instant;
 
 use frames::ids::UserId;
 use gateway_core::app::App;
@@ -28,10 +29,9 @@ impl Tokens {
     }
 
     fn cached_user(&self, app: &App) -> Option<UserId> {
-        self.0
-            .iter()
-            .find_map(|hash| app.auth.sessions.get(hash))
-            .map(|user| user.id)
+        let (sessions, now) = (&app.auth.sessions, Instant::now());
+        let mut hashes = self.0.iter();
+        hashes.find_map(|hash| sessions.account_for_limits(hash, now))
     }
 }
 

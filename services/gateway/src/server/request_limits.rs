@@ -6,7 +6,7 @@
 
 use std::future::ready;
 use std::pin::pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::{Body, Bytes, HttpBody as _};
@@ -17,7 +17,7 @@ use axum::response::{IntoResponse as _, Response};
 use bytes::BytesMut;
 use futures_util::{FutureExt as _, StreamExt as _};
 use tokio::task::unconstrained;
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{sleep_until, timeout};
 
 use crate::limits::{
     FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX,
@@ -25,14 +25,15 @@ use crate::limits::{
 };
 use frames::ErrorCode;
 use frames::ids::RoomId;
+use gateway_core::app::App;
 use gateway_core::errors::Error;
 use gateway_core::limits::NotBefore;
-use gateway_core::limits::overload::{
-    READS_PER_ACCOUNT_MAX, REQUEST_WAIT, RETRY_DELAY_MAX, RETRY_SPACING,
-};
+use gateway_core::limits::overload::{READS_PER_ACCOUNT_MAX, REQUEST_WAIT};
+use gateway_core::limits::retries::Retries;
 use gateway_core::limits::shares::{Permit, Shares};
 use gateway_core::port::connection_limiter::Client;
 use gateway_core::read_queue::{ReadQueue, Rejected};
+use gateway_core::task_group::urgently;
 use gateway_core::telemetry::metrics::{METRICS, Rejection};
 use gateway_core::telemetry::overload::Queue;
 use gateway_integrations::http as hooks;
@@ -81,8 +82,7 @@ pub(super) struct RequestLimits {
     /// The API reads of known accounts. Each has a small share, because replicas answer reads in order.
     reads: Shares<Option<Client>>,
     queue_timeout: Duration,
-    /// When the request that was rejected last will return.
-    last_retry: Mutex<Instant>,
+    retries: Retries<Option<Client>>,
     /// Shared by all groups.
     waiting: Arc<Shares<Option<Client>>>,
     read_queue: Arc<ReadQueue>,
@@ -99,24 +99,19 @@ enum Exceeded {
     BodyBroken,
     LargeBodies,
     InProgress,
-    /// As `InProgress`, for a read that had the best chances.
-    QuietRead,
     ResponseTime,
 }
 
 impl From<Rejected> for Exceeded {
-    fn from(read: Rejected) -> Self {
-        match read.is_quiet {
-            true => Self::QuietRead,
-            false => Self::InProgress,
-        }
+    fn from(_: Rejected) -> Self {
+        Self::InProgress
     }
 }
 
 #[derive(Clone, Copy, Debug)]
 enum Kind {
-    /// An API read, and the room whose history it loads, if any.
-    Read(Option<RoomId>),
+    /// An API read. If it loads a room's history, this has the number of sockets in that room.
+    Read(Option<usize>),
     Other,
 }
 
@@ -128,12 +123,22 @@ fn room_of(path: &str) -> Option<RoomId> {
 
 /// Enforces the limits. The layers of tower-http would answer without the bodies that clients expect.
 pub(super) async fn enforce(
-    State(limits): State<Arc<RequestLimits>>,
+    State((limits, app)): State<(Arc<RequestLimits>, Arc<App>)>,
     request: Request,
     next: Next,
 ) -> Response {
-    let handled = limits.run(request, move |request| next.run(request)).await;
-    let response = handled.unwrap_or_else(|exceeded| limits.refusal(exceeded));
+    let client = request.extensions().get::<Client>().copied();
+    let kind = match (limits.group, request.method()) {
+        (Group::Api, &Method::GET) => {
+            Kind::Read(room_of(request.uri().path()).map(|room| app.hub.subscribers(room)))
+        }
+        _ => Kind::Other,
+    };
+    let handled = limits.run(request, kind, move |request| next.run(request));
+    let response = match handled.await {
+        Ok(response) => response,
+        Err(exceeded) => limits.refusal(client, exceeded),
+    };
     if let Some(&NotBefore(time)) = response.extensions().get() {
         sleep_until(time).await;
     }
@@ -174,7 +179,7 @@ impl RequestLimits {
             messages: Shares::new(in_progress_max, in_progress_max / 2),
             reads: Shares::new(in_progress_max / 2, READS_PER_ACCOUNT_MAX),
             queue_timeout: REQUEST_WAIT,
-            last_retry: Mutex::new(Instant::now()),
+            retries: Retries::default(),
             waiting,
             read_queue,
             large_bodies: Shares::new(HTTP_LARGE_BODIES_MAX, HTTP_LARGE_BODIES_MAX / 2),
@@ -184,14 +189,11 @@ impl RequestLimits {
     async fn run<F: Future<Output = Response>>(
         &self,
         request: Request,
+        kind: Kind,
         handler: impl FnOnce(Request) -> F,
     ) -> Result<Response, Exceeded> {
         let client = request.extensions().get::<Client>().copied();
         let queue = self.queue(&request, client);
-        let kind = match (self.group, request.method()) {
-            (Group::Api, &Method::GET) => Kind::Read(room_of(request.uri().path())),
-            _ => Kind::Other,
-        };
         if self.is_upload(&request) {
             let _in_progress = self.begin(queue, client, kind).await?;
             return Ok(handler(request).await);
@@ -201,7 +203,12 @@ impl RequestLimits {
         let (bytes, _large_body) = read.map_err(|_| Exceeded::BodyTime)??;
         let _in_progress = self.begin(queue, client, kind).await?;
         let response = handler(Request::from_parts(parts, Body::from(bytes)));
-        let response = timeout(self.response_timeout, response).await;
+        let response = pin!(timeout(self.response_timeout, response));
+        let response = match kind {
+            // It has had its wait, and needs several turns.
+            Kind::Read(_) => urgently(response).await,
+            Kind::Other => response.await,
+        };
         response.map_err(|_| Exceeded::ResponseTime)
     }
 
@@ -238,8 +245,8 @@ impl RequestLimits {
             let reads = &self.read_queue;
             match (kind, client) {
                 (Kind::Other, _) => self.wait(client, permit).await,
-                (Kind::Read(room), Some(Client::Account(_))) => {
-                    Ok(reads.wait_for(client, room, permit).await?)
+                (Kind::Read(sockets), Some(Client::Account(_))) => {
+                    Ok(reads.wait_for(client, sockets, permit).await?)
                 }
                 // It shares its permits with writes, and must not keep a turn from signed-in readers meanwhile.
                 (Kind::Read(_), _) => {
@@ -299,21 +306,7 @@ impl RequestLimits {
         Ok((bytes.freeze(), permit))
     }
 
-    fn overloaded(&self) -> Error {
-        let now = Instant::now();
-        let mut last_retry = self
-            .last_retry
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        *last_retry = (*last_retry + RETRY_SPACING).clamp(now, now + RETRY_DELAY_MAX);
-        let mut error = Error::queue_full(Queue::Requests);
-        error.retry_ms = error
-            .retry_ms
-            .max(u32::try_from((*last_retry - now).as_millis()).ok());
-        error
-    }
-
-    fn refusal(&self, exceeded: Exceeded) -> Response {
+    fn refusal(&self, client: Option<Client>, exceeded: Exceeded) -> Response {
         let error = match exceeded {
             Exceeded::BodySize => {
                 METRICS.rejected(Rejection::LargeBody);
@@ -326,8 +319,9 @@ impl RequestLimits {
                 Error::bad_request("the request body took too long to arrive")
             }
             Exceeded::BodyBroken => Error::bad_request("the request body ended early"),
-            Exceeded::LargeBodies | Exceeded::InProgress => self.overloaded(),
-            Exceeded::QuietRead => Error::queue_full(Queue::Requests),
+            Exceeded::LargeBodies | Exceeded::InProgress => {
+                self.retries.reject(client, Queue::Requests)
+            }
             Exceeded::ResponseTime => Error::replicas_unavailable("the request timed out"),
         };
         let status = match exceeded {
@@ -340,10 +334,7 @@ impl RequestLimits {
             _ => (status, error).into_response(),
         };
         // The rest of the body is not read, so the connection cannot carry another request.
-        if !matches!(
-            exceeded,
-            Exceeded::InProgress | Exceeded::QuietRead | Exceeded::ResponseTime
-        ) {
+        if !matches!(exceeded, Exceeded::InProgress | Exceeded::ResponseTime) {
             let close = HeaderValue::from_static("close");
             response.headers_mut().insert(header::CONNECTION, close);
         }
@@ -384,7 +375,9 @@ mod tests {
 
     /// Why a request with this body fails, whose handler responds at once.
     async fn exceeded(limits: &RequestLimits, body: Body) -> Option<Exceeded> {
-        let handled = limits.run(Request::new(body), |_| ready(().into_response()));
+        let handled = limits.run(Request::new(body), Kind::Other, |_| {
+            ready(().into_response())
+        });
         handled.await.err()
     }
 
@@ -396,12 +389,14 @@ mod tests {
                 queue_timeout: Duration::ZERO,
                 ..limits_of(group)
             };
-            let waiting = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
+            let waiting = limits.run(Request::new(Body::empty()), Kind::Other, |_| {
+                pending::<Response>()
+            });
             let mut waiting = Box::pin(waiting);
             assert!(waiting.as_mut().now_or_never().is_none());
             let refused = exceeded(&limits, Body::empty()).await;
             assert_eq!(refused, Some(Exceeded::InProgress), "{group:?}");
-            let response = limits.refusal(Exceeded::InProgress);
+            let response = limits.refusal(None, Exceeded::InProgress);
             assert_eq!(response.status(), StatusCode::SERVICE_UNAVAILABLE);
             assert!(response.headers().contains_key(header::RETRY_AFTER));
             drop(waiting);
@@ -415,7 +410,7 @@ mod tests {
         let begin = |user| {
             let client = Some(Client::Account(frames::ids::UserId(user)));
             let queue = limits.queue(&Request::new(Body::empty()), client);
-            Box::pin(unconstrained(limits.begin(queue, client, Kind::Other)))
+            Box::pin(unconstrained(limits.begin(queue, client, Kind::Read(None))))
         };
         let running: Vec<_> = std::iter::from_fn(|| begin(1).now_or_never()).collect();
         assert_eq!(running.len(), READS_PER_ACCOUNT_MAX);
@@ -425,14 +420,6 @@ mod tests {
         assert!(begin(2).now_or_never().unwrap().is_ok());
         drop(running);
         assert!(waiting.swap_remove(0).await.is_ok());
-    }
-
-    #[test]
-    fn asks_for_longer_pauses_the_more_requests_it_rejects() {
-        let limits = limits_of(Group::Api);
-        let mut pauses = (0..50_000).filter_map(|_| limits.overloaded().retry_ms);
-        assert!(pauses.next().unwrap() < 4000);
-        assert_eq!(pauses.max(), Some(15_000));
     }
 
     #[tokio::test]
@@ -465,7 +452,9 @@ mod tests {
             ("/api/v1/sign-in", false),
         ] {
             let request = Request::post(path).body(Body::empty()).unwrap();
-            let handled = limits.run(request, |_| ready(().into_response())).await;
+            let handled = limits
+                .run(request, Kind::Other, |_| ready(().into_response()))
+                .await;
             assert_eq!(handled.is_ok(), passes, "{path}");
         }
     }
@@ -479,7 +468,9 @@ mod tests {
         };
         let mut upload = Request::new(Body::from(vec![0_u8; 2 * HTTP_BODY_BYTES_MAX]));
         *upload.method_mut() = Method::PUT;
-        let handled = limits.run(upload, |_| ready(().into_response())).await;
+        let handled = limits
+            .run(upload, Kind::Other, |_| ready(().into_response()))
+            .await;
         assert_eq!(handled.err(), Some(Exceeded::InProgress));
     }
 
@@ -490,7 +481,9 @@ mod tests {
                 response_timeout: Duration::from_millis(1),
                 ..limits_of(group)
             };
-            let handled = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
+            let handled = limits.run(Request::new(Body::empty()), Kind::Other, |_| {
+                pending::<Response>()
+            });
             let refused = handled.await.err();
             assert_eq!(refused, Some(Exceeded::ResponseTime), "{group:?}");
         }

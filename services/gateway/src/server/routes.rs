@@ -95,7 +95,7 @@ fn limited(app: &Arc<App>, group: Group, routes: Router) -> Router {
         Arc::clone(&app.scheduler.waiting),
         Arc::clone(&app.scheduler.reads),
     ));
-    let routes = routes.layer(from_fn_with_state(limits, enforce));
+    let routes = routes.layer(from_fn_with_state((limits, Arc::clone(app)), enforce));
     match group.has_rate_limit() {
         // Outside the other limits, so that a request is rejected before any work is done.
         true => routes.layer(from_fn_with_state(Arc::clone(app), limit_rate)),
@@ -196,6 +196,7 @@ async fn add_security_headers(
     let encrypted = request.extensions().get::<Encrypted>().is_some();
     let mut response = next.run(request).await;
     let headers = response.headers_mut();
+    headers.reserve(8);
     // A file has a stricter one.
     headers
         .entry(header::CONTENT_SECURITY_POLICY)

@@ -1,5 +1,6 @@
 //! Busy replicas, and many users behind one IP address.
 
+use std::pin::pin;
 use std::time::Duration;
 
 use futures_util::StreamExt as _;
@@ -36,26 +37,33 @@ async fn rejects_excess_reads_and_leaves_connections_for_sockets() {
     })
     .await;
     let mut accounts = Vec::new();
-    for number in 0..17 {
+    for number in 0..26 {
         let (user, token) = gateway.sign_up(&format!("user{number}")).await;
         assert_eq!(gateway.get("/api/v1/me", Some(&token)).await.0, 200);
         accounts.push((user, token));
     }
     let (user, token) = accounts.pop().unwrap();
     cluster.held.send_replace(Held::History);
-    // A held read times out, so each is repeated until the gateway's queue rejects it.
-    let read = async |token: &str| loop {
-        let (status, body) = gateway.get(HISTORY, Some(token)).await;
-        assert_eq!(status, 503, "{body}");
-        if body["error"]["reason"] != "replicas_unavailable" {
-            break body["error"].clone();
+    // More reads than connections. `get` panics if its connection is dropped.
+    let (mut reads, mut errors) = (FuturesUnordered::new(), Vec::new());
+    for token in accounts.iter().flat_map(|(_, token)| [token.as_str(); 12]) {
+        reads.push(gateway.get(HISTORY, Some(token)));
+        // Keeps pace with the gateway.
+        let mut probe = pin!(gateway.get("/health/live", None));
+        loop {
+            tokio::select! {
+                Some((_, body)) = reads.next() => errors.push(body["error"].clone()),
+                _ = &mut probe => break,
+            }
         }
-    };
-    let tokens = accounts.iter().flat_map(|(_, token)| [token.as_str(); 12]);
-    let mut reads: FuturesUnordered<_> = tokens.map(read).collect();
-    let error = reads.next().await.unwrap();
-    assert_eq!(error["code"], "overloaded");
-    assert!((1000..4000).contains(&error["retry_ms"].as_u64().unwrap()));
+    }
+    // The others are held reads that have timed out.
+    errors.retain(|error| error["reason"] != "replicas_unavailable");
+    assert!(!errors.is_empty());
+    for error in errors {
+        assert_eq!(error["code"], "overloaded");
+        assert!((1000..20_000).contains(&error["retry_ms"].as_u64().unwrap()));
+    }
 
     let mut quiet = Client::new(user, token.clone());
     quiet.connect(&gateway).await;

@@ -140,6 +140,8 @@ pub const SEARCH_LISTED_EVENTS: i64 = 200_000;
 /// Rooms or authors that one query of the search index can filter by. Each costs a lookup in the
 /// table of every 12-day period, so beyond this number it is cheaper to check each match.
 pub const SEARCH_MARKS_MAX: usize = 512;
+/// Such a lookup costs about as much as checking this many candidates.
+pub const SEARCH_CHECKS_PER_LOOKUP: usize = 2;
 /// Candidates that a search discards before it adds another condition to its index query.
 pub const SEARCH_REJECTED_MAX: usize = 100;
 /// The newest matches that a search sorts by relevance. Later pages rank the next ones.

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use machine::search::{Index, Progress};
 use ops::background::lower_priority;
@@ -49,6 +49,13 @@ pub(crate) struct SearchIndex {
     schedule: Mutex<Schedule>,
     /// Wakes the thread when its next indexing round becomes due earlier than planned.
     rescheduled: Notify,
+}
+
+/// How long this thread has waited for a core so far. Only Linux reports that.
+fn waited_for_cpu() -> Duration {
+    let statistics = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
+    let nanos = statistics.split(' ').nth(1).and_then(|ns| ns.parse().ok());
+    Duration::from_nanos(nanos.unwrap_or(0))
 }
 
 #[derive(Debug, Default)]
@@ -144,11 +151,12 @@ impl SearchIndex {
             let target = self.signals.applied();
             self.signals.wait_for_commit(target).await;
             while self.indexed() < target {
+                let waited = waited_for_cpu();
                 let has_worked = self.batch(&mut *self.writer.lock().await, target);
                 if !has_worked {
                     sleep(SEARCH_RETRY_DELAY).await;
                 } else if self.indexed() < target {
-                    sleep(SEARCH_BATCH_PAUSE).await;
+                    self.pause(waited).await;
                 }
             }
             self.schedule().complete(Instant::now(), round);
@@ -161,11 +169,20 @@ impl SearchIndex {
 
     /// Merges the index's parts for past time periods, until the next round is due.
     async fn merge(&self) {
+        let mut waited = waited_for_cpu();
         while self.schedule().due().is_none_or(|due| due > Instant::now())
             && self.with_index(&mut *self.writer.lock().await, Index::merge) == Some(true)
         {
-            sleep(SEARCH_BATCH_PAUSE).await;
+            self.pause(waited).await;
+            waited = waited_for_cpu();
         }
+    }
+
+    /// Pauses after a batch. `waited` is [`waited_for_cpu`] from before it.
+    async fn pause(&self, waited: Duration) {
+        let waited = waited_for_cpu().saturating_sub(waited);
+        let pause = self.schedule().pause(Instant::now(), waited);
+        sleep(pause).await;
     }
 
     async fn wait_until_due(&self) {

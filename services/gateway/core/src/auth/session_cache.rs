@@ -8,7 +8,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::limits::{SESSION_CACHED_FOR, SESSIONS_CACHED_MAX};
+use crate::limits::{SESSION_CACHED_FOR, SESSION_COUNTED_FOR, SESSIONS_CACHED_MAX};
 use frames::Me;
 use frames::ids::UserId;
 
@@ -47,6 +47,14 @@ impl SessionCache {
         let cache = self.lock();
         let (user, until) = cache.entries.get(token_hash)?;
         (*until > now).then(|| user.clone())
+    }
+
+    /// The account that a session's requests count against. Never use this to authenticate: it outlasts the entry,
+    /// because under overload an anonymous request might never get its turn to renew it.
+    pub fn account_for_limits(&self, token_hash: &[u8; 32], now: Instant) -> Option<UserId> {
+        let cache = self.lock();
+        let (user, until) = cache.entries.get(token_hash)?;
+        (*until + SESSION_COUNTED_FOR > now).then_some(user.id)
     }
 
     /// Starts a lookup. Call this before asking a replica, and pass the result to
@@ -138,6 +146,9 @@ mod tests {
             sessions.get_at(&[1; 32], Instant::now() + SESSION_CACHED_FOR),
             None
         );
+        let account = |age| sessions.account_for_limits(&[1; 32], Instant::now() + age);
+        assert_eq!(account(2 * SESSION_CACHED_FOR), Some(UserId(1)));
+        assert_eq!(account(2 * SESSION_COUNTED_FOR), None);
         let ended = Me {
             until_ms: 1,
             ..user

@@ -7,15 +7,14 @@
 //! Must hold: a pause, such as an election, rejects nothing. Its commands are late, but they finish together, and a
 //! limit begins only after late commands have kept finishing for [`LATE_FOR`].
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
+use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::time::{Duration, Instant};
 
 use crate::limits::overload::{
-    COMMAND_COST, LATE_FOR, LIMIT_KEPT_FOR, LIMIT_MIN, PAUSE_PER_REJECTION, QUIET_SHARE_MAX,
-    REJECTIONS_PAUSE_MAX, TARGET_DELAY, THROUGHPUT_HALF_LIFE, TYPICAL_SAMPLES,
+    COMMAND_COST_FIRST, COMMAND_COST_MIN, LATE_FOR, LIMIT_KEPT_FOR, LIMIT_MIN, QUIET_SHARE_MAX,
+    TARGET_DELAY, THROUGHPUT_HALF_LIVES, TYPICAL_SAMPLES,
 };
 use crate::limits::usage::{Recent, Usages};
 use frames::ids::UserId;
@@ -27,9 +26,9 @@ pub(crate) struct Backlog(Arc<Mutex<State>>);
 #[derive(Debug)]
 struct State {
     pending: usize,
-    /// When the served commands that still count as pending will have left the gateway's queues.
-    leaving: BinaryHeap<Reverse<Instant>>,
-    served: Recent,
+    /// When the commands were answered whose events may still wait in the gateway's queues.
+    leaving: VecDeque<Instant>,
+    served: [Recent; 2],
     /// The first and the last of the late commands that have finished in a row.
     late: Option<(Instant, Instant)>,
     overload: Option<Overload>,
@@ -40,7 +39,6 @@ struct Overload {
     /// When it ends, unless another command is late.
     until: Instant,
     usages: Usages<UserId>,
-    rejections: Usages<UserId>,
     /// Moving averages over the commands: of their costs, and of the usages of their accounts.
     typical_cost: f64,
     typical_usage: f64,
@@ -57,8 +55,8 @@ impl Default for Backlog {
     fn default() -> Self {
         Self(Arc::new(Mutex::new(State {
             pending: 0,
-            leaving: BinaryHeap::new(),
-            served: Recent::new(THROUGHPUT_HALF_LIFE, Instant::now()),
+            leaving: VecDeque::new(),
+            served: THROUGHPUT_HALF_LIVES.map(|half_life| Recent::new(half_life, Instant::now())),
             late: None,
             overload: None,
         })))
@@ -66,29 +64,25 @@ impl Default for Backlog {
 }
 
 impl Backlog {
-    /// `recipients` counts the sockets that would get the command's event, if that is known. The error is how much
-    /// longer than others the client should wait, because it has more to repeat.
-    pub(crate) fn admit(
+    /// `recipients` counts the sockets that would get the command's event, if that is known. `queued` is
+    /// as in [`Ticket::served`].
+    pub(crate) fn admits(
         &self,
         user: UserId,
+        queued: impl FnOnce() -> Duration,
         recipients: impl FnOnce() -> Option<usize>,
-    ) -> Result<(), Duration> {
+    ) -> bool {
         if lock(&self.0).overload.is_none() {
-            return Ok(());
+            return true;
         }
-        let cost = recipients().map(|count| COMMAND_COST + count as f64);
+        let queued = queued();
+        let cost = recipients().map(|count| count.max(COMMAND_COST_MIN) as f64);
         let (mut state, now) = (lock(&self.0), Instant::now());
         state.overload.take_if(|overload| overload.until < now);
-        let load = state.count(now) as f64 / state.served.per(TARGET_DELAY).max(LIMIT_MIN);
-        if let Some(overload) = &mut state.overload
-            && load >= overload.share(user, cost, now)
-        {
-            let earlier = overload.rejections.charge(user, 1.0, now) - 1.0;
-            return Err(PAUSE_PER_REJECTION
-                .mul_f64(earlier)
-                .min(REJECTIONS_PAUSE_MAX));
-        }
-        Ok(())
+        state.forget_left(queued, now);
+        let load = state.count() as f64 / state.limit();
+        let overload = state.overload.as_mut();
+        overload.is_none_or(|overload| load < overload.share(user, cost, now))
     }
 
     pub(crate) fn enter(&self) -> Ticket {
@@ -101,14 +95,14 @@ impl Backlog {
 }
 
 impl Ticket {
-    /// Reports the command's delay. `queued` is its wait in the gateway's task queues before and after this ticket.
-    /// It counts as pending for that much longer, so the limit also works when those queues are the bottleneck.
+    /// Reports the command's delay. `queued` is the current wait in the gateway's task queues. The command counts
+    /// as pending until it is older than that wait, so the limit also works when those queues are the bottleneck.
     ///
     /// A timeout during an outage is not reported, because it says nothing about the load.
     pub(crate) fn served(self, queued: Duration) {
         let (mut state, now) = (lock(&self.state), Instant::now());
-        state.leaving.push(Reverse(now + queued));
-        state.count(now);
+        state.leaving.push_back(now);
+        state.forget_left(queued, now);
         state.learn(now - self.since + queued, now);
     }
 }
@@ -120,15 +114,24 @@ impl Drop for Ticket {
 }
 
 impl State {
-    fn count(&mut self, now: Instant) -> usize {
-        while self.leaving.peek().is_some_and(|at| at.0 <= now) {
-            self.leaving.pop();
-        }
+    fn forget_left(&mut self, queued: Duration, now: Instant) {
+        let left = self.leaving.partition_point(|at| now - *at >= queued);
+        self.leaving.drain(..left);
+    }
+
+    fn count(&self) -> usize {
         self.pending + self.leaving.len()
     }
 
+    fn limit(&self) -> f64 {
+        let fitting = self.served.iter().map(|served| served.per(TARGET_DELAY));
+        fitting.fold(LIMIT_MIN, f64::max)
+    }
+
     fn learn(&mut self, delay: Duration, now: Instant) {
-        self.served.add(1.0, now);
+        for served in &mut self.served {
+            served.add(1.0, now);
+        }
         if delay <= TARGET_DELAY {
             self.late = None;
             return;
@@ -143,9 +146,8 @@ impl State {
             self.overload = Some(Overload {
                 until,
                 usages: Usages::default(),
-                rejections: Usages::default(),
-                typical_cost: COMMAND_COST,
-                typical_usage: 0.0,
+                typical_cost: COMMAND_COST_FIRST,
+                typical_usage: COMMAND_COST_FIRST,
             });
         }
     }
@@ -172,7 +174,7 @@ mod tests {
 
     fn admits(backlog: &Backlog, pending: usize, user: u64, recipients: usize) -> bool {
         lock(&backlog.0).pending = pending;
-        backlog.admit(UserId(user), || Some(recipients)).is_ok()
+        backlog.admits(UserId(user), Duration::default, || Some(recipients))
     }
 
     /// Late commands finish during `span`, `fitting` of them in each `TARGET_DELAY`.
@@ -187,7 +189,7 @@ mod tests {
 
     /// 1,000 commands fit, and a crowd has written to large rooms.
     fn overloaded() -> Backlog {
-        let backlog = late(1000, 10 * THROUGHPUT_HALF_LIFE);
+        let backlog = late(1000, 10 * THROUGHPUT_HALF_LIVES[0]);
         for turn in 0..2000 {
             assert!(admits(&backlog, 900, 100 + turn % 200, 100));
         }
@@ -220,18 +222,6 @@ mod tests {
     }
 
     #[test]
-    fn asks_only_a_persistent_account_to_wait_longer() {
-        let backlog = overloaded();
-        lock(&backlog.0).pending = 100_000;
-        let pause = |user| backlog.admit(UserId(user), || None).unwrap_err();
-        assert_eq!(
-            (0..1000).map(|_| pause(1)).max(),
-            Some(REJECTIONS_PAUSE_MAX)
-        );
-        assert_eq!(pause(2), Duration::ZERO);
-    }
-
-    #[test]
     fn admits_everything_once_commands_are_quick_again() {
         let backlog = overloaded();
         assert!(!admits(&backlog, 10_000, 100, 100));
@@ -244,7 +234,7 @@ mod tests {
         let backlog = Backlog::default();
         backlog.enter().served(Duration::ZERO);
         backlog.enter().served(Duration::from_secs(3600));
-        assert_eq!(lock(&backlog.0).count(Instant::now()), 1);
+        assert_eq!(lock(&backlog.0).count(), 1);
         assert!(lock(&backlog.0).late.is_some());
     }
 }

@@ -1,14 +1,14 @@
 //! The sizes and timeouts of the queues that keep a gateway responsive under overload. See
 //! docs/operate/sizing.md.
 
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
 /// How many tasks of each `TaskGroup` may be in tokio's run queue, per worker thread. Higher values make the
 /// router wait longer.
-pub(crate) const HTTP_TASKS_PER_WORKER: usize = 24;
+pub(crate) const HTTP_TASKS_PER_WORKER: usize = 20;
 pub(crate) const SESSION_TASKS_PER_WORKER: usize = 24;
-pub(crate) const WRITER_TASKS_PER_WORKER: usize = 32;
+pub(crate) const WRITER_TASKS_PER_WORKER: usize = 12;
 /// The API reads that may begin in one round through the run queue, per worker thread. A read costs many times
 /// as much as a turn of a session or a writer, which carry the messages.
 pub(crate) const READ_STARTS_PER_WORKER: usize = 4;
@@ -45,19 +45,15 @@ pub(crate) const PACED_STARTS_MAX: usize = 64;
 pub const READS_PER_ACCOUNT_MAX: usize = 12;
 /// The range from which a rejected client's retry delay is picked.
 pub(crate) const OVERLOAD_RETRY_MS: Range<u32> = 1000..4000;
-/// Each recently rejected command of an account adds this much to that delay. Otherwise rejecting the retries of
-/// busy programs would use up the CPU.
-pub(crate) const PAUSE_PER_REJECTION: Duration = Duration::from_secs(1);
-pub(crate) const REJECTIONS_PAUSE_MAX: Duration = Duration::from_secs(16);
+/// Each recent rejection of the same client adds this much to that delay.
+pub(crate) const PAUSE_MS_PER_REJECTION: f64 = 1000.0;
+pub(crate) const REJECTIONS_HALF_LIFE: Duration = Duration::from_secs(10);
+pub(crate) const REJECTIONS_PAUSE_MS_MAX: f64 = 16_000.0;
 /// How long an API read waits behind quieter ones before it is rejected. See `Line`.
 pub(crate) const READ_WAIT: Duration = Duration::from_millis(750);
-/// The retries of rejected HTTP requests, except quiet reads, are spaced this far apart. Otherwise rejecting them
-/// again would use up the CPU.
-pub const RETRY_SPACING: Duration = Duration::from_millis(3);
-/// The longest retry delay that `RETRY_SPACING` may produce.
-pub const RETRY_DELAY_MAX: Duration = Duration::from_secs(15);
-/// A client or room with no more recent reads than this is quiet. The web app sends about ten reads at startup.
-pub(crate) const QUIET_READS: f64 = 12.0;
+/// How much a read counts against its client. For a room's history, it is the number of the room's sockets within
+/// this range. Any other read counts as the most.
+pub(crate) const READ_WEIGHTS: RangeInclusive<usize> = 2..=32;
 /// While no more reads than this wait, they may wait for [`REQUEST_WAIT`].
 pub(crate) const READS_KEPT: usize = 128;
 /// The time in which a command should be answered. See `Backlog`.
@@ -70,10 +66,13 @@ pub(crate) const LIMIT_KEPT_FOR: Duration = Duration::from_secs(2);
 pub(crate) const LIMIT_MIN: f64 = 128.0;
 /// A quiet account is admitted up to this multiple of the limit.
 pub(crate) const QUIET_SHARE_MAX: f64 = 6.0;
-/// Commands finish in batches, so the limit follows an average over several of them.
-pub(crate) const THROUGHPUT_HALF_LIFE: Duration = Duration::from_millis(700);
-/// Committing a command costs about as much as delivering its event to this many sockets.
-pub(crate) const COMMAND_COST: f64 = 10.0;
+/// The limit follows the higher of two averages of the throughput, so it rises quickly and falls slowly.
+pub(crate) const THROUGHPUT_HALF_LIVES: [Duration; 2] =
+    [Duration::from_millis(700), Duration::from_secs(3)];
+/// A message counts against its author once for each socket that gets it, and at least this often.
+pub(crate) const COMMAND_COST_MIN: usize = 2;
+/// What a command is assumed to cost when an overload begins.
+pub(crate) const COMMAND_COST_FIRST: f64 = 100.0;
 /// Under overload, an account's earlier requests count half as much against it after this time.
 pub(crate) const USAGE_HALF_LIFE: Duration = Duration::from_secs(2);
 /// The number of recent commands with whose authors an account is compared.

@@ -41,21 +41,39 @@ impl Recent {
     }
 }
 
-/// The work that each account or room has recently asked for, admitted or not.
+/// The work that each client has recently caused.
 #[derive(Debug)]
-pub(crate) struct Usages<K>(HashMap<K, Recent>);
+pub(crate) struct Usages<K> {
+    by_client: HashMap<K, Recent>,
+    half_life: Duration,
+}
 
 impl<K> Default for Usages<K> {
     fn default() -> Self {
-        Self(HashMap::new())
+        Self::new(USAGE_HALF_LIFE)
+    }
+}
+
+impl<K> Usages<K> {
+    pub(crate) fn new(half_life: Duration) -> Self {
+        Self {
+            by_client: HashMap::new(),
+            half_life,
+        }
     }
 }
 
 impl<K: Eq + Hash> Usages<K> {
+    pub(crate) fn of(&self, key: &K, now: Instant) -> f64 {
+        self.by_client
+            .get(key)
+            .map_or(0.0, |usage| usage.decayed(now))
+    }
+
     /// Returns the new usage.
     pub(crate) fn charge(&mut self, key: K, cost: f64, now: Instant) -> f64 {
-        prune(&mut self.0, |one| one.decayed(now) >= 0.1);
-        let unused = Recent::new(USAGE_HALF_LIFE, now);
-        self.0.entry(key).or_insert(unused).add(cost, now)
+        prune(&mut self.by_client, |one| one.decayed(now) >= 0.1);
+        let unused = Recent::new(self.half_life, now);
+        self.by_client.entry(key).or_insert(unused).add(cost, now)
     }
 }

@@ -1,27 +1,29 @@
 //! Gives a few API reads a turn at a time.
 //!
-//! Reads draw lots, because any fixed order would starve the most active users. The history of quiet rooms goes
-//! first. The chances of other reads fall with the recent reads of their room and their client, so neither a crowd
-//! in some rooms nor one client takes all turns.
+//! The client with the lowest usage goes first. Only reads that got a turn count, so the usage of a rejected client
+//! falls until it is served. The history of a small conversation counts less, because it cannot draw a crowd, and
+//! somebody is more likely to wait for an answer there.
 //!
 //! Must hold: unless the line is full, a read is rejected only while others get their turns. So a pause of the
 //! replicas rejects nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::pin::pin;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout};
 
-use crate::limits::overload::{QUIET_READS, READ_WAIT, READS_KEPT};
+use crate::limits::overload::{READ_WAIT, READ_WEIGHTS, READS_KEPT};
 use crate::limits::usage::Usages;
 use crate::port::connection_limiter::Client;
-use frames::ids::RoomId;
+use crate::task_group::urgently;
 
-#[derive(Debug)]
-pub(super) struct Line(Mutex<State>);
+/// Clones share the state.
+#[derive(Clone, Debug)]
+pub(super) struct Line(Arc<Mutex<State>>);
 
-/// The bits of a read's [`position`], which sort as the positive number does, and a serial number.
+/// The bits of the client's usage with this read, which sort as the positive number does, and a serial number.
 type Rank = (u64, u64);
 
 #[derive(Debug, Default)]
@@ -35,26 +37,23 @@ struct State {
     entered: u64,
     passed: u64,
     clients: Usages<Option<Client>>,
-    rooms: Usages<RoomId>,
 }
 
 /// A turn, or the place of a read that waits for one. It is freed on drop.
 #[derive(Debug)]
-pub(super) struct Turn<'l>(&'l Line, Option<Rank>);
+pub(super) struct Turn(Line, Option<Rank>);
 
 /// A read got no turn in time.
 #[derive(Clone, Copy, Debug)]
-pub struct Rejected {
-    pub is_quiet: bool,
-}
+pub struct Rejected;
 
 impl Line {
     pub(super) fn new(turns: usize, waiting_max: usize) -> Self {
-        Self(Mutex::new(State {
+        Self(Arc::new(Mutex::new(State {
             free_turns: turns,
             waiting_max,
             ..State::default()
-        }))
+        })))
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
@@ -65,50 +64,51 @@ impl Line {
         self.lock().waiting.len()
     }
 
-    /// `room` is set for a read of history.
+    /// For a read of history, `sockets` counts those in its room.
     pub(super) async fn turn(
         &self,
         client: Option<Client>,
-        room: Option<RoomId>,
-    ) -> Result<Turn<'_>, Rejected> {
-        let (rank, rejected, mut called) = {
+        sockets: Option<usize>,
+    ) -> Result<Turn, Rejected> {
+        let (least, most) = READ_WEIGHTS.into_inner();
+        let weight = sockets.unwrap_or(most).clamp(least, most) as f64;
+        let usage = self.lock().clients.of(&client, Instant::now());
+        let turn = self.wait(usage + weight).await?;
+        self.lock().clients.charge(client, weight, Instant::now());
+        Ok(turn)
+    }
+
+    async fn wait(&self, usage: f64) -> Result<Turn, Rejected> {
+        let (rank, mut called) = {
             let mut state = self.lock();
             if state.free_turns > 0 {
                 state.free_turns -= 1;
-                return Ok(Turn(self, None));
+                return Ok(Turn(self.clone(), None));
             }
-            let position = state.draw(client, room);
-            let rejected = Rejected {
-                is_quiet: position < 1.0,
-            };
-            let (rank, called) = state.enter(position);
-            (rank, rejected, called)
+            state.enter(usage)
         };
-        let turn = Turn(self, Some(rank));
+        let turn = Turn(self.clone(), Some(rank));
         loop {
             let passed = self.lock().passed;
-            if timeout(READ_WAIT, &mut called).await.is_ok() {
+            if urgently(pin!(timeout(READ_WAIT, &mut called)))
+                .await
+                .is_ok()
+            {
                 let is_displaced = self.lock().displaced.contains(&rank);
-                return (!is_displaced).then_some(turn).ok_or(rejected);
+                return (!is_displaced).then_some(turn).ok_or(Rejected);
             }
             let state = self.lock();
             if state.passed > passed && state.waiting.len() > READS_KEPT {
-                return Err(rejected);
+                return Err(Rejected);
             }
         }
     }
 }
 
 impl State {
-    fn draw(&mut self, client: Option<Client>, room: Option<RoomId>) -> f64 {
-        let now = Instant::now();
-        let of_room = room.map(|room| self.rooms.charge(room, 1.0, now));
-        position(self.clients.charge(client, 1.0, now), of_room)
-    }
-
-    fn enter(&mut self, position: f64) -> (Rank, oneshot::Receiver<()>) {
+    fn enter(&mut self, usage: f64) -> (Rank, oneshot::Receiver<()>) {
         self.entered += 1;
-        let (rank, (call, called)) = ((position.to_bits(), self.entered), oneshot::channel());
+        let (rank, (call, called)) = ((usage.to_bits(), self.entered), oneshot::channel());
         self.waiting.insert(rank, call);
         if self.waiting.len() > self.waiting_max {
             let last = self.waiting.pop_last();
@@ -118,17 +118,7 @@ impl State {
     }
 }
 
-/// Lower goes first, and below 1 is quiet. The arguments are usages.
-fn position(of_client: f64, of_room: Option<f64>) -> f64 {
-    let usage = of_room.unwrap_or(2.0 * QUIET_READS) + (of_client - QUIET_READS).max(0.0);
-    let lot = rand::random::<f64>();
-    match usage <= QUIET_READS {
-        true => lot,
-        false => 1.0 + lot * (usage - QUIET_READS),
-    }
-}
-
-impl Drop for Turn<'_> {
+impl Drop for Turn {
     fn drop(&mut self) {
         let mut state = self.0.lock();
         if let Some(rank) = self.1
@@ -155,45 +145,53 @@ mod tests {
 
     use super::*;
 
-    type Read<'l> = Pin<Box<dyn Future<Output = Result<Turn<'l>, Rejected>> + 'l>>;
+    type Read<'l> = Pin<Box<dyn Future<Output = Result<Turn, Rejected>> + 'l>>;
 
-    fn waits(line: &Line, user: u64, room: u64) -> Read<'_> {
-        let turn = line.turn(Some(Client::Account(UserId(user))), Some(RoomId(room)));
+    fn waits(line: &Line, user: u64, sockets: usize) -> Read<'_> {
+        let turn = line.turn(Some(Client::Account(UserId(user))), Some(sockets));
         let mut read = Box::pin(unconstrained(turn));
         assert!(read.as_mut().now_or_never().is_none());
         read
     }
 
+    /// Whether the read that arrives second gets the next turn.
+    fn overtakes(line: &Line, first: (u64, usize), second: (u64, usize)) -> bool {
+        let running = line.turn(None, None).now_or_never();
+        let (_first, second) = (
+            waits(line, first.0, first.1),
+            waits(line, second.0, second.1),
+        );
+        drop(running);
+        second.now_or_never().is_some()
+    }
+
     #[tokio::test]
-    async fn serves_a_quiet_reader_before_a_crowd_and_a_flood() {
+    async fn serves_quiet_clients_and_small_conversations_first() {
         let line = Line::new(1, 1000);
-        let first = line.turn(None, None).await;
-        let crowd = (0..100).map(|user| waits(&line, 100 + user, 1));
-        let flood = (0..100).map(|room| waits(&line, 1, 100 + room));
-        drop(crowd.chain(flood).collect::<Vec<_>>());
-        let mut others = vec![waits(&line, 99, 1), waits(&line, 1, 99)];
-        let quiet = waits(&line, 2, 2);
-        drop(first);
-        let turn = quiet.now_or_never().unwrap();
-        assert!(others.iter_mut().all(|read| read.now_or_never().is_none()));
-        drop((turn, others));
+        for (user, sockets) in [(1, 100), (2, 2), (2, 2), (2, 2)] {
+            let client = Some(Client::Account(UserId(user)));
+            line.turn(client, Some(sockets)).await.unwrap();
+        }
+        assert!(overtakes(&line, (1, 100), (3, 5000)));
+        assert!(overtakes(&line, (4, 100), (2, 2)));
+        assert!(!overtakes(&line, (5, 5000), (6, 100)));
         assert_eq!((line.waiting(), line.lock().free_turns), (0, 1));
     }
 
-    #[test]
-    fn starves_neither_an_active_user_nor_a_busy_room() {
-        assert!(position(QUIET_READS, Some(3.0)) < position(1.0, None));
-        assert!((0..10_000).any(|_| position(9.0, Some(9.0)) < position(1.0, Some(1.0))));
-        assert!((0..10_000).any(|_| position(1.0, Some(200.0)) < position(1.0, None)));
-        assert!((0..10_000).any(|_| position(1.0, None) < position(1.0, Some(QUIET_READS + 1.0))));
+    #[tokio::test]
+    async fn does_not_hold_failed_attempts_against_a_client() {
+        let line = Line::new(1, 1000);
+        let running = line.turn(None, None).await;
+        (0..100).for_each(|_| drop(waits(&line, 1, 100)));
+        drop(running);
+        assert!(!overtakes(&line, (1, 100), (2, 100)));
     }
 
     #[tokio::test]
     async fn displaces_the_busiest_read_from_a_full_line() {
         let line = Line::new(1, 2);
         let first = line.turn(None, None).await;
-        (0..100).for_each(|_| drop(waits(&line, 3, 3)));
-        let (busy, quiet) = (waits(&line, 3, 3), [waits(&line, 1, 1), waits(&line, 2, 2)]);
+        let (busy, quiet) = (waits(&line, 3, 9), [waits(&line, 1, 2), waits(&line, 2, 2)]);
         assert!(busy.await.is_err());
         drop(first);
         let turns = join_all(quiet.map(|read| read.map(|turn| turn.is_ok()))).await;
@@ -206,7 +204,7 @@ mod tests {
         let line = Line::new(1, 1000);
         let first = line.turn(None, None).await;
         let mut reads: Vec<_> = (0..READS_KEPT as u64 + 11)
-            .map(|id| waits(&line, id, id))
+            .map(|id| waits(&line, id, 2))
             .collect();
         sleep(READ_WAIT).await;
         assert!(reads.iter_mut().all(|read| read.now_or_never().is_none()));

@@ -22,7 +22,7 @@ use crate::errors::Error;
 use crate::limits::overload::{MARKERS_IN_FLIGHT_MAX, SUBMIT_QUEUE_RESERVE};
 use crate::limits::{MARKER_DELAY, MARKER_SETTLE_TIMEOUT, MARKERS_WAITING_MAX, SUBMIT_TIMEOUT};
 use crate::replicas::cluster::Cluster;
-use crate::replicas::router::{Reply, Submission, command};
+use crate::replicas::router::{Reply, Requester, Submission, command};
 use crate::telemetry::overload::Queue;
 use frames::ids::{Cid, RoomId, Seq, UserId};
 
@@ -56,8 +56,7 @@ pub(crate) struct Marker {
     pub(crate) cid: Cid,
     pub(crate) position: Position,
     pub(crate) body: Body,
-    /// Receives the final reply, as in [`Submission`].
-    pub(crate) replies: mpsc::Sender<Reply>,
+    pub(crate) requester: Arc<dyn Requester>,
 }
 
 type Key = (UserId, RoomId, Option<Seq>);
@@ -265,7 +264,7 @@ impl Markers {
                 key: (highest.user, highest.cid),
                 command: command(highest.user, highest.cid, highest.body.clone()),
                 progress: false,
-                replies,
+                requester: Arc::new(replies),
                 trace: None,
             });
         }
@@ -285,10 +284,9 @@ impl Markers {
                 Ok(_) => Err(Error::queue_full(Queue::Commands)),
                 Err(_) => Err(Error::from_rejection(None, 0, self.cluster.view().quorum())),
             };
-            for Marker { cid, replies, .. } in markers {
+            for Marker { cid, requester, .. } in markers {
                 let result = result.clone();
-                // This fails only if the socket has closed.
-                let _ = replies.try_send(Reply::Final { cid, result });
+                requester.reply(Reply::Final { cid, result });
             }
         }
         answered.cancel();

@@ -25,8 +25,9 @@ use tokio::time::{Duration, Instant};
 
 use crate::errors::Error;
 use crate::limits::backlog::Backlog;
+use crate::limits::retries::Retries;
 use crate::limits::writes::WriteLimiter;
-use crate::limits::{COMMAND_RETRY_PAUSE, IN_FLIGHT_MAX, SUBMIT_QUEUE_MAX};
+use crate::limits::{COMMAND_RETRY_PAUSE, SUBMIT_QUEUE_MAX};
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::Cluster;
 use crate::replicas::markers::{Marker, Markers};
@@ -50,9 +51,7 @@ pub struct Submission {
     pub command: Command,
     /// Whether to report when the command is proposed and when it is chosen.
     pub progress: bool,
-    /// Receives the replies. It needs capacity for the final replies to everything that its owner
-    /// has in flight, because the router never waits.
-    pub replies: mpsc::Sender<Reply>,
+    pub requester: Arc<dyn Requester>,
     /// The span of the command, if it is traced. It ends with the outcome.
     pub trace: Option<Live>,
 }
@@ -72,6 +71,19 @@ pub enum Reply {
     },
 }
 
+/// Receives the replies to a [`Submission`]. The router calls it, so it must not wait.
+pub trait Requester: std::fmt::Debug + Send + Sync {
+    fn reply(&self, reply: Reply);
+}
+
+/// For a submission without progress reports, which gets one reply.
+impl Requester for mpsc::Sender<Reply> {
+    fn reply(&self, reply: Reply) {
+        // This fails only if the receiver has given up.
+        let _ = self.try_send(reply);
+    }
+}
+
 /// How long the tasks of sockets currently wait for the CPU.
 pub(crate) trait SocketQueues: std::fmt::Debug + Send + Sync {
     /// How long a frame waits to be written.
@@ -88,7 +100,8 @@ pub struct Router {
     pub markers: Arc<Markers>,
     pub online: Online,
     pub(crate) backlog: Backlog,
-    queues: Arc<dyn SocketQueues>,
+    retries: Arc<Retries<UserId>>,
+    pub(crate) queues: Arc<dyn SocketQueues>,
     pub writes: Arc<WriteLimiter>,
     hourly_limits: HourlyLimits,
 }
@@ -116,6 +129,7 @@ impl Router {
         let router = Self {
             markers,
             backlog: Backlog::default(),
+            retries: Arc::default(),
             queues,
             online: Online::default(),
             writes: Arc::new(WriteLimiter::new(options)),
@@ -132,12 +146,13 @@ impl Router {
         user: UserId,
         recipients: impl FnOnce() -> Option<usize>,
     ) -> Result<(), Error> {
-        self.backlog.admit(user, recipients).map_err(|pause| {
-            let mut error = Error::queue_full(Queue::Commands);
-            let pause_ms = u32::try_from(pause.as_millis()).unwrap_or_default();
-            error.retry_ms = error.retry_ms.map(|ms| ms + pause_ms);
-            error
-        })
+        match self
+            .backlog
+            .admits(user, || self.queues.socket_delay(), recipients)
+        {
+            true => Ok(()),
+            false => Err(self.retries.reject(user, Queue::Commands)),
+        }
     }
 
     /// Submits a command. If this returns an error, the submission gets no replies.
@@ -179,21 +194,19 @@ impl Router {
         cid: Cid,
         body: command::Body,
     ) -> Result<Outcome, Error> {
-        let (replies, mut inbox) = mpsc::channel(IN_FLIGHT_MAX);
+        let (replies, mut inbox) = mpsc::channel(1);
         self.submit_counted(Submission {
             key: (author, cid),
             command: command(author, cid, body),
             progress: false,
-            replies,
+            requester: Arc::new(replies),
             trace: None,
         })?;
         let ticket = self.backlog.enter();
-        while let Some(reply) = inbox.recv().await {
-            if let Reply::Final { result, .. } = reply {
-                return result.inspect(|_| ticket.served(self.queues.socket_delay()));
-            }
-        }
-        Err(Error::shutting_down())
+        let Some(Reply::Final { result, .. }) = inbox.recv().await else {
+            return Err(Error::shutting_down());
+        };
+        result.inspect(|_| ticket.served(self.queues.socket_delay()))
     }
 
     /// Like `execute`, but retries transient errors with the same `cid` until the deadline. It also waits for

@@ -280,7 +280,7 @@ impl Hub {
         self.lock().rooms.get(&room).map(Room::head)
     }
 
-    pub(crate) fn subscribers(&self, room: RoomId) -> usize {
+    pub fn subscribers(&self, room: RoomId) -> usize {
         self.lock().rooms.get(&room).map_or(0, Room::subscribers)
     }
 

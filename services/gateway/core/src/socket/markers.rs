@@ -18,15 +18,16 @@ impl Session {
         // A resent marker is urgent, because the client needs the answer. So is the marker of a
         // user who is away: the gateway that sends push notifications must see the marker before it
         // notifies the user.
-        let is_urgent = self.markers.contains(&request.cid) || self.presence.is_idle;
-        let has_space = self.markers.len() < MARKERS_PER_SOCKET_MAX;
+        let markers = &self.unanswered.requests().markers;
+        let is_urgent = markers.contains(&request.cid) || self.presence.is_idle;
+        let has_space = markers.len() < MARKERS_PER_SOCKET_MAX;
         (is_known && has_space && !is_urgent).then_some(position)
     }
 
     /// If this socket has unanswered read markers, flushes the gateway's waiting markers and
     /// returns `true`.
     pub(super) fn flush_markers(&self) -> bool {
-        let has_markers = !self.markers.is_empty();
+        let has_markers = !self.unanswered.requests().markers.is_empty();
         if has_markers {
             self.app.replicas.router.markers.flush();
         }

@@ -9,10 +9,12 @@
 //! and are sent when nothing else waits.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::pin::pin;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use axum::extract::ws::Utf8Bytes;
 use tokio::sync::Notify;
+use tokio::task::yield_now;
 use tokio::time::{Instant, timeout_at};
 
 use crate::limits::overload::{COALESCE_DELAY, IMMEDIATE_RECIPIENTS_MAX};
@@ -20,6 +22,7 @@ use crate::limits::{
     FLUSH_BYTES_MAX, FLUSH_FRAMES_MAX, OUTBOX_BACKLOG_AFTER, OUTBOX_BYTES_MAX, OUTBOX_FRAMES_KEPT,
     OUTBOX_FRAMES_MAX,
 };
+use crate::task_group::urgently;
 use crate::telemetry::metrics::METRICS;
 use frames::ids::{RoomId, UserId};
 use frames::{PersonEntry, Presence, ServerFrame};
@@ -363,8 +366,8 @@ impl Outbox {
             }
             // A socket write costs more than all other work for a frame. Yielding lets other ready tasks
             // queue their frames first, so that an event, its acknowledgement and the next events share one
-            // write.
-            tokio::task::yield_now().await;
+            // write. The writer has had its wait in its task group.
+            urgently(pin!(yield_now())).await;
         }
     }
 
@@ -379,7 +382,7 @@ impl Outbox {
         if std::mem::take(&mut queue.ping) {
             return Some(Next::Ping);
         }
-        let mut batch = Vec::new();
+        let mut batch = Vec::with_capacity(queue.frames.len().min(FLUSH_FRAMES_MAX));
         let mut bytes: usize = 0;
         while batch.len() < FLUSH_FRAMES_MAX && bytes < FLUSH_BYTES_MAX {
             let Some((class, text)) = queue.frames.pop_front() else {
@@ -390,8 +393,11 @@ impl Outbox {
             batch.push(text);
         }
         if queue.frames.is_empty() {
-            // Free the memory left over from a burst, since most connections are idle.
-            queue.frames.shrink_to(OUTBOX_FRAMES_KEPT);
+            // Free the memory left over from a burst, but keep enough for another batch like this one.
+            if !batch.is_empty() {
+                let kept = batch.len().next_power_of_two();
+                queue.frames.shrink_to(kept.max(OUTBOX_FRAMES_KEPT));
+            }
             if queue.close.is_none() {
                 batch.extend(queue.presence.take(Instant::now()));
             }

@@ -1,6 +1,6 @@
 //! The session of one socket, from `start` until it closes.
 //!
-//! In: frames of the client, replies of the router, events of the hub. Out: frames in the queue.
+//! In: frames of the client, events of the hub. Out: frames in the queue.
 //! Must hold: the WebSocket protocol in docs/protocol.md, section 2. The session never waits for
 //! the client: frames go into a bounded queue, and replays of missed events run concurrently with
 //! the session's other work.
@@ -23,16 +23,15 @@ use tokio_tungstenite::tungstenite;
 use crate::app::App;
 use crate::auth::Identity;
 use crate::errors::Error;
-use crate::limits::backlog::Ticket;
 use crate::limits::token_bucket::{Rate, TokenBucket};
 use crate::limits::{
     CLOSE_TIMEOUT, DRAIN_SPREAD_MS, DRAIN_TIMEOUT, FRAME_BYTES_MAX, HEARTBEAT, IDLE_TIMEOUT,
-    IN_FLIGHT_MAX, MALFORMED_MAX, MESSAGE_BYTES_MAX, PING_AFTER, REPLAYS_MAX, REPLIES_MAX,
+    IN_FLIGHT_MAX, MALFORMED_MAX, MESSAGE_BYTES_MAX, PING_AFTER, REPLAYS_MAX,
     ROOMS_FRAME_BYTES_MAX, ROOMS_FRAME_PART_BYTES, SESSION_EVENTS_MAX, START_TIMEOUT,
 };
 use crate::replicas::cluster::SlotsWanted;
 use crate::replicas::markers::Marker;
-use crate::replicas::router::{Reply, SocketQueues as _, Submission, command};
+use crate::replicas::router::{Reply, Requester as _, Submission, command};
 use crate::telemetry::metrics::{METRICS, Rejection};
 use crate::telemetry::{overload, traces};
 use frames::ids::{Cid, RoomId, Seq, UserSeq};
@@ -46,6 +45,7 @@ use super::huddles::HuddleState;
 use super::presence::PresenceState;
 use super::replay::{ReplayFrom, replay};
 use super::terms::{self, NewTerms};
+use super::unanswered::Unanswered;
 use super::upgrade::Parameters;
 use super::{CloseReason, requests, writer};
 use crate::limits::user_limiter::SocketPermit;
@@ -72,8 +72,6 @@ pub(super) struct Session {
     /// Counts the socket as open until the session is dropped.
     _permit: SocketPermit,
     events: mpsc::Receiver<SessionEvent>,
-    replies: mpsc::Receiver<Reply>,
-    reply_sender: mpsc::Sender<Reply>,
     pub(super) rooms: BTreeSet<RoomId>,
     /// The last user event that the client has received.
     pub(super) user_seq: UserSeq,
@@ -84,10 +82,7 @@ pub(super) struct Session {
     /// Resolves when the team's session policy changes, with this session's new `SessionTerms`,
     /// such as its expiry.
     new_terms: NewTerms,
-    /// The unanswered requests, except for `markers`. Their delay includes the wait for this task's turn.
-    in_flight: Vec<(Cid, Ticket)>,
-    /// The unanswered read markers that were allowed to wait.
-    pub(super) markers: Vec<Cid>,
+    pub(super) unanswered: Arc<Unanswered>,
     /// Whether read markers may be delayed: see [`Parameters`].
     pub(super) markers_may_wait: bool,
     /// When the upgrade request arrived.
@@ -120,7 +115,6 @@ pub(super) async fn run(
     let (sink, stream) = socket.split();
     let mut stream = stream.peekable();
     let (inbox, events) = mpsc::channel(SESSION_EVENTS_MAX);
-    let (reply_sender, replies) = mpsc::channel(REPLIES_MAX);
     let user = identity.user.id;
     let connection = Arc::new(Connection::new(
         app.hub.next_connection_id(),
@@ -139,8 +133,6 @@ pub(super) async fn run(
         connection: Arc::clone(&connection),
         _permit: permit,
         events,
-        replies,
-        reply_sender,
         rooms: BTreeSet::new(),
         user_seq: UserSeq(0),
         presence: PresenceState::new(identity.user.role),
@@ -153,8 +145,10 @@ pub(super) async fn run(
             identity.token_hash,
             app.auth.sessions.watch_terms(),
         ),
-        in_flight: Vec::new(),
-        markers: Vec::new(),
+        unanswered: Unanswered::new(
+            Arc::clone(&connection),
+            Arc::clone(&app.replicas.router.queues),
+        ),
         markers_may_wait: parameters.markers_may_wait,
         arrived,
         slot_watch: None,
@@ -229,7 +223,7 @@ impl Session {
         let idle = sleep(PING_AFTER);
         tokio::pin!(idle);
         loop {
-            if self.draining.is_some() && self.in_flight.is_empty() && self.markers.is_empty() {
+            if self.draining.is_some() && self.unanswered.is_empty() {
                 return Some(CloseReason::Drain);
             }
             if let Err(close) = self.handle_next(stream, idle.as_mut()).await {
@@ -238,7 +232,7 @@ impl Session {
         }
     }
 
-    /// Waits for the next client frame, reply, hub event or timer, and handles it.
+    /// Waits for the next client frame, hub event or timer, and handles it.
     async fn handle_next(
         &mut self,
         stream: &mut Incoming,
@@ -254,7 +248,7 @@ impl Session {
                     self.on_frame(frame)?;
                 }
             }
-            Some(reply) = self.replies.recv() => self.on_reply(reply),
+            () = self.unanswered.answered.notified(), if drained.is_some() => {}
             Some(event) = self.events.recv() => self.on_event(event),
             () = next_replay(&mut self.replays) => {}
             () = self.team_updates.as_mut() => {}
@@ -435,55 +429,41 @@ impl Session {
         });
     }
 
-    fn request(&mut self, request: requests::Request) -> Result<(), Error> {
-        if let Some(position) = self.waiting_position(&request) {
-            self.app.replicas.router.submit_marker(Marker {
-                user: self.user.id,
-                cid: request.cid,
+    fn request(&self, request: requests::Request) -> Result<(), Error> {
+        let (user, cid, router) = (self.user.id, request.cid, &self.app.replicas.router);
+        let submitted = if let Some(position) = self.waiting_position(&request) {
+            self.unanswered.requests().markers.push(cid);
+            router.submit_marker(Marker {
+                user,
+                cid,
                 position,
                 body: request.body,
-                replies: self.reply_sender.clone(),
+                requester: self.unanswered.clone(),
+            })
+        } else {
+            if self.unanswered.requests().commands.len() >= IN_FLIGHT_MAX {
+                let message = format!("too many requests in flight (limit {IN_FLIGHT_MAX})");
+                return Err(Error::rate_limited(message, 100));
+            }
+            router.admit(user, || match &request.body {
+                Body::PostMessage(post) => Some(self.app.hub.subscribers(RoomId(post.room))),
+                _ => None,
             })?;
-            self.markers.push(request.cid);
-            return Ok(());
+            let ticket = router.backlog.enter();
+            self.unanswered.requests().commands.push((cid, ticket));
+            router.submit(Submission {
+                key: (user, cid),
+                command: command(user, cid, request.body),
+                progress: request.progress,
+                requester: self.unanswered.clone(),
+                trace: traces::submitted(request.traceparent.as_deref(), request.progress),
+            })
+        };
+        if let Err(error) = submitted {
+            let result = Err(error);
+            self.unanswered.reply(Reply::Final { cid, result });
         }
-        if self.in_flight.len() >= IN_FLIGHT_MAX {
-            let message = format!("too many requests in flight (limit {IN_FLIGHT_MAX})");
-            return Err(Error::rate_limited(message, 100));
-        }
-        let (author, router) = (self.user.id, &self.app.replicas.router);
-        router.admit(author, || match &request.body {
-            Body::PostMessage(post) => Some(self.app.hub.subscribers(RoomId(post.room))),
-            _ => None,
-        })?;
-        router.submit(Submission {
-            key: (author, request.cid),
-            command: command(author, request.cid, request.body),
-            progress: request.progress,
-            replies: self.reply_sender.clone(),
-            trace: traces::submitted(request.traceparent.as_deref(), request.progress),
-        })?;
-        self.in_flight.push((request.cid, router.backlog.enter()));
         Ok(())
-    }
-
-    fn on_reply(&mut self, reply: Reply) {
-        match reply {
-            Reply::Progress { cid, state, slot } => {
-                self.send(&ServerFrame::State { cid, state, slot });
-            }
-            Reply::Final { cid, result } => {
-                if let Some(at) = self.markers.iter().position(|marker| *marker == cid) {
-                    self.markers.swap_remove(at);
-                } else if let Some(at) = self.in_flight.iter().position(|(one, _)| *one == cid) {
-                    let (_, ticket) = self.in_flight.swap_remove(at);
-                    if result.is_ok() {
-                        ticket.served(self.app.scheduler.socket_delay());
-                    }
-                }
-                self.send(&requests::reply(cid, result));
-            }
-        }
     }
 
     fn on_event(&mut self, event: SessionEvent) {

@@ -20,7 +20,7 @@ use crate::search::document::searched_text;
 use crate::search::filters::Filters;
 use crate::search::plan::{Plan, marked};
 use crate::search::request::Search;
-use crate::search::terms::{Terms, Text};
+use crate::search::terms::{Lookup, Terms, Text};
 use crate::search::{conversations, key, marks, names};
 use crate::storage::sql::Sql as _;
 
@@ -52,6 +52,10 @@ pub(super) struct Scan<'a> {
     deadline: Option<Instant>,
     /// Counts candidates that the user cannot read, or that are outside direct rooms in an `is:dm` search.
     elsewhere: usize,
+    /// The condition for the user's rooms and their number, from when they are listed until the plan has it.
+    own_rooms: Option<(Lookup, usize)>,
+    /// Counts the periods that the scan has begun.
+    periods: usize,
     /// Counts candidates that the user can read but that fail the filters.
     filtered: usize,
     /// Keys and `eid`s to examine besides those that the plan finds.
@@ -94,6 +98,8 @@ impl<'a> Scan<'a> {
             wanted: 0,
             deadline: None,
             elsewhere: 0,
+            own_rooms: None,
+            periods: 0,
             filtered: 0,
             listed: BTreeSet::new(),
             previous: None,
@@ -120,6 +126,7 @@ impl<'a> Scan<'a> {
                 return Ok(Some(own.end));
             }
             has_begun = true;
+            self.periods += 1;
             let start = keys.start.max(own.start);
             keys.end = match self.run_on_period(period, start..keys.end.min(own.end))? {
                 ControlFlow::Continue(()) => start,
@@ -250,19 +257,22 @@ impl<'a> Scan<'a> {
         Ok(relevance.filter(|_| !needs_link || marks::has_link(&text)))
     }
 
-    /// Counts a candidate outside the user's rooms. After many, restricts the index query to those rooms and
-    /// returns `true`.
+    /// Counts a candidate outside the user's rooms. Once checking such candidates has cost more than looking up
+    /// those rooms in each period would have, restricts the index query to them and returns `true`.
     fn note_elsewhere(&mut self) -> rusqlite::Result<bool> {
         self.elsewhere += 1;
-        if self.elsewhere != limits::SEARCH_REJECTED_MAX {
-            return Ok(false);
+        if self.elsewhere == limits::SEARCH_REJECTED_MAX {
+            let only_direct = self.filters.only_direct;
+            let with_public = self.filters.with_public && !only_direct;
+            let mut rooms = names::rooms_of(self.connection, self.user, with_public, only_direct)?;
+            // FTS5 rejects an empty list, so add an id that no room has.
+            rooms.push(0);
+            let count = rooms.len();
+            self.own_rooms = marked(rooms.into_iter().map(marks::room)).zip(Some(count));
         }
-        let only_direct = self.filters.only_direct;
-        let with_public = self.filters.with_public && !only_direct;
-        let mut rooms = names::rooms_of(self.connection, self.user, with_public, only_direct)?;
-        // FTS5 rejects an empty list, so add an id that no room has.
-        rooms.push(0);
-        let Some(lookup) = marked(rooms.into_iter().map(marks::room)) else {
+        let lookups_paid = self.elsewhere / limits::SEARCH_CHECKS_PER_LOOKUP;
+        let is_cheaper = |(_, count): &mut (_, usize)| *count * self.periods <= lookups_paid;
+        let Some((lookup, _)) = self.own_rooms.take_if(is_cheaper) else {
             return Ok(false);
         };
         self.plan.require(lookup);

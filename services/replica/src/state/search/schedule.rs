@@ -3,14 +3,15 @@
 //! A batch costs about the same for one message as for twenty, so the index waits for many. Under load,
 //! indexing leaves the CPU to message delivery, unless this replica is being searched.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use machine::AppliedEntry;
 use proto::v1::{effect, room_event};
 
 use crate::limits::{
-    SEARCH_BACKLOG_AGE, SEARCH_BACKLOG_MESSAGES, SEARCH_BUSY_COMMANDS, SEARCH_LOAD_INTERVAL,
-    SEARCH_URGENT_PAUSE, SEARCH_WANTED_FOR,
+    SEARCH_BACKLOG_AGE, SEARCH_BACKLOG_MESSAGES, SEARCH_BATCH_PAUSE, SEARCH_BUSY_COMMANDS,
+    SEARCH_BUSY_PAUSE_FACTOR, SEARCH_BUSY_PAUSE_MAX, SEARCH_LOAD_INTERVAL, SEARCH_URGENT_PAUSE,
+    SEARCH_WANTED_FOR,
 };
 
 /// Counts of the applied commands and events that matter for indexing.
@@ -135,6 +136,16 @@ impl Schedule {
         self.paused_until = now + SEARCH_URGENT_PAUSE;
     }
 
+    /// The pause after a batch that has `waited` for a core.
+    pub(super) fn pause(&self, now: Instant, waited: Duration) -> Duration {
+        match now < self.searched_until {
+            true => SEARCH_BATCH_PAUSE,
+            false => {
+                (SEARCH_BUSY_PAUSE_FACTOR * waited).clamp(SEARCH_BATCH_PAUSE, SEARCH_BUSY_PAUSE_MAX)
+            }
+        }
+    }
+
     /// When the next round should begin; `None` while there is nothing to do.
     pub(super) fn due(&self) -> Option<Instant> {
         let urgent = (self.urgent > self.done.urgent).then_some(self.paused_until);
@@ -150,8 +161,6 @@ impl Schedule {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     /// A schedule whose rounds take no time.
@@ -191,6 +200,16 @@ mod tests {
             messages,
             erasures,
         }
+    }
+
+    #[test]
+    fn pauses_while_all_cores_are_busy_unless_someone_searches() {
+        let Timeline { now, mut schedule } = Timeline::new();
+        let waited = Duration::from_millis(100);
+        assert_eq!(schedule.pause(now, Duration::ZERO), SEARCH_BATCH_PAUSE);
+        assert_eq!(schedule.pause(now, waited), 4 * waited);
+        schedule.note_search(now);
+        assert_eq!(schedule.pause(now, waited), SEARCH_BATCH_PAUSE);
     }
 
     #[test]

@@ -151,7 +151,7 @@ impl Actor {
 
     fn add(&mut self, mut submit: Submission) {
         if self.pending.len() >= PENDING_MAX {
-            let _ = submit.replies.try_send(Reply::Final {
+            submit.requester.reply(Reply::Final {
                 cid: submit.key.1,
                 result: Err(Error::queue_full(Queue::Commands)),
             });

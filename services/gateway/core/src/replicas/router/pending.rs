@@ -1,29 +1,29 @@
 //! The router's table of commands without an outcome, in order of arrival.
 
 use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
 
 use ops::traces::Live;
 use proto::v1::not_accepted::Reason;
 use proto::v1::{Command, Outcome, SubmitRequest};
-use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use crate::errors::Error;
-use crate::limits::{FINAL_REPLIES_MAX, SUBMIT_TIMEOUT};
+use crate::limits::SUBMIT_TIMEOUT;
 use crate::replicas::cluster::SHARD;
 use crate::telemetry::metrics::METRICS;
 use crate::telemetry::traces;
 use frames::SendState;
 use frames::ids::Slot;
 
-use super::{CommandKey, Reply, Submission};
+use super::{CommandKey, Reply, Requester, Submission};
 
 pub(super) struct PendingCommand {
     pub(super) key: CommandKey,
     pub(super) command: Command,
     /// The receivers of the outcome, in order of arrival. There are several if a client loses its socket and
     /// resends the command on a new one.
-    requesters: Vec<Requester>,
+    waiters: Vec<Waiter>,
     pub(super) deadline: Instant,
     /// When the command was sent on the current stream; `None`: not yet, or it was rejected since.
     pub(super) sent: Option<Instant>,
@@ -36,8 +36,8 @@ pub(super) struct PendingCommand {
     pub(super) trace: Option<Live>,
 }
 
-struct Requester {
-    replies: mpsc::Sender<Reply>,
+struct Waiter {
+    requester: Arc<dyn Requester>,
     progress: bool,
 }
 
@@ -58,40 +58,27 @@ impl PendingCommand {
     }
 
     fn wants_progress(&self) -> bool {
-        self.requesters.iter().any(|requester| requester.progress)
+        self.waiters.iter().any(|waiter| waiter.progress)
     }
 
     pub(super) fn progress(&self, state: SendState, slot: Slot) {
-        for requester in self
-            .requesters
-            .iter()
-            .filter(|requester| requester.progress)
-        {
-            // Progress is optional. It must leave enough capacity for the final replies.
-            if requester.replies.capacity() > FINAL_REPLIES_MAX {
-                let cid = self.key.1;
-                let _ = requester
-                    .replies
-                    .try_send(Reply::Progress { cid, state, slot });
-            }
+        let cid = self.key.1;
+        for waiter in self.waiters.iter().filter(|waiter| waiter.progress) {
+            waiter.requester.reply(Reply::Progress { cid, state, slot });
         }
     }
 
-    /// Sends the outcome to all requesters. All but the first get it marked as a duplicate.
+    /// Sends the outcome to all waiters. All but the first get it marked as a duplicate.
     pub(super) fn finish(self, result: &Result<Outcome, Error>) {
         traces::ended(self.trace.as_ref(), result);
         let cid = self.key.1;
         METRICS.request_finished(result, self.submitted_at().elapsed());
-        for (index, requester) in self.requesters.into_iter().enumerate() {
+        for (index, waiter) in self.waiters.into_iter().enumerate() {
             let mut result = result.clone();
             if let (1.., Ok(outcome)) = (index, &mut result) {
                 outcome.duplicate = true;
             }
-            if let Err(mpsc::error::TrySendError::Full(_)) =
-                requester.replies.try_send(Reply::Final { cid, result })
-            {
-                tracing::error!(%cid, "dropped a command result: too many requests in flight");
-            }
+            waiter.requester.reply(Reply::Final { cid, result });
         }
     }
 }
@@ -116,8 +103,8 @@ impl PendingCommands {
     /// Adds a command. If the same command is already pending, the new requester waits for that
     /// command's outcome.
     pub(super) fn insert(&mut self, submit: Submission, now: Instant) {
-        let requester = Requester {
-            replies: submit.replies,
+        let waiter = Waiter {
+            requester: submit.requester,
             progress: submit.progress,
         };
         if let Some(pending) = self
@@ -125,7 +112,7 @@ impl PendingCommands {
             .get(&submit.key)
             .and_then(|index| self.by_index.get_mut(index))
         {
-            pending.requesters.push(requester);
+            pending.waiters.push(waiter);
             return;
         }
         let index = self.next;
@@ -136,7 +123,7 @@ impl PendingCommands {
             PendingCommand {
                 key: submit.key,
                 command: submit.command,
-                requesters: vec![requester],
+                waiters: vec![waiter],
                 deadline: now + SUBMIT_TIMEOUT,
                 sent: None,
                 not_before: None,

@@ -107,7 +107,7 @@ pub(crate) fn page(
         true => (first.saturating_sub(limit as u64), first),
         false => (first, first.saturating_add(limit as u64)),
     };
-    let changed = message_states::changed_between(connection, room, lowest, highest)?;
+    let mut states = message_states::rows_between(connection, room, lowest, highest)?;
     let mut statement = connection.prepare_cached(&query)?;
     let mut rows = statement.query(params![room, to_sql_saturating(bound), limit as i64])?;
     let (mut events, mut bytes_count) = (Vec::new(), 0);
@@ -129,10 +129,7 @@ pub(crate) fn page(
                 "the history of {room} has a gap at event {seq}; its head is {head:?}"
             ))
         })?;
-        match changed.binary_search(&seq) {
-            Ok(_) => message_states::add_current_state(connection, &mut event)?,
-            Err(_) => message_states::add_unchanged_state(connection, &mut event)?,
-        }
+        message_states::add_state(connection, &mut event, states.remove(&seq))?;
         bytes_count += event.encoded_len();
         events.push(event);
         seq = if is_descending { seq - 1 } else { seq + 1 };

@@ -4,6 +4,8 @@
 //! `seq` of its latest change. A client that applies later events reaches the same state. Tests:
 //! tests/suite/features/messages.rs.
 
+use std::collections::BTreeMap;
+
 use proto::names::has_at_sign;
 use proto::v1::{
     ListMessagesResponse, MessageEvent, MessageState, Reaction, Reactor, RoomEvent, room_event,
@@ -172,22 +174,48 @@ fn apply_edit(
     Ok(())
 }
 
+/// The `rev`, `edit_seq`, `pinned_seq` and `replies` of a message that has changed since it was posted.
+pub(super) type StateRow = (i64, Option<i64>, Option<i64>, i64);
+
+/// The rows in a range of `seq`s. Most messages have none.
+pub(super) fn rows_between(
+    connection: &Connection,
+    room: RoomId,
+    lowest: u64,
+    highest: u64,
+) -> rusqlite::Result<BTreeMap<u64, StateRow>> {
+    let rows = connection.rows(
+        "SELECT seq, rev, edit_seq, pinned_seq, replies FROM message_states
+         WHERE room = ?1 AND seq BETWEEN ?2 AND ?3",
+        params![room, to_sql_saturating(lowest), to_sql_saturating(highest)],
+        |row| {
+            let state = (row.get(1)?, row.get(2)?, row.get(3)?, row.get(4)?);
+            Ok((from_sql(row.get(0)?), state))
+        },
+    )?;
+    Ok(rows.into_iter().collect())
+}
+
 /// Adds the current state to a message, as readers of history get it.
 pub(crate) fn add_current_state(
     connection: &Connection,
     event: &mut RoomEvent,
+) -> Result<(), StorageError> {
+    let mut rows = rows_between(connection, RoomId(event.room), event.seq, event.seq)?;
+    add_state(connection, event, rows.remove(&event.seq))
+}
+
+/// As [`add_current_state`], if the event's row has been looked up.
+pub(super) fn add_state(
+    connection: &Connection,
+    event: &mut RoomEvent,
+    row: Option<StateRow>,
 ) -> Result<(), StorageError> {
     let (room, seq) = (RoomId(event.room), Seq(event.seq));
     add_loss(connection, event)?;
     let Some(room_event::Kind::Message(message)) = &mut event.kind else {
         return add_mentions(connection, event);
     };
-    let row: Option<(i64, Option<i64>, Option<i64>, i64)> = connection.find_row(
-        "SELECT rev, edit_seq, pinned_seq, replies FROM message_states
-         WHERE room = ?1 AND seq = ?2",
-        params![room, seq],
-        |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
-    )?;
     if let Some((rev, edit, pinned, replies)) = row {
         let (deleted, deleted_rev) = match replies {
             0 => (0, 0),
@@ -214,29 +242,6 @@ pub(crate) fn add_current_state(
         message.state = Some(state);
     }
     add_mentions(connection, event)
-}
-
-/// As [`add_current_state`], for an event that [`changed_between`] has not listed.
-pub(super) fn add_unchanged_state(
-    connection: &Connection,
-    event: &mut RoomEvent,
-) -> Result<(), StorageError> {
-    add_loss(connection, event)?;
-    add_mentions(connection, event)
-}
-
-/// The messages that have a state, in ascending order. Most have none, so this saves a query for each.
-pub(super) fn changed_between(
-    connection: &Connection,
-    room: RoomId,
-    lowest: u64,
-    highest: u64,
-) -> rusqlite::Result<Vec<u64>> {
-    connection.rows(
-        "SELECT seq FROM message_states WHERE room = ?1 AND seq BETWEEN ?2 AND ?3 ORDER BY seq",
-        params![room, to_sql_saturating(lowest), to_sql_saturating(highest)],
-        |row| row.get(0).map(from_sql),
-    )
 }
 
 /// The number of deleted replies to a message, and their highest `rev`.
