@@ -370,6 +370,17 @@ test("a streamed answer grows in place without collapsing, and the reader stays 
   await ann.id("close-panel").click();
 });
 
+test("a message with hundreds of controls renders the first ones, and all on demand", async () => {
+  const rows = numbered("row", 10).map((name) => actions(...numbered(name, 25).map((label) => button(label))));
+  const { row } = await post("Many buttons", rows);
+  const buttons = row.locator(".block-actions button");
+  await expect(buttons).toHaveCount(25);
+  await row.getByTestId("show-more").click();
+  await expect(buttons).toHaveCount(250);
+  await row.getByTestId("show-more").click();
+  await expect(buttons).toHaveCount(25);
+});
+
 test("a picture that arrives late moves nothing", async () => {
   await sendAll(ann, "general", numbered("filler", 10));
   const { row } = await post("Chart", [image("slow"), section("Caption")]);

@@ -142,6 +142,8 @@ pub const SEARCH_LISTED_EVENTS: i64 = 200_000;
 pub const SEARCH_MARKS_MAX: usize = 512;
 /// Such a lookup costs about as much as checking this many candidates.
 pub const SEARCH_CHECKS_PER_LOOKUP: usize = 2;
+/// A prefix costs about as much as this many lookups.
+pub const SEARCH_LOOKUPS_PER_PREFIX: usize = 16;
 /// Candidates that a search discards before it adds another condition to its index query.
 pub const SEARCH_REJECTED_MAX: usize = 100;
 /// The newest matches that a search sorts by relevance. Later pages rank the next ones.

@@ -2,19 +2,19 @@
 
 import { type Signal, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useMemo } from "preact/hooks";
+import { useEffect, useId, useLayoutEffect, useMemo } from "preact/hooks";
 
 import { directionOf } from "../../core/markdown/direction.ts";
 import type { Origin, ViewOrigin } from "./actions.ts";
 import type { Block, BlockElement } from "../../generated/api.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
-import { beyondLimit } from "../message-body/fold.ts";
-import { Body, Unformatted } from "../message-body/message-body.tsx";
+import { Body, ShowMore } from "../message-body/message-body.tsx";
 import "./blocks.css";
 import { BlockButton } from "./button.tsx";
 import { FormField } from "./field.tsx";
 import type { Form } from "./form.ts";
 import { BlockPicture, type PictureSize } from "./image.tsx";
+import { portionEnds } from "./portions.ts";
 import { BlockSelect } from "./select.tsx";
 import { keyOf, pruned, selectAsField, toWire, type Values } from "./values.ts";
 
@@ -37,7 +37,7 @@ interface BlocksProps {
   /** By field id. */
   errors?: Readonly<Record<string, string>>;
   onEdit?(id: string): void;
-  /** Long texts are not collapsed. */
+  /** Nothing is collapsed. */
   isOpen?: boolean;
   /** The text of the message, for what cannot be drawn. */
   fallback?: ComponentChildren;
@@ -49,7 +49,16 @@ export function Blocks(props: BlocksProps) {
   useLayoutEffect(() => {
     values.value = pruned(blocks, values.peek());
   }, [blocks, values]);
-  const unformatted = useMemo(() => beyondLimit(markdownIn(blocks)), [blocks]);
+  const id = useId();
+  const ends = useMemo(() => portionEnds(blocks), [blocks]);
+  const open = useSignal(false);
+  const showsAll = isOpen || open.value;
+  // One more portion after each paint.
+  const portions = useSignal(1);
+  useEffect(() => {
+    portions.value = showsAll ? Math.min(portions.value + 1, ends.length) : 1;
+  }, [showsAll, portions.value, ends.length]);
+  const shown = blocks.slice(0, ends[showsAll ? portions.value - 1 : 0]);
   const form: Form = {
     origin,
     values,
@@ -61,20 +70,12 @@ export function Blocks(props: BlocksProps) {
     toWire: () => toWire(blocks, values.peek()),
   };
   return (
-    <div class="message-body blocks" data-testid="blocks">
+    <div id={id} class="message-body blocks" data-testid="blocks">
       {blocks.some(({ type }) => !KNOWN[type]) && fallback}
-      <Unformatted.Provider value={unformatted}>
-        {blocks.map((block) => blockView(block, form, isOpen))}
-      </Unformatted.Provider>
+      {shown.map((block) => blockView(block, form, isOpen))}
+      {!isOpen && ends.length > 1 && <ShowMore key="more" open={open} controls={id} />}
     </div>
   );
-}
-
-/** The texts of sections, fields, context lines and options, at any depth. */
-function markdownIn(value: unknown, key = ""): string[] {
-  if (typeof value === "string") return /^(?:text|fields|markdown|description)$/.test(key) ? [value] : [];
-  if (Array.isArray(value)) return value.flatMap((one) => markdownIn(one, key));
-  return Object.entries(value ?? {}).flatMap(([name, one]) => markdownIn(one, name));
 }
 
 function blockView(block: Block, form: Form, isOpen: boolean): ComponentChildren {

@@ -29,17 +29,10 @@ export function formatted(text: string): readonly Block[] | undefined {
   return elementsIn(blocks) > ELEMENTS_MAX ? undefined : blocks;
 }
 
-/** The texts of one bot message or view share the limit. Returns those that exceed it, in their order. */
-export function beyondLimit(texts: readonly string[]): ReadonlySet<string> {
-  let left = ELEMENTS_MAX;
-  return new Set(
-    texts.filter((text) => {
-      const elements = elementsIn(formatted(text) ?? []);
-      left -= elements;
-      // A short label costs little more with its formatting.
-      return left < 0 && elements > 3;
-    }),
-  );
+/** About how many elements a text has when it is not collapsed. */
+export function elementsOfText(text: string): number {
+  const blocks = formatted(text);
+  return blocks === undefined ? CODE_ELEMENTS : 1 + elementsIn(blocks);
 }
 
 function withPlainTables(block: Block): Block {

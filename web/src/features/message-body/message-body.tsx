@@ -1,6 +1,6 @@
 // Renders the text of a message. No string is ever interpreted as HTML.
 
-import { useSignal } from "@preact/signals";
+import { type Signal, useSignal } from "@preact/signals";
 import { type ComponentChildren, createContext } from "preact";
 import { useContext, useId, useMemo } from "preact/hooks";
 
@@ -26,15 +26,11 @@ export const WrittenAt = createContext<number | undefined>(undefined);
 /** The room of the message inside, which decides between a public and a private room with one name. */
 export const WrittenIn = createContext<number | undefined>(undefined);
 
-/** The texts that are shown as they were typed, because the texts before them are already too large. */
-export const Unformatted = createContext<ReadonlySet<string> | undefined>(undefined);
-
 /** `isOpen`: the text is not collapsed when it becomes long. */
 export function Body({ text, isOpen = false }: { text: string; isOpen?: boolean }) {
-  const isUnformatted = useContext(Unformatted)?.has(text);
   // Memoized, so that a new render of the history does not compare unchanged messages.
   return useMemo(() => {
-    const blocks = (isUnformatted ? undefined : formatted(text)) ?? [
+    const blocks = formatted(text) ?? [
       { kind: "code", text: withoutMarks(text), language: undefined, isProse: true },
     ];
     if (isLong(blocks)) return <Folded blocks={blocks} isOpen={isOpen} />;
@@ -42,7 +38,7 @@ export function Body({ text, isOpen = false }: { text: string; isOpen?: boolean 
     // A custom emoji counts like any standard one.
     const plain = emojiPieces(text).map((piece) => (typeof piece === "string" ? piece : "🎉"));
     return <div class={isOnlyEmoji(plain.join("")) ? "message-body message-emoji" : "message-body"}>{shown}</div>;
-  }, [text, isUnformatted, text.includes(":") && customEmoji.value]);
+  }, [text, text.includes(":") && customEmoji.value]);
 }
 
 /** One line of Markdown without blocks, such as an option of a poll. */
@@ -54,7 +50,6 @@ export function Line({ text }: { text: string }) {
 function Folded({ blocks, isOpen }: { blocks: readonly Block[]; isOpen: boolean }) {
   const open = useSignal(isOpen);
   const id = useId();
-  const text = words.value.body;
   const { beginning, rest } = open.value ? { beginning: blocks, rest: "" } : fold(blocks);
   return (
     <div class="message-fold">
@@ -62,19 +57,26 @@ function Folded({ blocks, isOpen }: { blocks: readonly Block[]; isOpen: boolean 
         <Blocks blocks={beginning} isOuter />
         {rest !== "" && <p hidden>{rest}</p>}
       </div>
-      <button
-        type="button"
-        class="message-more"
-        data-testid="show-more"
-        aria-expanded={open.value}
-        aria-controls={id}
-        onClick={() => {
-          open.value = !open.value;
-        }}
-      >
-        {open.value ? text.less : text.more}
-      </button>
+      <ShowMore open={open} controls={id} />
     </div>
+  );
+}
+
+export function ShowMore({ open, controls }: { open: Signal<boolean>; controls: string }) {
+  const text = words.value.body;
+  return (
+    <button
+      type="button"
+      class="message-more"
+      data-testid="show-more"
+      aria-expanded={open.value}
+      aria-controls={controls}
+      onClick={() => {
+        open.value = !open.value;
+      }}
+    >
+      {open.value ? text.less : text.more}
+    </button>
   );
 }
 

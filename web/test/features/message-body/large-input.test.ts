@@ -9,10 +9,11 @@ import { AllSelection } from "prosemirror-state";
 
 import { parse } from "../../../src/core/markdown/parse.ts";
 import { textOf } from "../../../src/core/markdown/plain-text.ts";
+import { portionEnds } from "../../../src/features/blocks/portions.ts";
 import { insertMarkdown, OVERFLOW } from "../../../src/features/composer/editor/clipboard.ts";
 import { stateOf } from "../../../src/features/composer/editor/state.ts";
 import { piecesOf } from "../../../src/features/message-body/code-pieces.ts";
-import { beyondLimit, fold, formatted } from "../../../src/features/message-body/fold.ts";
+import { fold, formatted } from "../../../src/features/message-body/fold.ts";
 import { highlight } from "../../../src/features/message-body/highlighter.ts";
 import "../../fakes/seed.ts";
 
@@ -82,9 +83,14 @@ test("an oversized table becomes code, and the text around it keeps its formatti
   assert.deepEqual(formatted(table(50, 20)), parse(table(50, 20)));
 });
 
-test("the texts of a bot's blocks share one limit", () => {
-  const [first = "", second = ""] = ["a", "b"].map((word) => `**${word}** `.repeat(1_000));
-  assert.deepEqual([...beyondLimit([first, second, "**Status:** ok"])], [second]);
+test("a bot's blocks are rendered in portions, and an ordinary alert in one", () => {
+  const section = (text: string) => ({
+    type: "section" as const,
+    text,
+    fields: Array(10).fill("**Status:** ok"),
+  });
+  assert.deepEqual(portionEnds(Array(8).fill(section("The disk is **full**"))), [8]);
+  assert.deepEqual(portionEnds(Array(3).fill(section("**a** ".repeat(1_000)))), [1, 2, 3]);
 });
 
 test("property: the highlighter parses at most 2,000 characters at once, and the pieces are the whole code", () => {

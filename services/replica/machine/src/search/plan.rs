@@ -64,7 +64,12 @@ impl Plan {
     /// Counts a message that did not match. Returns whether the expression has changed.
     pub(super) fn note_rejected(&mut self) -> bool {
         self.rejected += 1;
-        if self.rejected < limits::SEARCH_REJECTED_MAX || !self.can_narrow() {
+        self.rejected >= limits::SEARCH_REJECTED_MAX && self.narrow()
+    }
+
+    /// Adds the next condition. Returns whether there was one.
+    pub(super) fn narrow(&mut self) -> bool {
+        if !self.can_narrow() {
             return false;
         }
         self.rejected = 0;

@@ -258,7 +258,8 @@ impl<'a> Scan<'a> {
     }
 
     /// Counts a candidate outside the user's rooms. Once checking such candidates has cost more than looking up
-    /// those rooms in each period would have, restricts the index query to them and returns `true`.
+    /// those rooms in each period would have, narrows the index query and returns `true`.
+    /// Another word comes before many rooms.
     fn note_elsewhere(&mut self) -> rusqlite::Result<bool> {
         self.elsewhere += 1;
         if self.elsewhere == limits::SEARCH_REJECTED_MAX {
@@ -272,10 +273,13 @@ impl<'a> Scan<'a> {
         }
         let lookups_paid = self.elsewhere / limits::SEARCH_CHECKS_PER_LOOKUP;
         let is_cheaper = |(_, count): &mut (_, usize)| *count * self.periods <= lookups_paid;
-        let Some((lookup, _)) = self.own_rooms.take_if(is_cheaper) else {
+        let Some((lookup, count)) = self.own_rooms.take_if(is_cheaper) else {
             return Ok(false);
         };
-        self.plan.require(lookup);
+        match count > limits::SEARCH_LOOKUPS_PER_PREFIX && self.plan.narrow() {
+            true => self.elsewhere = 0,
+            false => self.plan.require(lookup),
+        }
         Ok(true)
     }
 
