@@ -186,6 +186,10 @@ test("stops an upload after Enter, and returns the text and the other file to th
   await alice.send("the film");
   await alice.message("the film").getByRole("progressbar", { name: "Uploading film.bin" }).waitFor();
   await alice.send("a later one");
+  await alice.message("a later one").getByTestId("send-first").waitFor();
+  assert.deepEqual(await findings(alice.page), []);
+  await expect(bob.message("a later one")).toHaveCount(0);
+  await alice.id("send-first").click();
   await bob.sees("a later one");
   assert.deepEqual(await findings(alice.page), []);
   await alice.id("composer").fill("typed since");

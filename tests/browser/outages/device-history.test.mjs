@@ -51,6 +51,24 @@ async function reloadOffline(person) {
   await expect(person.id("banner")).toHaveAttribute("data-kind", "offline");
 }
 
+test("takes a photo after an offline start, and sends it between the texts around it", async (t) => {
+  const pia = await reader(t, "tunnel", ["before the tunnel"]);
+  await reloadOffline(pia);
+  await pia.send("first");
+  await pia.id("file-picker").setInputFiles(ICON);
+  await pia.id("attachment").waitFor();
+  await pia.send("the photo");
+  await pia.send("what do you think of it?");
+  await pia.message("what do you think of it?").waitFor();
+  await pia.page.reload();
+  await pia.context.setOffline(false);
+  await olga.enter("tunnel");
+  await expect
+    .poll(() => textsOf(olga))
+    .toEqual(["before the tunnel", "first", "the photo", "what do you think of it?"]);
+  await olga.message("the photo").getByTestId("file-image").waitFor();
+});
+
 test("shows rooms and threads offline, and then catches up with every kind of change", async (t) => {
   const ann = await reader(t, "train", ["an old question"]);
   await request(olga, [

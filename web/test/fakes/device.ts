@@ -45,13 +45,28 @@ export class FakeStorage<Item extends StoredItem> implements ItemStorage<Item> {
   }
 }
 
-/** Only the latest tab is open. */
-class FakeTabs implements Tabs {
-  constructor(readonly own: string) {}
+/** The open tabs of a browser, each with what waits until it is closed. */
+type OpenTabs = Map<string, Set<() => Promise<void>>>;
 
-  whenClosed(_owner: string, takeOver: () => Promise<void>): () => void {
-    void takeOver();
-    return () => {};
+class FakeTabs implements Tabs {
+  constructor(
+    readonly own: string,
+    private readonly open: OpenTabs,
+  ) {
+    open.set(own, new Set());
+  }
+
+  whenClosed(owner: string, takeOver: () => Promise<void>): () => void {
+    const waiting = this.open.get(owner);
+    if (waiting === undefined) void takeOver();
+    waiting?.add(takeOver);
+    return () => waiting?.delete(takeOver);
+  }
+
+  close(): void {
+    const waiting = this.open.get(this.own) ?? [];
+    this.open.delete(this.own);
+    for (const takeOver of waiting) void takeOver();
   }
 }
 
@@ -59,8 +74,8 @@ export const ME: Me = { id: 7, name: "Ada", role: "member", colour: 0, has_passw
 export const OTHER: Me = { id: 8, name: "Bob", role: "member", colour: 0, has_password: true };
 
 export class Device {
-  readonly cluster = new FakeCluster();
-  readonly storage = new FakeStorage<StoredMessage>();
+  readonly cluster: FakeCluster;
+  readonly storage: FakeStorage<StoredMessage>;
   readonly request_storage = new FakeStorage<StoredRequest>();
   /** The requests of earlier pages that were answered, with the error. */
   readonly restored: [RequestFrame["t"], string | undefined][] = [];
@@ -83,14 +98,22 @@ export class Device {
   private readonly writers = new WeakMap<Engine, HistoryWriter>();
   private focus: RoomId | undefined;
   private tab = 0;
+  private readonly openTabs: OpenTabs;
+  private tabs: FakeTabs | undefined;
   private written = 0;
   private readonly random: () => number;
 
+  /** With `beside`, this is a second tab of that browser. */
   constructor(
     readonly clock: FakeClock,
     seed = 1,
     rooms: RoomId[] = [1],
+    beside?: Device,
   ) {
+    this.cluster = beside?.cluster ?? new FakeCluster();
+    this.storage = beside?.storage ?? new FakeStorage();
+    this.openTabs = beside?.openTabs ?? new Map();
+    if (beside) this.tab = 1_000;
     this.random = seededRandom(seed);
     for (const room of rooms) this.cluster.addRoom(room);
     this.gateway = new FakeGateway({ clock, cluster: this.cluster, user: ME });
@@ -162,6 +185,8 @@ export class Device {
 
   private newEngine(): Engine {
     this.tab += 1;
+    this.tabs?.close();
+    this.tabs = new FakeTabs(`tab-${this.tab}`, this.openTabs);
     const nothing = () => {};
     const events: EngineEvents = {
       connection: nothing,
@@ -203,7 +228,7 @@ export class Device {
       }),
       storage: this.storage,
       request_storage: this.request_storage,
-      tabs: new FakeTabs(`tab-${this.tab}`),
+      tabs: this.tabs,
       events,
     });
   }

@@ -1,9 +1,12 @@
 // The messages of this tab that have not yet appeared in their room: a queue per room with one
 // message in flight. A message keeps its `cid` and is repeated until it is answered.
 //
+// The queue also has the earlier messages of other open tabs, so that none is overtaken. It repeats their texts
+// itself, because the other tab may be suspended, and waits for those with files.
+//
 // In: messages of the user; answers and events by `cid`; the state of the connection.
 // Out: `send` frames. Ensures claims C2 and C7 of docs/consensus.md, C2 together with the
-// deduplication in the state machine. Tests: test/core/sync/engine.test.ts
+// deduplication in the state machine. Tests: test/core/sync/engine.test.ts, test/core/outbox/order.test.ts
 
 import type { Cancel, Clock, Random } from "../clock/clock.ts";
 import type { ClientFrame, FileId } from "../../generated/api.ts";
@@ -15,6 +18,9 @@ import type { Failure, OutboxStorage, SentFile, StoredMessage } from "./storage.
 import { TabItems } from "./tab-items.ts";
 import type { Tabs } from "./tabs.ts";
 
+/** How often a tab looks whether another tab has taken back a message that it waits for. */
+const OTHER_TAB_POLL_MS = 1_000;
+
 /** There is no "applied": a message leaves the outbox when it appears in its room. */
 export type Progress = "queued" | "proposed" | "chosen" | "failed";
 
@@ -25,6 +31,8 @@ export interface OutboxEntry {
   seq?: Seq;
   /** False if the device refused to store it: closing the page would lose the message. */
   is_stored: boolean;
+  /** It waits for the upload of an earlier message. */
+  isHeld?: boolean;
 }
 
 interface Entry extends OutboxEntry {
@@ -61,6 +69,7 @@ export class Outbox {
   private readonly options: OutboxOptions;
   private list: Entry[] = [];
   private cancelPump: Cancel | undefined;
+  private cancelPoll: Cancel | undefined;
   private readonly items: TabItems<StoredMessage>;
 
   constructor(options: OutboxOptions) {
@@ -115,9 +124,9 @@ export class Outbox {
       await storage.add(stored).catch(() => {
         is_stored = false;
       });
+      const all = is_stored ? await storage.load().catch(() => undefined) : undefined;
       this.list.push({ ...entryOf(stored), is_stored });
-      this.options.changed();
-      this.pump();
+      this.adopt([], all);
     });
     return is_stored;
   }
@@ -128,6 +137,7 @@ export class Outbox {
 
   close(): void {
     this.cancelPump?.();
+    this.cancelPoll?.();
     this.items.close();
   }
 
@@ -199,6 +209,7 @@ export class Outbox {
     entry.progress = "failed";
     entry.stored = { ...entry.stored, failure };
     this.items.replace(entry.stored);
+    if (!this.isOwn(entry)) this.list = this.list.filter((one) => one !== entry);
     this.options.changed();
     this.pump();
   }
@@ -238,6 +249,18 @@ export class Outbox {
     return true;
   }
 
+  /** Lets this message and later ones pass the uploads that it waits for. */
+  sendFirst(cid: Cid): void {
+    const held = this.find(cid);
+    if (!held?.isHeld) return;
+    for (const entry of this.list.slice(0, this.list.indexOf(held))) {
+      if (entry.stored.room !== held.stored.room || entry.stored.files === undefined) continue;
+      entry.stored = { ...entry.stored, mayBePassed: true };
+      if (this.isOwn(entry)) this.items.replace(entry.stored);
+    }
+    this.pump();
+  }
+
   /** Messages in flight may have been lost: they are repeated with the same `cid`. */
   connectionLost(): void {
     for (const entry of this.list) {
@@ -273,21 +296,26 @@ export class Outbox {
     const now_ms = clock.now();
     let next_ms = Infinity;
     const busy = new Set<RoomId>();
+    const held = new Set<RoomId>();
     const failed: [Cid, Failure][] = [];
+    let hasChanged = false;
     for (const entry of this.list) {
       if (entry.progress === "failed" || entry.seq !== undefined) continue;
       const { cid, room, body, reply_to, files = [] } = entry.stored;
-      const ids = this.options.files.idsOf(files);
-      // A long upload does not hold up the messages after it.
+      const ids = this.isOwn(entry) || files.length === 0 ? this.options.files.idsOf(files) : undefined;
+      const isHeld = ids !== undefined && held.has(room);
+      hasChanged ||= isHeld !== (entry.isHeld ?? false);
+      entry.isHeld = isHeld;
       if (ids === undefined) {
         reached(cid, "uploading");
+        if (!entry.stored.mayBePassed) held.add(room);
         continue;
       }
       if ("code" in ids) {
         failed.push([cid, ids]);
         continue;
       }
-      if (busy.has(room)) continue;
+      if (isHeld || busy.has(room)) continue;
       busy.add(room);
       if (entry.in_flight && entry.not_before_ms > now_ms) {
         next_ms = Math.min(next_ms, entry.not_before_ms);
@@ -317,18 +345,51 @@ export class Outbox {
         ...(ids.length > 0 && { files: [...ids] }),
       });
     }
+    if (hasChanged) this.options.changed();
     for (const [cid, failure] of failed) this.refused(cid, failure);
     if (next_ms < Infinity)
       this.cancelPump = clock.after(Math.max(0, next_ms - now_ms), () => this.pump());
   }
 
-  private adopt(messages: StoredMessage[], all: StoredMessage[]): void {
-    this.list.push(...messages.filter(({ cid }) => !this.has(cid)).map(entryOf));
-    // Messages of the other tab may be older than those of this one.
-    const order = new Map(all.map((message, index) => [message.cid, index]));
-    this.list.sort((a, b) => (order.get(a.stored.cid) ?? -1) - (order.get(b.stored.cid) ?? -1));
+  /** `all`: the stored messages of all tabs, in order, unless they could not be loaded. */
+  private adopt(messages: StoredMessage[], all: StoredMessage[] | undefined): void {
+    const order = new Map(all?.map(({ cid }, index) => [cid, index]));
+    const insert = (message: StoredMessage) => {
+      const rank = order.get(message.cid) ?? 0;
+      const later = this.list.findIndex(({ stored }) => (order.get(stored.cid) ?? -1) > rank);
+      this.list.splice(later < 0 ? this.list.length : later, 0, entryOf(message));
+    };
+    for (const message of messages) {
+      const known = this.find(message.cid);
+      if (known === undefined) insert(message);
+      else known.stored = { ...known.stored, ...message };
+    }
+    if (all !== undefined) {
+      const unsent = all.filter(({ failure }) => failure === undefined);
+      const cids = new Set(unsent.map(({ cid }) => cid));
+      this.list = this.list.filter((entry) => this.isOwn(entry) || cids.has(entry.stored.cid));
+      const rooms = new Set<RoomId>();
+      for (const message of unsent.reverse()) {
+        if (this.has(message.cid)) rooms.add(message.room);
+        else if (rooms.has(message.room) && message.owner !== this.options.tabs.own) insert(message);
+      }
+    }
+    this.pollOtherTabs();
     this.options.changed();
     this.pump();
+  }
+
+  private pollOtherTabs(): void {
+    const { clock, storage } = this.options;
+    this.cancelPoll?.();
+    if (this.list.every((entry) => this.isOwn(entry))) return;
+    this.cancelPoll = clock.after(OTHER_TAB_POLL_MS, () => {
+      void this.items.run(async () => this.adopt([], await storage.load().catch(() => undefined)));
+    });
+  }
+
+  private isOwn(entry: Entry): boolean {
+    return entry.stored.owner === this.options.tabs.own;
   }
 
   private find(cid: Cid): Entry | undefined {

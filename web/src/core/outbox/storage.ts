@@ -34,6 +34,8 @@ export interface StoredMessage extends StoredItem {
   written_ms: number;
   /** Set for a message with files once it has left the device: it may be committed, so it cannot be withdrawn. */
   wasSent?: true;
+  /** The author has chosen to send later messages before its upload has finished. */
+  mayBePassed?: true;
   /** Set after a permanent error; the user then retries or discards the message. */
   failure?: Failure;
 }

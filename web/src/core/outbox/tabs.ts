@@ -1,6 +1,6 @@
 // Decides which tab sends a message or another request. A tab sends what was made in it, and holds a
 // Web Lock until it is closed. The next tab that gets the lock takes over what remains. So nothing is
-// sent by two tabs, and nothing is stuck in a closed one.
+// stuck in a closed tab.
 //
 // Web Locks exist only on secure pages (HTTPS or localhost). Elsewhere tabs ask each other whether they
 // are open. A browser may suspend a tab, which then does not answer: what it sends later, too, takes

@@ -109,8 +109,8 @@ export class Engine extends RoomRequests {
   /** Announced by `hello`. */
   max_frame = FRAME_BYTES_MAX;
   max_message = MESSAGE_BYTES_MAX;
-  /** 0: the gateway accepts no files. */
-  max_file = 0;
+  /** 0: the gateway accepts no files. Until it has said so, it decides when the upload begins. */
+  max_file = Infinity;
   /** Whether the last `ready` was the first one, or followed user events that this client did not get. */
   hasMissedUserEvents = true;
   /** The open room. */

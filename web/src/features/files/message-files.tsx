@@ -16,6 +16,7 @@ import { isStacked, isWide, LONE_HEIGHT, pictureBox, type Size, tileBox, videoBo
 import { TextPreview } from "./text-preview.tsx";
 import "./files.css";
 
+export { HeldMessage } from "./held-message.tsx";
 export { MissingFiles } from "./missing-files.tsx";
 export { WaitingFiles } from "./waiting-files.tsx";
 

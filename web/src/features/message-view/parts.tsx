@@ -17,6 +17,7 @@ import { WrittenAt, WrittenIn } from "../message-body/message-body.tsx";
 const files = () => import("../files/message-files.tsx");
 const MessageFiles = onDemand(files, "MessageFiles");
 const MissingFiles = onDemand(files, "MissingFiles");
+export const HeldMessage = onDemand(files, "HeldMessage");
 export const WaitingFiles = onDemand(files, "WaitingFiles");
 const LinkCards = onDemand(() => import("./link-cards.tsx"), "LinkCards");
 const CallCard = onDemand(() => import("../video-calls/call-card.tsx"), "CallCard");

@@ -22,7 +22,7 @@ import { loadedLater } from "../later/loaded-store.ts";
 import { mentionsMe } from "../mentions/mention.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Body } from "../message-body/message-body.tsx";
-import { Attachments, Edited, MessageText, WaitingFiles } from "../message-view/parts.tsx";
+import { Attachments, Edited, HeldMessage, MessageText, WaitingFiles } from "../message-view/parts.tsx";
 import { Extras, ReplyDraft } from "./message-extras.tsx";
 import { type DeliveryState, StateMark } from "./state-mark.tsx";
 
@@ -167,6 +167,11 @@ export function pendingMessage(workspace: Workspace, props: PendingMessageProps)
       {stored.files !== undefined && (
         <Suspense fallback={null}>
           <WaitingFiles message={stored} />
+        </Suspense>
+      )}
+      {entry.isHeld && !is_waiting && (
+        <Suspense fallback={null}>
+          <HeldMessage outbox={workspace.engine.outbox} cid={stored.cid} />
         </Suspense>
       )}
       {stored.failure !== undefined && (

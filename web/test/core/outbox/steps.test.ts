@@ -81,13 +81,13 @@ test("keeps only the latest messages, and nothing of other requests", () => {
   assert.deepEqual([log.of("1299"), log.of("1300")], [undefined, { written: [1_300, 1_300, 1] }]);
 });
 
-test("never sends a withdrawn message, and does not hold up later ones", async () => {
+test("never sends a withdrawn message, and then sends the later ones", async () => {
   const { clock, device, send } = await setUp();
   device.hasUploaded = false;
   const cid = await send("the film", [FILE]);
   await send("later");
   await clock.advance(100);
-  assert.deepEqual(device.shown(1), ["later"]);
+  assert.deepEqual(device.shown(1), []);
   assert.ok(device.engine.outbox.withdraw(cid));
   await clock.advance(100);
   device.hasUploaded = true;
