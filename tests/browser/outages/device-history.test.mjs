@@ -52,7 +52,7 @@ async function reloadOffline(person) {
 }
 
 test("takes a photo after an offline start, and sends it between the texts around it", async (t) => {
-  const pia = await reader(t, "tunnel", ["before the tunnel"]);
+  const pia = await reader(t, "ferry", ["before the ferry"]);
   await reloadOffline(pia);
   await pia.send("first");
   await pia.id("file-picker").setInputFiles(ICON);
@@ -62,10 +62,10 @@ test("takes a photo after an offline start, and sends it between the texts aroun
   await pia.message("what do you think of it?").waitFor();
   await pia.page.reload();
   await pia.context.setOffline(false);
-  await olga.enter("tunnel");
+  await olga.enter("ferry");
   await expect
     .poll(() => textsOf(olga))
-    .toEqual(["before the tunnel", "first", "the photo", "what do you think of it?"]);
+    .toEqual(["before the ferry", "first", "the photo", "what do you think of it?"]);
   await olga.message("the photo").getByTestId("file-image").waitFor();
 });
 

@@ -58,7 +58,6 @@ export function Blocks(props: BlocksProps) {
   useEffect(() => {
     portions.value = showsAll ? Math.min(portions.value + 1, ends.length) : 1;
   }, [showsAll, portions.value, ends.length]);
-  const shown = blocks.slice(0, ends[showsAll ? portions.value - 1 : 0]);
   const form: Form = {
     origin,
     values,
@@ -69,16 +68,24 @@ export function Blocks(props: BlocksProps) {
     },
     toWire: () => toWire(blocks, values.peek()),
   };
+  // Memoized, so that a further portion does not render the earlier ones again.
+  const views = useMemo(
+    () =>
+      blocks.map((block) => (
+        <BlockView key={block.type === "input" ? block.field.id : undefined} {...{ block, form, isOpen }} />
+      )),
+    [props],
+  );
   return (
     <div id={id} class="message-body blocks" data-testid="blocks">
       {blocks.some(({ type }) => !KNOWN[type]) && fallback}
-      {shown.map((block) => blockView(block, form, isOpen))}
+      {views.slice(0, ends[showsAll ? portions.value - 1 : 0])}
       {!isOpen && ends.length > 1 && <ShowMore key="more" open={open} controls={id} />}
     </div>
   );
 }
 
-function blockView(block: Block, form: Form, isOpen: boolean): ComponentChildren {
+function BlockView({ block, form, isOpen }: { block: Block; form: Form; isOpen: boolean }): ComponentChildren {
   switch (block.type) {
     case "header":
       // Not h1 to h6, which would add it to the outline of the page.
@@ -117,7 +124,7 @@ function blockView(block: Block, form: Form, isOpen: boolean): ComponentChildren
     case "divider":
       return <hr />;
     case "input":
-      return <FormField key={block.field.id} field={block.field} input={block} form={form} />;
+      return <FormField field={block.field} input={block} form={form} />;
   }
 }
 
