@@ -371,7 +371,9 @@ test("a streamed answer grows in place without collapsing, and the reader stays 
 });
 
 test("a message with hundreds of controls renders the first ones, and all on demand", async () => {
-  const rows = numbered("row", 10).map((name) => actions(...numbered(name, 25).map((label) => button(label))));
+  const rows = numbered("row", 10).map((name) =>
+    actions(...numbered(name, 25).map((label) => button(label))),
+  );
   const { row } = await post("Many buttons", rows);
   const buttons = row.locator(".block-actions button");
   await expect(buttons).toHaveCount(25);

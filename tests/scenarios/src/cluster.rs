@@ -113,7 +113,7 @@ impl Cluster {
         };
         let ready = ready.await;
         match ready {
-            Ok(()) => Ok(cluster),
+            Ok(_) => Ok(cluster),
             Err(error) => Err(cluster.failed_start(error)),
         }
     }

@@ -113,7 +113,7 @@ impl TaskGroup {
 pub async fn urgently<F: Future>(mut future: Pin<&mut F>) -> F::Output {
     poll_fn(|context| {
         let waker = RUNNING.try_with(|task| task.runtime_waker.clone());
-        let waker = waker.as_ref().unwrap_or(context.waker());
+        let waker = waker.as_ref().unwrap_or_else(|_| context.waker());
         future.as_mut().poll(&mut Context::from_waker(waker))
     })
     .await

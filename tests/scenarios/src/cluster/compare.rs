@@ -49,8 +49,8 @@ impl Cluster {
 
     /// Waits until the room `#cluster` has this number of events. A leader proposes the first one
     /// shortly after its election. Tests that count slots, or stop a process at its next proposal,
-    /// have to wait for it.
-    pub async fn wait_for_cluster_events(&self, lines: u64, within: Duration) -> Result<()> {
+    /// have to wait for it. Returns the number of events, which may be higher.
+    pub async fn wait_for_cluster_events(&self, lines: u64, within: Duration) -> Result<u64> {
         let deadline = Instant::now() + within;
         loop {
             let leader = self.leader(within).await?;
@@ -63,8 +63,10 @@ impl Cluster {
             let page = chat.query(request.into_query()).await;
             let page =
                 page.map(|page| page.into_inner().kind.and_then(GetHistoryRequest::response));
-            if matches!(&page, Ok(Some(page)) if page.head >= lines) {
-                return Ok(());
+            if let Ok(Some(page)) = &page
+                && page.head >= lines
+            {
+                return Ok(page.head);
             }
             ensure!(
                 Instant::now() < deadline,

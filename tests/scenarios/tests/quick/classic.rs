@@ -205,12 +205,17 @@ async fn basic3_refuses_a_proposal_with_a_lower_ballot() -> Result<()> {
         other => anyhow::bail!("the lower ballot was not refused: {other:?}"),
     }
 
-    // The new leader also proposes the cluster event of its election.
-    cluster.wait_for_cluster_events(2, TIMEOUT).await?;
-    let log = cluster.equal_logs(&cluster.all(), TIMEOUT).await?;
+    // The new leader also proposes cluster events: its election, and the pause if that was long.
+    let (log, events) = loop {
+        let events = cluster.wait_for_cluster_events(2, TIMEOUT).await?;
+        let log = cluster.equal_logs(&cluster.all(), TIMEOUT).await?;
+        if cluster.wait_for_cluster_events(2, TIMEOUT).await? == events {
+            break (log, events - 1);
+        }
+    };
     ensure!(
-        log.len() == before.len() + 2,
-        "two more slots, one for the message: {log:?}"
+        log.len() == before.len() + 1 + usize::try_from(events)?,
+        "one more slot for the message, and {events} for cluster events: {log:?}"
     );
     alice
         .send_until_acked(GENERAL, "afterwards", TIMEOUT)

@@ -85,7 +85,15 @@ export function Blocks(props: BlocksProps) {
   );
 }
 
-function BlockView({ block, form, isOpen }: { block: Block; form: Form; isOpen: boolean }): ComponentChildren {
+function BlockView({
+  block,
+  form,
+  isOpen,
+}: {
+  block: Block;
+  form: Form;
+  isOpen: boolean;
+}): ComponentChildren {
   switch (block.type) {
     case "header":
       // Not h1 to h6, which would add it to the outline of the page.
