@@ -269,7 +269,8 @@ mod tests {
             let woken_at = woken.await.unwrap();
             counted.load(Ordering::Relaxed) - woken_at
         }));
-        for turns in std::iter::repeat_n(&turns, TASKS).cloned() {
+        for _ in 0..TASKS {
+            let turns = Arc::clone(&turns);
             tokio::spawn(group.run(async move {
                 loop {
                     turns.fetch_add(1, Ordering::Relaxed);
