@@ -52,14 +52,19 @@ async fn rejects_excess_reads_and_leaves_connections_for_sockets() {
         let mut probe = pin!(gateway.get("/health/live", None));
         loop {
             tokio::select! {
-                Some((_, body)) = reads.next() => errors.push(body["error"].clone()),
+                Some((status, body)) = reads.next() => {
+                    assert_eq!(status, 503, "{body}");
+                    errors.push(body["error"].clone());
+                }
                 _ = &mut probe => break,
             }
         }
     }
     // The others are held reads that have timed out.
     errors.retain(|error| error["reason"] != "replicas_unavailable");
-    assert!(!errors.is_empty());
+    // Only an account's later rejections have longer retry times.
+    let retry_ms = errors.iter().map(|error| error["retry_ms"].as_u64());
+    assert!((1000..4000).contains(&retry_ms.min().flatten().unwrap()));
     for error in errors {
         assert_eq!(error["code"], "overloaded");
         assert!((1000..20_000).contains(&error["retry_ms"].as_u64().unwrap()));
